@@ -22,7 +22,8 @@ from typing import Any
 import z3
 
 from quorate.system.definitions import Definition
-from quorate.system.terms import TermNode
+from quorate.system.replacing import replaced
+from quorate.system.terms import TermNode, identity
 from quorate.system.variables import Formula, Term
 from quorate.values import dataclass
 
@@ -36,9 +37,10 @@ _COMPARED: Mapping[int, Callable[[Any, Any], Formula]] = {
 }
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class Application:
-    """A defined function with an `argument` in bits. `number` represents its value."""
+    """A defined function with an `argument` in bits. `number` represents its value. A
+    translation makes each application once, so they are compared by identity."""
 
     definition: Definition
     argument: Term
@@ -61,112 +63,93 @@ class Translation:
     have no bound, and for constants without a name."""
 
     definitions: Sequence[Definition]
-    _said: dict[int, InBits] = field(default_factory=dict)
-    _numberless: set[int] = field(default_factory=set)
+    _said: dict[TermNode, InBits] = field(default_factory=dict)
+    _numbers: dict[tuple[TermNode, int], InBits] = field(default_factory=dict)
+    _values: dict[tuple[int, TermNode], InBits] = field(default_factory=dict)
     _unnamed: Iterator[int] = field(default_factory=count)
-    # Keeps the terms alive, because z3 reuses the identities of freed ones.
-    _alive: list[Term] = field(default_factory=list)
 
     def formula(self, formula: Formula) -> InBits:
         """What `formula`, or any other term that is not a number, says in bits."""
-        known = self._said.get(formula.get_id())
-        if known is None:
-            found = [(x, self._comparison(x)) for x in self._comparisons(formula)]
-            pairs = ((compared, said.formula) for compared, said in found)
-            known = InBits(z3.substitute(formula, *pairs), _together(said for _, said in found))
-            self._remember(formula, known)
-        return known
+        node = TermNode.of(formula)
+        if any(head.is_nameless for head in node.symbols):
+            raise TypeError("a constant has no name and could be one of the translation's")
+        return self._formula(node) if node.has_numbers else InBits(formula)
 
     def body(self, definition: Definition) -> Term:
         """The meaning of a definition, as wide as the numbers of its applications."""
-        width = _width(self._mosts[definition.symbol.get_id()])
-        return self._number(definition.body, width).formula
+        width = _width(self._mosts[identity(definition.symbol)])
+        return self._number(TermNode.of(definition.body), width).formula
 
-    def _comparisons(self, term: Term) -> Sequence[Formula]:
-        """The comparisons of numbers in `term` that are not part of another."""
-        found: list[Formula] = []
-        seen: set[int] = set()
-        stack = [TermNode.of(term)]
-        while stack:
-            node = stack.pop()
-            identity, children = node.identity, node.children
-            if identity in seen or identity in self._numberless:
-                continue
-            seen.add(identity)
-            if not children and node.is_nameless:
-                raise TypeError("a constant has no name and could be one of the translation's")
-            if any(child.is_integer for child in children):
-                if node.kind not in _COMPARED or len(children) != 2:
-                    raise TypeError(f"cannot say {node.name!r} of numbers in bits")
-                found.append(z3.BoolRef(node.ast, term.ctx))
-            else:
-                stack.extend(children)
-        if not found:
-            self._numberless |= seen
-        return found
-
-    def _remember(self, term: Term, said: InBits) -> None:
-        self._alive.append(term)
-        self._said[term.get_id()] = said
-
-    def _comparison(self, formula: Formula) -> InBits:
-        known = self._said.get(formula.get_id())
+    def _formula(self, node: TermNode) -> InBits:
+        known = self._said.get(node)
         if known is None:
-            left, right = formula.children()
-            width = _width(max(_most(TermNode.of(side), self._mosts) for side in (left, right)))
-            sides = [self._number(side, width) for side in (left, right)]
-            compared = _COMPARED[formula.decl().kind()]
-            known = InBits(compared(*(side.formula for side in sides)), _together(sides))
-            self._remember(formula, known)
+            found = {compared: self._comparison(compared) for compared in _comparisons(node)}
+            pairs = [(compared.term, said.formula) for compared, said in found.items()]
+            known = self._said[node] = InBits(replaced(node.term, pairs), together(found.values()))
         return known
 
-    def _number(self, term: Term, width: int) -> InBits:
+    def _comparison(self, node: TermNode) -> InBits:
+        known = self._said.get(node)
+        if known is None:
+            width = _width(max(_most(side, self._mosts) for side in node.children))
+            sides = [self._number(side, width) for side in node.children]
+            compared = _COMPARED[node.kind](*(side.formula for side in sides))
+            known = self._said[node] = InBits(compared, together(sides))
+        return known
+
+    def _number(self, node: TermNode, width: int) -> InBits:
         """A number as a bit-vector that is wide enough for it."""
-        kind, children = term.decl().kind(), term.children()
+        known = self._numbers.get((node, width))
+        if known is None:
+            known = self._numbers[node, width] = self._computed(node, width)
+        return known
+
+    def _computed(self, node: TermNode, width: int) -> InBits:
+        kind, children = node.kind, node.children
         match kind:
             case z3.Z3_OP_ANUM:
-                return InBits(z3.BitVecVal(term.as_long(), width))
+                return InBits(z3.BitVecVal(node.number, width))
             case z3.Z3_OP_ADD | z3.Z3_OP_MUL:
                 parts = [self._number(child, width) for child in children]
                 combined = _sum if kind == z3.Z3_OP_ADD else _product
-                return InBits(combined([part.formula for part in parts]), _together(parts))
+                return InBits(combined([part.formula for part in parts]), together(parts))
             case z3.Z3_OP_ITE:
-                parts = [self.formula(children[0])]
+                parts = [self._formula(children[0])]
                 parts += [self._number(branch, width) for branch in children[1:]]
-                return InBits(z3.If(*(part.formula for part in parts)), _together(parts))
+                return InBits(z3.If(*(part.formula for part in parts)), together(parts))
             case z3.Z3_OP_UNINTERPRETED if children:
-                value = self._value(term)
-                more = width - value.formula.size()
+                (argument,) = children
+                if argument.head.is_integer:
+                    raise TypeError(f"{node.head.name!r} is a function of numbers")
+                value = self._value(node.head.identity, argument)
+                more = width - _width(self._mosts[node.head.identity])
                 return replace(value, formula=z3.ZeroExt(more, value.formula)) if more else value
-        raise TypeError(f"cannot count {term.decl().name()!r} in bits")
+        raise TypeError(f"cannot count {node.head.name!r} in bits")
 
-    def _value(self, term: Term) -> InBits:
+    def _value(self, function: int, argument: TermNode) -> InBits:
         """The value of a defined function. Of a choice of sets it is a choice of values: then fewer
         of them have to be the same."""
-        known = self._said.get(term.get_id())
+        known = self._values.get((function, argument))
         if known is None:
-            (argument,) = term.children()
-            if TermNode.of(argument).is_integer:
-                raise TypeError(f"{term.decl().name()!r} is a function of numbers")
-            if argument.decl().kind() == z3.Z3_OP_ITE:
-                condition, *branches = argument.children()
-                values = [self._value(term.decl()(branch)) for branch in branches]
-                parts = [self.formula(condition), *values]
-                known = InBits(z3.If(*(part.formula for part in parts)), _together(parts))
+            if argument.kind == z3.Z3_OP_ITE:
+                condition, *branches = argument.children
+                values = [self._value(function, branch) for branch in branches]
+                parts = [self._formula(condition), *values]
+                known = InBits(z3.If(*(part.formula for part in parts)), together(parts))
             else:
-                function, said = term.decl().get_id(), self.formula(argument)
+                said = self._formula(argument)
                 # A number, not a name, because even a "fresh" constant of z3 could occur in a
                 # formula.
                 number = z3.BitVec(next(self._unnamed), _width(self._mosts[function]))
                 application = Application(self._defined[function], said.formula, number)
                 known = InBits(number, (*said.applications, application))
-            self._remember(term, known)
+            self._values[function, argument] = known
         return known
 
     @cached_property
     def _defined(self) -> Mapping[int, Definition]:
         """The definitions, by the identity of their functions."""
-        return {definition.symbol.get_id(): definition for definition in self.definitions}
+        return {identity(definition.symbol): definition for definition in self.definitions}
 
     @cached_property
     def _mosts(self) -> Mapping[int, int]:
@@ -175,10 +158,26 @@ class Translation:
         return {function: (1 << _width(most)) - 1 for function, most in mosts.items()}
 
 
-def _together(parts: Iterable[InBits]) -> tuple[Application, ...]:
+def together(parts: Iterable[InBits]) -> tuple[Application, ...]:
     """The applications in all parts, each once."""
-    found = {a.number.get_id(): a for part in parts for a in part.applications}
-    return tuple(found.values())
+    return tuple({one: None for part in parts for one in part.applications})
+
+
+def _comparisons(term: TermNode) -> Iterator[TermNode]:
+    """The comparisons of numbers in `term` that are not part of another."""
+    seen, stack = set[TermNode](), [term]
+    while stack:
+        node = stack.pop()
+        if node in seen:
+            continue
+        seen.add(node)
+        with_numbers = [child for child in node.children if child.has_numbers]
+        if not any(child.head.is_integer for child in with_numbers):
+            stack += with_numbers
+        elif node.kind in _COMPARED and len(node.children) == 2:
+            yield node
+        else:
+            raise TypeError(f"cannot say {node.head.name!r} of numbers in bits")
 
 
 def _most(number: TermNode, mosts: Mapping[int, int]) -> int:
@@ -194,9 +193,9 @@ def _most(number: TermNode, mosts: Mapping[int, int]) -> int:
             return max(*factors, prod(factors))
         case z3.Z3_OP_ITE:
             return max(_most(part, mosts) for part in number.children[1:])
-        case z3.Z3_OP_UNINTERPRETED if number.function in mosts:
-            return mosts[number.function]
-    raise TypeError(f"cannot bound {number.name!r} from 0 upwards")
+        case z3.Z3_OP_UNINTERPRETED if number.head.identity in mosts:
+            return mosts[number.head.identity]
+    raise TypeError(f"cannot bound {number.head.name!r} from 0 upwards")
 
 
 def _width(most: int) -> int:

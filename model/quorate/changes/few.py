@@ -29,7 +29,7 @@ import z3
 
 from quorate.changes.uniform import uniform, whole
 from quorate.system.replacing import replaced
-from quorate.system.terms import TermNode, named
+from quorate.system.terms import TermNode, constants
 from quorate.system.variables import Formula, Term
 from quorate.values import dataclass
 
@@ -50,7 +50,6 @@ class _SpokenOf:
     """Sets without their lowest member, with the complete sets."""
     conditions: dict[TermNode, None] = field(default_factory=dict)
     """Conditions that choose between sets."""
-    names: set[str] = field(default_factory=set)
 
     def __post_init__(self) -> None:
         seen = set[tuple[TermNode, bool]]()
@@ -77,14 +76,12 @@ class _SpokenOf:
                 if node.is_bits(self.width):
                     self.conditions[children[0]] = None
                 return [(child, either) for child in children for either in (True, False)]
-        if not children:
-            self.names |= named(node)
-        elif node.is_bits(self.width):
+        if node.is_bits(self.width):
             shortened = whole(node)
             if shortened is not None:
                 self.shortened[node] = shortened
         elif any(child.is_bits(self.width) for child in children):
-            raise TypeError(f"{node.name!r} is not said of all members alike")
+            raise TypeError(f"{node.head.name!r} is not said of all members alike")
         return [(child, True) for child in children]
 
 
@@ -109,12 +106,13 @@ class AmongFew:
         chosen = self._special + len(found.apart)
         self.spare = range(chosen, chosen + spare)
         self._size = chosen + spare
-        self._names = (name for name in map("few {}".format, count()) if name not in found.names)
+        taken = constants(*formulas, *sets)
+        self._names = (name for name in map("few {}".format, count()) if name not in taken)
         self._said = dict[TermNode, Term]()
         self._constants = list[Term]()
         self._lowest = {node: self._constant(self._special) for node in found.shortened}
         self._differ = {node: self._truth() for node in (*found.same, *found.apart)}
-        said = self._of_truths([*formulas, *map(self._formula, found.conditions)])
+        said = self._of_truths([*formulas, *(node.term for node in found.conditions)])
         self._conditions = dict(zip(found.conditions, said[len(formulas) :], strict=True))
         self.sets = [self._set(node) for node in nodes]
         self.formulas = [*said[: len(formulas)], *self._compared(), *self._special_members()]
@@ -127,7 +125,7 @@ class AmongFew:
 
     def _of_truths(self, formulas: Sequence[Formula]) -> Sequence[Formula]:
         """The formulas with a Boolean instead of everything that they say about sets."""
-        pairs = [(self._formula(node), z3.Not(differ)) for node, differ in self._differ.items()]
+        pairs = [(node.term, z3.Not(differ)) for node, differ in self._differ.items()]
         return list(replaced(z3.And(*formulas), pairs).children())
 
     def _compared(self) -> Iterator[Formula]:
@@ -177,10 +175,7 @@ class AmongFew:
                 members = self._constant(self._size)
                 self._constants.append(members)
                 return members
-        raise TypeError(f"{node.name!r} is not said of all members alike")
-
-    def _formula(self, node: TermNode) -> Formula:
-        return z3.BoolRef(node.ast, self._context)
+        raise TypeError(f"{node.head.name!r} is not said of all members alike")
 
     def _truth(self) -> Formula:
         return z3.Bool(next(self._names), self._context)

@@ -10,32 +10,26 @@ from itertools import count
 
 import z3
 
-from quorate.system.terms import TermNode, named
+from quorate.system.replacing import replaced
+from quorate.system.terms import TermNode, constants
 from quorate.system.variables import Formula
 
 
 def opaque(*formulas: Formula) -> tuple[Formula, ...]:
     """`formulas` with a new whole number instead of each choice between numbers. The same choice
     gets the same number in all of them. There must be at least one formula."""
-    whole = z3.And(*formulas)
-    choices, taken = list[TermNode](), set[str]()
-    seen, stack = set[int](), [TermNode.of(whole)]
+    choices, seen = list[TermNode](), set[TermNode]()
+    stack = [TermNode.of(formula) for formula in reversed(formulas)]
     while stack:
         node = stack.pop()
-        identity = node.identity
-        if identity in seen:
+        if node in seen or not node.has_numbers:
             continue
-        seen.add(identity)
-        if node.is_choice_of_numbers:
+        seen.add(node)
+        if node.kind == z3.Z3_OP_ITE and node.head.is_integer:
             choices.append(node)
-            continue
-        children = node.children
-        stack.extend(reversed(children))
-        if not children:
-            taken |= named(node)
+        else:
+            stack.extend(reversed(node.children))
+    taken = constants(*formulas)
     names = (name for name in (f"number {place}" for place in count(1)) if name not in taken)
-    pairs = [
-        (z3.ArithRef(choice.ast, whole.ctx), z3.Int(name, whole.ctx))
-        for choice, name in zip(choices, names, strict=False)
-    ]
-    return tuple(z3.substitute(whole, *pairs).children())
+    pairs = ((choice.term, z3.Int(name)) for choice, name in zip(choices, names, strict=False))
+    return tuple(replaced(z3.And(*formulas), pairs).children())

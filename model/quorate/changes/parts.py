@@ -9,17 +9,19 @@ from collections.abc import Sequence
 import z3
 
 from quorate.system import Formula
+from quorate.system.terms import TermNode
 
 
 def in_parts(formula: Formula, most: int) -> Sequence[Formula]:
     """Formulas whose conjunction is `formula`. Each has at most `most` of its conjuncts."""
-    said, stack = list[Formula](), [formula]
+    said, stack = list[TermNode](), [TermNode.of(formula)]
     while stack:
         one = stack.pop()
-        if z3.is_and(one):
-            stack += reversed(one.children())
+        if one.kind == z3.Z3_OP_AND:
+            stack += reversed(one.children)
         else:
             said.append(one)
     if len(said) <= most:
         return [formula]
-    return [z3.And(*said[first : first + most]) for first in range(0, len(said), most)]
+    parts = [one.term for one in said]
+    return [z3.And(*parts[first : first + most]) for first in range(0, len(parts), most)]

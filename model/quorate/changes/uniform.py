@@ -12,7 +12,7 @@ from itertools import count
 import z3
 
 from quorate.system.replacing import replaced
-from quorate.system.terms import TermNode, named
+from quorate.system.terms import TermNode, constants
 from quorate.system.variables import Formula, Term
 
 _WITHOUT_LOWEST = "without lowest"
@@ -48,7 +48,7 @@ def uniform(
 
 def whole(node: TermNode) -> TermNode | None:
     """The set `m`, for a term that is `m` without its lowest member."""
-    if node.kind == z3.Z3_OP_UNINTERPRETED and node.children and node.name == _WITHOUT_LOWEST:
+    if node.head.is_function and node.head.name == _WITHOUT_LOWEST:
         return node.children[0]
     return None
 
@@ -59,7 +59,7 @@ def _left_open(width: int, terms: Sequence[Term]) -> Iterator[tuple[Term, Term]]
     context = terms[0].ctx
     members = z3.BitVecSort(width, context)
     without_lowest = z3.Function(_WITHOUT_LOWEST, members, members)
-    taken, odd, given = set[str](), list[Formula](), list[Term]()
+    taken, odd, given = constants(*terms), list[Formula](), list[Term]()
     seen, stack = set[TermNode](), [TermNode.of(term) for term in terms]
     while stack:
         node = stack.pop()
@@ -68,16 +68,14 @@ def _left_open(width: int, terms: Sequence[Term]) -> Iterator[tuple[Term, Term]]
         seen.add(node)
         kind, children = node.kind, node.children
         if kind == z3.Z3_OP_XOR:
-            odd.append(z3.BoolRef(node.ast, context))
+            odd.append(node.term)
         elif not children:
-            taken |= named(node)
             is_set = kind == z3.Z3_OP_BNUM and node.is_bits(width)
             if is_set and 0 < node.number < 2**width - 1:
-                given.append(z3.BitVecRef(node.ast, context))
+                given.append(node.term)
         elif node.is_bits(width) and (shortened := _shortened(kind, children)) is not None:
             stack.append(shortened)
-            whole_set = z3.BitVecRef(shortened.ast, context)
-            yield z3.BitVecRef(node.ast, context), without_lowest(whole_set)
+            yield node.term, without_lowest(shortened.term)
         else:
             stack.extend(children)
     names = (name for name in map("any {}".format, count()) if name not in taken)

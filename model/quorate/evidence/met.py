@@ -10,7 +10,7 @@ from dataclasses import field
 
 from quorate.evidence.obligation import Obligation
 from quorate.system import Definition
-from quorate.system.terms import TermNode
+from quorate.system.terms import identity
 from quorate.values import dataclass
 
 _KEPT = 10_000
@@ -36,5 +36,5 @@ class Met:
 
 def _key(obligation: Obligation, definitions: Sequence[Definition]) -> object:
     """z3 has each term once, so terms at the same place are the same."""
-    formulas = frozenset(map(TermNode.of, obligation.formulas))
-    return tuple(definitions), obligation.expected, formulas
+    formulas = frozenset(map(identity, obligation.formulas))
+    return tuple(definition.nodes for definition in definitions), obligation.expected, formulas

@@ -7,7 +7,6 @@ language has the operators that models use; anything else is refused.
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
-from functools import cached_property
 
 import z3
 
@@ -28,7 +27,8 @@ from quorate.system import (
     Theorem,
     Variable,
 )
-from quorate.system.speech import Speech
+from quorate.system.speech import strange_constants
+from quorate.system.terms import have_one_sort
 from quorate.values import dataclass
 
 
@@ -82,10 +82,6 @@ class WellFormed:
                 self._check_measure(claim.measure)
                 self._check_actions((*claim.allowed, *claim.counted))
 
-    @cached_property
-    def _speech(self) -> Speech:
-        return Speech(self.system.definitions)
-
     def _check_action(self, action: Action) -> None:
         place, variables = f"the action {action.name!r}", self.system.variables
         known = (*variables, *action.inputs)
@@ -128,7 +124,7 @@ class WellFormed:
         self._check_read(place, terms.values(), known)
         for name, term in terms.items():
             # A choice may name an input that this action does not have.
-            if name in of and term.sort() != of[name].term.sort():
+            if name in of and not have_one_sort(term, of[name].term):
                 raise EvidenceError(f"{place} gives {name!r} a value of another sort")
 
     def _check_instances(
@@ -136,9 +132,10 @@ class WellFormed:
     ) -> None:
         for instance in instances:
             self._check_theorem(instance.theorem)
-            sorts = [variable.term.sort() for variable in instance.theorem.parameters]
+            parameters = [variable.term for variable in instance.theorem.parameters]
             self._check_read(place, instance.arguments, known)
-            if [argument.sort() for argument in instance.arguments] != sorts:
+            fit = map(have_one_sort, instance.arguments, parameters)
+            if len(instance.arguments) != len(parameters) or not all(fit):
                 name = instance.theorem.name
                 raise EvidenceError(f"{place} says the theorem {name!r} of other sorts")
 
@@ -159,23 +156,23 @@ class WellFormed:
             raise EvidenceError(f"{place} says what is neither true nor false")
 
     def _check_read(self, place: str, terms: Iterable[Term], known: Iterable[Variable]) -> None:
-        _check_read(self._speech, place, tuple(terms), tuple(known))
+        _check_read(self.system.definitions, place, tuple(terms), tuple(known))
 
 
 def _check_definition(definition: Definition) -> None:
     place = f"the definition of {definition.name!r}"
-    _check_read(Speech(), place, (definition.body,), (definition.parameter,))
+    _check_read((), place, (definition.body,), (definition.parameter,))
     if definition.body.sort() != definition.result.constant("value").sort():
         raise EvidenceError(f"{place} gives a value of another sort")
 
 
 def _check_read(
-    speech: Speech, place: str, terms: Sequence[Term], known: Sequence[Variable]
+    definitions: Sequence[Definition], place: str, terms: Sequence[Term], known: Sequence[Variable]
 ) -> None:
     if not all(isinstance(term, z3.ExprRef) for term in terms):
         raise EvidenceError(f"{place} holds what is no term")
     try:
-        strange = speech.strange(terms, known)
+        strange = strange_constants(terms, known, definitions)
     except TypeError as error:
         raise EvidenceError(f"{place} cannot be said: {error}") from error
     if strange:

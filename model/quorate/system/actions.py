@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import TypeVar
 
 from quorate.system.definitions import Instance
-from quorate.system.terms import constants_of_each, functions
+from quorate.system.terms import constants, functions
 from quorate.system.variables import Formula, Term, Variable
 from quorate.values import dataclass
 
@@ -97,9 +97,8 @@ class Action:
     def _read(self) -> Sequence[frozenset[str]]:
         """The names that each formula and term of the action reads."""
         told = (instance.formula for instance in self.instances)
-        return constants_of_each(
-            [*self.full_guard, *told, *self.updates.values(), *self.choices.values()]
-        )
+        terms = (*self.full_guard, *told, *self.updates.values(), *self.choices.values())
+        return [constants(term) for term in terms]
 
     @property
     def reads(self) -> frozenset[str]:

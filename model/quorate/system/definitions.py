@@ -12,7 +12,7 @@ from typing import Any
 import z3
 
 from quorate.system.replacing import replaced
-from quorate.system.terms import functions
+from quorate.system.terms import TermNode, functions, identity
 from quorate.system.variables import Formula, Sort, Term, Variable
 from quorate.values import dataclass
 
@@ -38,13 +38,19 @@ class Definition:
         parameter = self.parameter.term
         return z3.substitute(self.body, (parameter, z3.Var(0, parameter.sort())))
 
+    @cached_property
+    def nodes(self) -> tuple[TermNode, TermNode]:
+        """Both sides of the defining equation. They are equal for definitions that mean the same
+        to a solver, whatever the members of their sets are called."""
+        return TermNode.of(self(self.parameter.term)), TermNode.of(self.body)
+
     def __call__(self, argument: Term) -> Term:
         return self.symbol(argument)
 
 
 def expanded(definitions: Sequence[Definition], formula: Formula) -> Formula:
     """`formula` with every defined function replaced by its definition."""
-    if not definitions:
+    if not definitions or not functions(formula):
         return formula
     pairs = [(definition.symbol, definition.meaning) for definition in definitions]
     return z3.substitute_funs(formula, *pairs)
@@ -84,10 +90,10 @@ class Theorem:
     @cached_property
     def _said(self) -> tuple[object, ...]:
         hints = tuple(
-            (hint.theorem._said, *(argument.get_id() for argument in hint.arguments))
+            (hint.theorem._said, *(identity(argument) for argument in hint.arguments))
             for hint in self.hints
         )
-        return self.name, self.parameters, self.statement.get_id(), hints
+        return self.name, self.parameters, identity(self.statement), hints
 
     @cached_property
     def _hash(self) -> int:

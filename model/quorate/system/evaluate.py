@@ -31,30 +31,16 @@ class Compiler:
     def __init__(self, names: Mapping[str, str], functions: Mapping[str, str]) -> None:
         self._names = names
         self._functions = functions
-        self._known: dict[int, str] = {}
-        self._alive: list[Any] = []
+        self._known: dict[TermNode, str] = {}
         self.lines: list[str] = []
         self.used: set[str] = set()
 
-    def expression(self, term: Term) -> str:
+    def expression(self, term: TermNode) -> str:
         """A Python expression for `term`; the assignments it needs are appended to `lines`."""
-        self._alive.append(term)
-        root = TermNode.of(term)
-        stack = [(root, root.identity)]
-        while stack:
-            node, identity = stack[-1]
-            if identity in self._known:
-                stack.pop()
-                continue
-            children = [(child, child.identity) for child in node.children]
-            waiting = [child for child in children if child[1] not in self._known]
-            if waiting:
-                stack.extend(waiting)
-                continue
-            stack.pop()
-            arguments = [self._known[child] for _, child in children]
-            self._known[identity] = self._assign(node, arguments)
-        return self._known[root.identity]
+        known = self._known
+        for node in term.parts(known):
+            known[node] = self._assign(node, [known[child] for child in node.children])
+        return known[term]
 
     def _assign(self, node: TermNode, arguments: list[str]) -> str:
         source = self._operator(node, arguments)
@@ -67,7 +53,7 @@ class Compiler:
     def _operator(self, node: TermNode, arguments: list[str]) -> str:
         kind = node.kind
         if kind == z3.Z3_OP_UNINTERPRETED:
-            return self._uninterpreted(node.name, arguments)
+            return self._uninterpreted(node.head.name, arguments)
         if kind in (z3.Z3_OP_ANUM, z3.Z3_OP_BNUM):
             return str(node.number)
         if kind in _CHAINS:
@@ -77,10 +63,10 @@ class Compiler:
         if kind == z3.Z3_OP_DISTINCT:
             return f"len({{{', '.join(arguments)}}}) == {len(arguments)}"
         if kind == z3.Z3_OP_EXTRACT:
-            high, low = node.parameters
+            high, low = node.head.parameters
             return f"({arguments[0]} >> {low}) & {(1 << (high - low + 1)) - 1}"
         if kind == z3.Z3_OP_CONCAT:
-            widths = [child.width for child in node.children]
+            widths = [child.head.width for child in node.children]
             parts, shift = [], sum(widths)
             for argument, width in zip(arguments, widths, strict=True):
                 shift -= width
@@ -88,10 +74,10 @@ class Compiler:
             return " | ".join(parts)
         if kind in _MODULAR:
             joined = _MODULAR[kind].join(arguments)
-            return f"({joined}) & {(1 << node.width) - 1}"
+            return f"({joined}) & {(1 << node.head.width) - 1}"
         if kind == z3.Z3_OP_BNOT:
-            return f"{(1 << node.width) - 1} ^ {arguments[0]}"
-        raise TypeError(f"cannot evaluate the operator {node.name!r}")
+            return f"{(1 << node.head.width) - 1} ^ {arguments[0]}"
+        raise TypeError(f"cannot evaluate the operator {node.head.name!r}")
 
     def _uninterpreted(self, name: str, arguments: list[str]) -> str:
         if arguments:
@@ -155,11 +141,11 @@ def define(
 
 
 @lru_cache(maxsize=64)
-def _twin(definition: Definition) -> Function:
+def _twin(applied: TermNode, body: TermNode) -> Function:
     """A defined function in Python. The function and its results are cached, since models use it in
     every guard, mostly on the same sets."""
-    compiler = Compiler({definition.parameter.name: "argument"}, {})
-    result = compiler.expression(definition.body)
+    compiler = Compiler({applied.children[0].head.name: "argument"}, {})
+    result = compiler.expression(body)
     counted = define("function", "argument", [*compiler.lines, f"return {result}"], {})
     return lru_cache(maxsize=_COUNTED)(counted)
 
@@ -168,15 +154,21 @@ def evaluator(
     terms: Sequence[Term], definitions: Sequence[Definition] = ()
 ) -> Callable[[Mapping[str, Value]], tuple[Value, ...]]:
     """A function from a mapping of constants' names to values, to the values of `terms`."""
-    names = {definition.name: f"function{i}" for i, definition in enumerate(definitions)}
+    equations = tuple(definition.nodes for definition in definitions)
+    return _compiled(tuple(map(TermNode.of, terms)), equations)
+
+
+@lru_cache(maxsize=2048)
+def _compiled(
+    terms: tuple[TermNode, ...], equations: tuple[tuple[TermNode, TermNode], ...]
+) -> Function:
+    """Cached, since similar systems have most guards and updates in common."""
+    defined = {applied.head.name: (applied, body) for applied, body in equations}
+    names = {name: f"function{place}" for place, name in enumerate(defined)}
     compiler = Compiler(_ByName(), names)
     results = [compiler.expression(term) for term in terms]
     body = [*compiler.lines, f"return ({', '.join(results)}{',' if results else ''})"]
-    twins = {
-        names[definition.name]: _twin(definition)
-        for definition in definitions
-        if definition.name in compiler.used
-    }
+    twins = {names[name]: _twin(*defined[name]) for name in compiler.used}
     return define("values", "v", body, twins)
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping
 
 import z3
 
+from quorate.system.terms import TermNode
 from quorate.system.variables import Formula, Value
 
 
@@ -12,19 +13,16 @@ def given_values(conjunction: Iterable[Formula]) -> Mapping[str, Value]:
     name. Others may have one value only as well: nothing is worked out."""
     found: dict[str, Value] = {}
     for formula in conjunction:
-        negated = z3.is_not(formula)
-        said = formula.arg(0) if negated else formula
-        if _is_named(said):
-            found[said.decl().name()] = not negated
-        elif not negated and z3.is_eq(said):
+        node = TermNode.of(formula)
+        negated = node.kind == z3.Z3_OP_NOT
+        said = node.children[0] if negated else node
+        if said.head.is_constant:
+            found[said.head.name] = not negated
+        elif not negated and said.kind == z3.Z3_OP_EQ:
             # z3 may swap the sides of an equation.
-            for side, value in (said.children(), reversed(said.children())):
-                number = z3.simplify(value)
-                if _is_named(side) and z3.is_bv_value(number):
-                    found[side.decl().name()] = number.as_long()
+            for side, value in (said.children, said.children[::-1]):
+                if side.head.is_constant:
+                    number = TermNode.of(z3.simplify(value.term)) if value.children else value
+                    if number.kind == z3.Z3_OP_BNUM:
+                        found[side.head.name] = number.number
     return found
-
-
-def _is_named(term: Formula) -> bool:
-    """It is a constant: numbers have names too, as far as z3 is concerned."""
-    return bool(z3.is_const(term)) and term.decl().kind() == z3.Z3_OP_UNINTERPRETED

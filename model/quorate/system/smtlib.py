@@ -32,18 +32,16 @@ class _Part(NamedTuple):
 
 @dataclass
 class Writer:
-    """Writes terms. It reads each node from z3 once and writes each term once, so one writer should
-    be kept for everything about a system."""
+    """Writes terms. It writes each term once, so one writer should be kept for everything about
+    similar systems."""
 
     _parts: list[_Part] = field(default_factory=list)
     _places: dict[_Part, int] = field(default_factory=dict)
     """The place of each part in `_parts`. Equal texts are one part, even if z3 has two terms for
     it, such as a formula and the conjunction of only that formula."""
-    _read: dict[int, int] = field(default_factory=dict)
-    """The place of the part that each term of z3 is, by its identity there."""
+    _read: dict[TermNode, int] = field(default_factory=dict)
+    """The place of the part that each term is."""
     _written: dict[int, "_Written"] = field(default_factory=dict)
-    # Keeps the terms alive, because z3 reuses the identities of freed ones.
-    _alive: list[Term] = field(default_factory=list)
 
     def term(self, term: Term) -> str:
         """The text of a term, on one line."""
@@ -65,31 +63,14 @@ class Writer:
         return "\n".join(lines) + "\n"
 
     def _write(self, term: Term) -> "_Written":
-        root = TermNode.of(term)
-        if root.identity not in self._read:
-            self._alive.append(term)
-            self._take_in(root)
-        place = self._read[root.identity]
+        root, read = TermNode.of(term), self._read
+        for node in root.parts(read):
+            read[node] = self._place(node, tuple([read[child] for child in node.children]))
+        place = read[root]
         known = self._written.get(place)
         if known is None:
             known = self._written[place] = _written(place, self._parts)
         return known
-
-    def _take_in(self, root: TermNode) -> None:
-        """Reads what z3 holds, parts before wholes."""
-        read = self._read
-        stack: list[tuple[TermNode, int, list[tuple[TermNode, int]] | None]]
-        stack = [(root, root.identity, None)]
-        while stack:
-            node, identity, children = stack.pop()
-            if identity in read:
-                continue
-            if children is None:
-                children = [(child, child.identity) for child in node.children]
-                stack.append((node, identity, children))
-                stack += [(child, one, None) for child, one in children if one not in read]
-                continue
-            read[identity] = self._place(node, tuple(read[one] for _, one in children))
 
     def _place(self, node: TermNode, children: tuple[int, ...]) -> int:
         # SMT-LIB has no conjunctions or disjunctions of a single formula.
@@ -125,21 +106,21 @@ def _part(node: TermNode, children: tuple[int, ...]) -> _Part:
     kind = node.kind
     match kind:
         case z3.Z3_OP_UNINTERPRETED:
-            name = quoted(node.name)
+            name = quoted(node.head.name)
             return _Part(name, children, f"(declare-fun {name} {_signature(node)})")
         case z3.Z3_OP_ANUM:
             return _Part(_whole(node.number))
         case z3.Z3_OP_BNUM:
-            return _Part(_bits(node.number, node.width))
+            return _Part(_bits(node.number, node.head.width))
         case z3.Z3_OP_AND | z3.Z3_OP_OR if not children:
             return _Part("true" if kind == z3.Z3_OP_AND else "false")
         case z3.Z3_OP_UMINUS if node.children[0].kind == z3.Z3_OP_ANUM:
             return _Part(_whole(-node.children[0].number))
         case z3.Z3_OP_EXTRACT:
-            high, low = node.parameters
+            high, low = node.head.parameters
             return _Part(f"(_ extract {high} {low})", children)
     if kind not in OPERATORS:
-        raise TypeError(f"the language does not have {node.name!r}")
+        raise TypeError(f"the language does not have {node.head.name!r}")
     return _Part(OPERATORS[kind], children)
 
 
@@ -152,7 +133,7 @@ def _bits(number: int, width: int) -> str:
 
 
 def _signature(node: TermNode) -> str:
-    *arguments, result = node.signature
+    *arguments, result = node.head.signature
     return f"({' '.join(arguments)}) {result}"
 
 

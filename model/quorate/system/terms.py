@@ -1,12 +1,20 @@
-"""Reads the structure of z3 terms through the C interface. The Python objects of z3 cost ten times
-as much, and every answer needs this."""
+"""The structure of z3 terms, as plain Python objects.
+
+Judge, engines, interpreter and certificates all walk the same terms, and asking z3 about a node
+costs a hundred times as much as reading an attribute. So each node is read once, through the C
+interface (docs/decisions/0045-terms-read-once.md).
+"""
 
 import ctypes
-from collections.abc import Iterable, Iterator, Sequence
-from typing import Any, NamedTuple
+from collections import deque
+from collections.abc import Container, Iterator, Sequence
+from functools import cached_property
+from typing import Any
+from weakref import ref
 
 import z3
 
+from quorate.system.operators import OPERATORS
 from quorate.system.variables import Term
 
 
@@ -26,7 +34,6 @@ _COUNT = _function("Z3_get_app_num_args", _NUMBER, *_OF_ONE)
 _ARGUMENT = _function("Z3_get_app_arg", _HANDLE, *_OF_PLACE)
 _DECLARATION = _function("Z3_get_app_decl", _HANDLE, *_OF_ONE)
 _KIND = _function("Z3_get_decl_kind", ctypes.c_int, *_OF_ONE)
-_IDENTITY = _function("Z3_get_ast_id", _NUMBER, *_OF_ONE)
 _SYMBOL = _function("Z3_get_decl_name", _HANDLE, *_OF_ONE)
 _SYMBOL_KIND = _function("Z3_get_symbol_kind", ctypes.c_int, *_OF_ONE)
 _SYMBOL_TEXT = _function("Z3_get_symbol_string", _TEXT, *_OF_ONE)
@@ -35,113 +42,185 @@ _PARAMETER = _function("Z3_get_decl_int_parameter", ctypes.c_int, *_OF_PLACE)
 _DOMAIN_SIZE = _function("Z3_get_domain_size", _NUMBER, *_OF_ONE)
 _DOMAIN = _function("Z3_get_domain", _HANDLE, *_OF_PLACE)
 _RANGE = _function("Z3_get_range", _HANDLE, *_OF_ONE)
-_SORT = _function("Z3_get_sort", _HANDLE, *_OF_ONE)
 _SORT_KIND = _function("Z3_get_sort_kind", ctypes.c_int, *_OF_ONE)
 _SORT_NAME = _function("Z3_get_sort_name", _HANDLE, *_OF_ONE)
 _WIDTH = _function("Z3_get_bv_sort_size", _NUMBER, *_OF_ONE)
 _NUMERAL = _function("Z3_get_numeral_string", _TEXT, *_OF_ONE)
 
+_RECENT = 20_000
+"""The nodes of this many terms are kept after their last use."""
 
-class TermNode(NamedTuple):
-    """One node of a term, as z3 keeps it; it lives no longer than the term it was read from."""
 
-    context: int
-    identity: int
-    """Where z3 keeps the node, which is in one place only as long as it lives."""
+class Head:
+    """What a node applies to its children: an operator, a function, a constant or a numeral. Two
+    constants with one name and different sorts are two heads."""
 
-    @classmethod
-    def of(cls, term: Term) -> "TermNode":
-        return cls(term.ctx.ref().value, term.as_ast().value)
-
-    @property
-    def ast(self) -> Any:
-        """The node as z3's Python objects take it."""
-        return z3.Ast.from_buffer(_HANDLE(self.identity))
-
-    @property
-    def children(self) -> "Sequence[TermNode]":
-        """Raises `TypeError` for what only stands in quantifiers, and for these."""
-        context, identity = self
-        if not _IS_APPLICATION(context, identity):
-            raise TypeError("the language does not have quantifiers")
-        return [
-            TermNode(context, _ARGUMENT(context, identity, place))
-            for place in range(_COUNT(context, identity))
-        ]
-
-    @property
-    def _declaration(self) -> int:
-        return int(_DECLARATION(*self))
-
-    @property
-    def kind(self) -> int:
+    def __init__(self, context: int, identity: int, within: Term) -> None:
+        self.identity = identity
+        """Where z3 keeps the declaration."""
+        self.kind: int = _KIND(context, identity)
         """One of z3's Z3_OP_ numbers."""
-        return int(_KIND(self.context, _DECLARATION(*self)))
+        self._context, self._within = context, within
+        sort: int = _RANGE(context, identity)
+        self.sort = sort
+        """Where z3 keeps the sort of the value."""
+        self.sort_kind: int = _SORT_KIND(context, sort)
+        self.is_integer = bool(self.sort_kind == z3.Z3_INT_SORT)
+        self.width: int = _WIDTH(context, sort) if self.sort_kind == z3.Z3_BV_SORT else 0
+        """The bits of the value; 0 unless it is a bit-vector."""
+        is_numeral = self.kind == z3.Z3_OP_BNUM or (self.kind == z3.Z3_OP_ANUM and self.is_integer)
+        self.is_symbol = not is_numeral and self.kind not in OPERATORS
+        """The language does not say what it means: a constant, a function or a foreign operator."""
+        is_free = self.kind == z3.Z3_OP_UNINTERPRETED
+        self.is_function = bool(is_free and _DOMAIN_SIZE(context, identity))
+        self.is_constant = bool(is_free and not self.is_function)
 
-    @property
-    def function(self) -> int:
-        """The identity of the function that is applied, as z3's Python objects give it."""
-        return int(_IDENTITY(self.context, self._declaration))
-
-    @property
-    def _symbol(self) -> int:
-        return int(_SYMBOL(self.context, self._declaration))
-
-    @property
+    @cached_property
     def name(self) -> str:
-        return _text(_SYMBOL_TEXT(self.context, self._symbol))
+        return _text(_SYMBOL_TEXT(self._context, _SYMBOL(self._context, self.identity)))
 
-    @property
+    @cached_property
     def is_nameless(self) -> bool:
         """What z3 knows by a number instead of a name."""
-        return bool(_SYMBOL_KIND(self.context, self._symbol) == z3.Z3_INT_SYMBOL)
+        symbol = _SYMBOL(self._context, self.identity)
+        return bool(_SYMBOL_KIND(self._context, symbol) == z3.Z3_INT_SYMBOL)
 
-    @property
+    @cached_property
     def parameters(self) -> Sequence[int]:
         """Those of the operator, such as the bounds of an extraction."""
-        context, declaration = self.context, self._declaration
-        count = _PARAMETER_COUNT(context, declaration)
-        return [int(_PARAMETER(context, declaration, place)) for place in range(count)]
+        count = _PARAMETER_COUNT(self._context, self.identity)
+        return [_PARAMETER(self._context, self.identity, place) for place in range(count)]
 
-    @property
-    def _sort(self) -> int:
-        return int(_SORT(*self))
-
-    @property
-    def is_integer(self) -> bool:
-        return bool(_SORT_KIND(self.context, self._sort) == z3.Z3_INT_SORT)
-
-    @property
-    def is_choice_of_numbers(self) -> bool:
-        """One number or another, as a condition says."""
-        return self.kind == z3.Z3_OP_ITE and self.is_integer
-
-    def is_bits(self, width: int) -> bool:
-        """It is a bit-vector of this width."""
-        return bool(_SORT_KIND(self.context, self._sort) == z3.Z3_BV_SORT and self.width == width)
-
-    @property
-    def width(self) -> int:
-        """The bits of a bit-vector."""
-        return int(_WIDTH(self.context, self._sort))
-
-    @property
-    def sort(self) -> str:
-        """The sort, as SMT-LIB writes it. Raises `TypeError` for one that no variable has."""
-        return _sort(self.context, self._sort)
-
-    @property
+    @cached_property
     def signature(self) -> Sequence[str]:
-        """The sorts of the arguments of the function that is applied, and that of its value."""
-        context, declaration = self.context, self._declaration
-        count = _DOMAIN_SIZE(context, declaration)
-        sorts = [_DOMAIN(context, declaration, place) for place in range(count)]
-        return [_sort(context, sort) for sort in (*sorts, _RANGE(context, declaration))]
+        """The sorts of the arguments and of the value, as SMT-LIB writes them. Raises `TypeError`
+        for one that no variable has."""
+        context, identity = self._context, self.identity
+        count = _DOMAIN_SIZE(context, identity)
+        sorts = [_DOMAIN(context, identity, place) for place in range(count)]
+        return [_sort(context, sort) for sort in (*sorts, self.sort)]
+
+
+_NO_SYMBOLS = frozenset[Head]()
+
+
+class TermNode:
+    """One node of a term. Equal terms have the same node, so nodes are compared by identity.
+
+    `symbols` are the heads in the term that the language does not define. `has_numbers` says that
+    the term, or a part of it, is a whole number.
+    """
+
+    __slots__ = (
+        "__weakref__",
+        "_address",
+        "_within",
+        "children",
+        "has_numbers",
+        "head",
+        "kind",
+        "symbols",
+    )
+
+    def __init__(
+        self, address: int, head: Head, children: "tuple[TermNode, ...]", within: Term
+    ) -> None:
+        # z3 reuses the addresses of freed terms, so a node keeps a term that it is part of.
+        self._address, self._within = address, within
+        self.head, self.kind, self.children = head, head.kind, children
+        symbols = frozenset([head]) if head.is_symbol else _NO_SYMBOLS
+        has_numbers = head.is_integer
+        for child in children:
+            # Most nodes can share the set of a child.
+            if symbols <= child.symbols:
+                symbols = child.symbols
+            elif not child.symbols <= symbols:
+                symbols |= child.symbols
+            has_numbers = has_numbers or child.has_numbers
+        self.symbols: frozenset[Head] = symbols
+        self.has_numbers: bool = has_numbers
+
+    @staticmethod
+    def of(term: Term) -> "TermNode":
+        """Raises `TypeError` for quantifiers, and for what only stands in them."""
+        return _NODES.get(term.ast.value, _gone)() or _read(term)
+
+    @property
+    def term(self) -> Term:
+        """The node as an expression of z3."""
+        ast, context = z3.Ast.from_buffer(_HANDLE(self._address)), self._within.ctx
+        if self.head.sort_kind == z3.Z3_BOOL_SORT:
+            return z3.BoolRef(ast, context)
+        return z3.z3._to_expr_ref(ast, context)
 
     @property
     def number(self) -> int:
         """The value of a numeral."""
-        return int(_NUMERAL(*self))
+        return int(_NUMERAL(self._within.ctx.ref().value, self._address))
+
+    def is_bits(self, width: int) -> bool:
+        """It is a bit-vector of this width."""
+        return self.head.width == width
+
+    def parts(self, known: "Container[TermNode]") -> "Iterator[TermNode]":
+        """The nodes of the term that are not `known`, each after its children. The caller must make
+        each one known before it takes the next."""
+        stack = [] if self in known else [(self, iter(self.children))]
+        while stack:
+            for child in stack[-1][1]:
+                if child not in known:
+                    stack.append((child, iter(child.children)))
+                    break
+            else:
+                yield stack.pop()[0]
+
+
+# The twin of z3's own table of terms, by address. Nothing but speed depends on what is in it.
+_NODES: dict[int, ref[TermNode]] = {}
+_HEADS: dict[int, ref[Head]] = {}
+_KEPT = deque[TermNode](maxlen=_RECENT)
+
+
+def _gone() -> None:
+    """What a weak reference says of an object that was freed."""
+
+
+def _read(term: Term) -> TermNode:
+    """Reads the nodes that are not known, without recursion: terms may be thousands deep."""
+    context, known = term.ctx.ref().value, _NODES.get
+    address = term.ast.value
+    count, children = _count(context, address), list[TermNode]()
+    above: list[tuple[int, int, list[TermNode]]] = []
+    while True:
+        if len(children) < count:
+            below = _ARGUMENT(context, address, len(children))
+            child = known(below, _gone)()
+            if child is None:
+                above.append((address, count, children))
+                address, count, children = below, _count(context, below), []
+            else:
+                children.append(child)
+            continue
+        declaration = _DECLARATION(context, address)
+        head = _HEADS.get(declaration, _gone)()
+        if head is None:
+            head = Head(context, declaration, term)
+            _HEADS[declaration] = ref(head)
+        node = TermNode(address, head, tuple(children), term)
+        _NODES[address] = ref(node)
+        if not above:
+            _KEPT.append(node)
+            return node
+        address, count, children = above.pop()
+        children.append(node)
+
+
+def _count(context: int, address: int) -> int:
+    """The number of children."""
+    if not _IS_APPLICATION(context, address):
+        raise TypeError("the language does not have quantifiers")
+    count: int = _COUNT(context, address)
+    return count
 
 
 def _sort(context: int, sort: int) -> str:
@@ -160,65 +239,26 @@ def _text(said: bytes) -> str:
     return said.decode("utf-8")
 
 
+def identity(term: Term) -> int:
+    """Equal for equal terms, or functions, as long as one of them is alive. Reads nothing."""
+    address: int = term.ast.value
+    return address
+
+
+def have_one_sort(one: Term, other: Term) -> bool:
+    return TermNode.of(one).head.sort == TermNode.of(other).head.sort
+
+
+def symbols(*terms: Term) -> frozenset[Head]:
+    """The constants, functions and foreign operators in `terms`."""
+    return _NO_SYMBOLS.union(*[TermNode.of(term).symbols for term in terms])
+
+
 def constants(*terms: Term) -> frozenset[str]:
     """The names of the uninterpreted constants in `terms`."""
-    names = (named(node) for node, children in _parts(terms) if not children)
-    return frozenset().union(*names)
+    return frozenset([head.name for head in symbols(*terms) if head.is_constant])
 
 
 def functions(*terms: Term) -> frozenset[str]:
     """The names of the functions that are applied in `terms`, other than operators."""
-    return frozenset(
-        node.name
-        for node, children in _parts(terms)
-        if children and node.kind == z3.Z3_OP_UNINTERPRETED
-    )
-
-
-def _parts(terms: Iterable[Term]) -> Iterator[tuple[TermNode, Sequence[TermNode]]]:
-    """Each part of `terms` once, with its children."""
-    seen: set[int] = set()
-    stack = [TermNode.of(term) for term in terms]
-    while stack:
-        node = stack.pop()
-        identity = node.identity
-        if identity not in seen:
-            seen.add(identity)
-            children = node.children
-            stack.extend(children)
-            yield node, children
-
-
-def constants_of_each(terms: Sequence[Term]) -> Sequence[frozenset[str]]:
-    """The names of the uninterpreted constants in each of `terms`; what they share is read once."""
-    found: dict[int, frozenset[str]] = {}
-    roots = [(node.identity, node) for node in map(TermNode.of, terms)]
-    stack: list[tuple[int, TermNode | Sequence[int]]] = [*roots]
-    while stack:
-        identity, unread = stack.pop()
-        if not isinstance(unread, TermNode):
-            found[identity] = frozenset[str]().union(*(found[part] for part in unread))
-        elif identity not in found:
-            parts = [(part.identity, part) for part in unread.children]
-            if parts:
-                stack.append((identity, [part for part, _ in parts]))
-                stack += [part for part in parts if part[0] not in found]
-            else:
-                found[identity] = named(unread)
-    return [found[identity] for identity, _ in roots]
-
-
-def named(leaf: TermNode) -> frozenset[str]:
-    """The name of an uninterpreted constant; none for any other term without parts."""
-    return frozenset([leaf.name]) if is_constant(leaf) else frozenset()
-
-
-def is_constant(leaf: TermNode) -> bool:
-    """A term without parts that can be anything."""
-    return bool(leaf.kind == z3.Z3_OP_UNINTERPRETED)
-
-
-def is_numeral(leaf: TermNode) -> bool:
-    """A whole number, or one in bits."""
-    kind = leaf.kind
-    return bool(kind == z3.Z3_OP_BNUM or (kind == z3.Z3_OP_ANUM and leaf.is_integer))
+    return frozenset([head.name for head in symbols(*terms) if head.is_function])
