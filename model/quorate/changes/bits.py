@@ -21,6 +21,7 @@ from typing import Any
 
 import z3
 
+from quorate.system.connectives import choice, equal
 from quorate.system.definitions import Definition
 from quorate.system.replacing import replaced
 from quorate.system.terms import TermNode, identity
@@ -32,7 +33,7 @@ _COMPARED: Mapping[int, Callable[[Any, Any], Formula]] = {
     z3.Z3_OP_LT: z3.ULT,
     z3.Z3_OP_GE: z3.UGE,
     z3.Z3_OP_GT: z3.UGT,
-    z3.Z3_OP_EQ: lambda left, right: left == right,
+    z3.Z3_OP_EQ: equal,
     z3.Z3_OP_DISTINCT: lambda left, right: left != right,
 }
 
@@ -116,7 +117,7 @@ class Translation:
             case z3.Z3_OP_ITE:
                 parts = [self._formula(children[0])]
                 parts += [self._number(branch, width) for branch in children[1:]]
-                return InBits(z3.If(*(part.formula for part in parts)), together(parts))
+                return InBits(choice(*(part.formula for part in parts)), together(parts))
             case z3.Z3_OP_UNINTERPRETED if children:
                 (argument,) = children
                 if argument.head.is_integer:
@@ -135,7 +136,7 @@ class Translation:
                 condition, *branches = argument.children
                 values = [self._value(function, branch) for branch in branches]
                 parts = [self._formula(condition), *values]
-                known = InBits(z3.If(*(part.formula for part in parts)), together(parts))
+                known = InBits(choice(*(part.formula for part in parts)), together(parts))
             else:
                 said = self._formula(argument)
                 # A number, not a name, because even a "fresh" constant of z3 could occur in a

@@ -28,6 +28,7 @@ from operator import and_, or_
 import z3
 
 from quorate.changes.uniform import uniform, whole
+from quorate.system.connectives import all_of, choice, negated
 from quorate.system.replacing import replaced
 from quorate.system.terms import TermNode, constants
 from quorate.system.variables import Formula, Term
@@ -125,8 +126,8 @@ class AmongFew:
 
     def _of_truths(self, formulas: Sequence[Formula]) -> Sequence[Formula]:
         """The formulas with a Boolean instead of everything that they say about sets."""
-        pairs = [(node.term, z3.Not(differ)) for node, differ in self._differ.items()]
-        return list(replaced(z3.And(*formulas), pairs).children())
+        pairs = [(node.term, negated(differ)) for node, differ in self._differ.items()]
+        return list(replaced(all_of(formulas), pairs).children())
 
     def _compared(self) -> Iterator[Formula]:
         """Two sets are equal, or differ in the selected member. Only the cases that matter are
@@ -136,7 +137,7 @@ class AmongFew:
             yield z3.Or(self._differ[node], one == other)
         for place, node in enumerate(self._found.apart, self._special):
             one, other = map(self._set, node.children)
-            yield z3.Or(z3.Not(self._differ[node]), self.differ(one, other, place))
+            yield z3.Or(negated(self._differ[node]), self.differ(one, other, place))
 
     def _special_members(self) -> Iterator[Formula]:
         """The lowest member of a set is in it, at its own place. It is also at another special
@@ -147,7 +148,7 @@ class AmongFew:
             yield lowest & ~self._among_special(members) == 0
             yield z3.Or(members == 0, _has(lowest, place))
             for some in sets:
-                yield lowest & z3.If(_has(some, place), ~some, some) == 0
+                yield lowest & choice(_has(some, place), ~some, some) == 0
 
     def _set(self, node: TermNode) -> Term:
         if node not in self._said:
@@ -168,7 +169,7 @@ class AmongFew:
                 return reduce(or_, map(self._set, children))
             case z3.Z3_OP_ITE:
                 condition, *branches = children
-                return z3.If(self._conditions[condition], *map(self._set, branches))
+                return choice(self._conditions[condition], *map(self._set, branches))
             case z3.Z3_OP_BNUM if node.number in (0, (1 << self._found.width) - 1):
                 return z3.BitVecVal(-(node.number & 1), self._size, self._context)
             case z3.Z3_OP_UNINTERPRETED if not children:

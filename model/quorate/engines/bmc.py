@@ -107,32 +107,31 @@ class _Search(Unrolling):
         operator come first: they need a reason, and so exclude most. Each action is given few
         conflicts at first, and ten times as many in the next round, because the time that a SAT
         solver needs to find a run varies widely."""
-        last = at(self._chosen.decl().name(), self.depth - 1, self._chosen)
+        last = at(self._chosen, self.depth - 1)
         left = sorted(
             range(len(self.system.actions)),
             key=lambda number: self.system.actions[number].kind is not ActionKind.OPERATOR,
         )
         conflicts = _FEW_CONFLICTS
         while left and remaining_seconds() > 0:
-            self.solver.set("max_conflicts", conflicts)
+            self.solver.limit_conflicts(conflicts)
             for number in tuple(left):
                 answer = self._check([self._asked, last == number], remaining_seconds)
                 if answer == z3.sat:
-                    self.solver.set("max_conflicts", _ALL_CONFLICTS)
+                    self.solver.limit_conflicts(_ALL_CONFLICTS)
                     return answer
                 if answer == z3.unsat:
                     left.remove(number)
                     self.solver.add(z3.Implies(self._asked, last != number))
             conflicts = min(10 * conflicts, _ALL_CONFLICTS)
-        self.solver.set("max_conflicts", _ALL_CONFLICTS)
+        self.solver.limit_conflicts(_ALL_CONFLICTS)
         return z3.unknown if left else z3.unsat
 
     def _check(self, formulas: Sequence[Formula], remaining_seconds: Remaining) -> Any:
         kept: Sequence[Formula] = ()
         while True:
-            self.solver.set("timeout", max(1, int(remaining_seconds() * 1000)))
-            answer = self.solver.check(*formulas, *kept)
-            if answer == z3.sat:
+            answer = self.solver.check([*formulas, *kept], remaining_seconds())
+            if answer == z3.sat and any(self._loose.values()):
                 model = self.solver.model()
                 depth = self._goes_wrong(model)
                 if depth is None:
@@ -140,7 +139,7 @@ class _Search(Unrolling):
                 self._define_more(model, depth)
                 # The chosen sets determine the numbers, and most sets will do.
                 kept = self._chosen_sets(model, depth)
-            elif kept:
+            elif kept and answer != z3.sat:
                 kept = ()
             else:
                 return answer
@@ -149,16 +148,12 @@ class _Search(Unrolling):
         """Defines the numbers at a depth whose values in the model are wrong. Raises `TypeError` if
         all are right although the model is no run."""
         loose = self._loose[depth]
-        used = {application.number.get_id() for application in self._used(depth, model)}
-        wrong = [
-            application
-            for identity, application in loose.items()
-            if identity in used and not self._is_right(application, depth, model)
-        ]
+        used = set(self._used(depth, model))
+        wrong = [one for one in loose if one in used and not self._is_right(one, depth, model)]
         if not wrong:
             raise TypeError("a run that was found is none, and no number is wrong in it")
         for application in wrong:
-            del loose[application.number.get_id()]
+            loose.remove(application)
             self.solver.add(self._at_depth(self._defined(application), depth))
 
     def _chosen_sets(self, model: Any, last: int) -> Sequence[Formula]:
@@ -167,15 +162,13 @@ class _Search(Unrolling):
         for depth in range(min(last + 1, self.depth)):
             for variable in self._action(depth, model).inputs:
                 if isinstance(variable.sort, Bits):
-                    term = at(variable.name, depth, variable.term)
+                    term = at(variable.term, depth)
                     kept.append(term == value(model, term))
         return kept
 
     def _goes_wrong(self, model: Any) -> int | None:
         """The first depth at which the run in the model differs from what the system does; None if
         the run is right and breaks the claim."""
-        if not any(self._loose.values()):
-            return None
         trace = self._trace(model)
         if self._interpreter.not_initial(trace.initial) is not None:
             return 0
@@ -214,7 +207,7 @@ class _Search(Unrolling):
             model = self._without_operator(model, fixed, remaining_seconds)
             model = self._fewest_faults(model, fixed, remaining_seconds)
             return self._trace(self._first_of_all(model, fixed, remaining_seconds))
-        self.solver.set("max_conflicts", _SOON)
+        self.solver.limit_conflicts(_SOON)
         try:
             model = self._without_operator(model, fixed, remaining_seconds)
             model = self._fewest_faults(model, fixed, remaining_seconds)
@@ -222,11 +215,11 @@ class _Search(Unrolling):
         except TypeError:
             return self._trace(model)
         finally:
-            self.solver.set("max_conflicts", _ALL_CONFLICTS)
+            self.solver.limit_conflicts(_ALL_CONFLICTS)
         return self._trace(model)
 
     def _chosen_at(self, depth: int) -> Term:
-        return at(self._chosen.decl().name(), depth, self._chosen)
+        return at(self._chosen, depth)
 
     def _numbers_of(self, kind: ActionKind) -> list[int]:
         """The actions of a kind."""
@@ -270,7 +263,7 @@ class _Search(Unrolling):
         for depth in range(self.depth):
             for variable in self._action(depth, model).inputs:
                 if isinstance(variable.sort, Bits | Single):
-                    term = at(variable.name, depth, variable.term)
+                    term = at(variable.term, depth)
                     model = self._plainest(model, term, fixed, remaining_seconds)
         return model
 
@@ -291,12 +284,12 @@ class _Search(Unrolling):
         """The first model, in the order of the system, that agrees with `fixed`."""
         for variable in self.system.variables:
             if isinstance(variable.sort, Single):
-                first = at(variable.name, 0, variable.term)
+                first = at(variable.term, 0)
                 model = self._least(model, first, fixed, remaining_seconds)
         for depth in range(self.depth):
             model = self._least(model, self._chosen_at(depth), fixed, remaining_seconds)
             for variable in self._action(depth, model).inputs:
-                term = at(variable.name, depth, variable.term)
+                term = at(variable.term, depth)
                 if isinstance(variable.sort, Bits):
                     model = self._plainest(model, term, fixed, remaining_seconds)
                 model = self._least(model, term, fixed, remaining_seconds)

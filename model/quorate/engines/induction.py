@@ -17,6 +17,7 @@ import z3
 from quorate.changes.parts import in_parts
 from quorate.engines.contract import Remaining
 from quorate.system import Action, Always, Formula, Lemma, Proved, System, Unknown, expanded
+from quorate.system.connectives import all_of, negated
 from quorate.system.steps import after
 from quorate.values import dataclass
 
@@ -101,11 +102,11 @@ def _implied(
 ) -> bool:
     """Whether the lemmas imply the property, with defined functions left uninterpreted."""
     solver = _solver(remaining_seconds())
-    solver.add(*(lemma.formula for lemma in known))
-    solver.add(*(instance.formula for instance in claim.instances))
+    solver.add(all_of(lemma.formula for lemma in known))
+    solver.add(all_of(instance.formula for instance in claim.instances))
     for part in in_parts(claim.formula, _AT_ONCE):
         _limit(solver, remaining_seconds())
-        if not _contradicts(solver, z3.Not(part)):
+        if not _contradicts(solver, negated(part)):
             return False
     return True
 
@@ -114,14 +115,14 @@ def _initially(
     system: System, offered: Sequence[Lemma], remaining_seconds: Remaining
 ) -> list[Lemma]:
     solver = _solver(remaining_seconds())
-    solver.add(*(expanded(system.definitions, part) for part in system.full_initial))
+    solver.add(all_of(expanded(system.definitions, part) for part in system.full_initial))
     formulas = [expanded(system.definitions, lemma.formula) for lemma in offered]
-    if _contradicts(solver, z3.Not(z3.And(*formulas))):
+    if _contradicts(solver, negated(all_of(formulas))):
         return list(offered)
     return [
         lemma
         for lemma, formula in zip(offered, formulas, strict=True)
-        if _contradicts(solver, z3.Not(formula))
+        if _contradicts(solver, negated(formula))
     ]
 
 
@@ -152,14 +153,14 @@ class _Step:
             *(self.action.reads_after(lemma.reads) for lemma in candidates),
         )
         solver = _solver(remaining_seconds())
-        solver.add(*before)
-        solver.add(*(self._meant(kept, part) for part in self.action.guard_about(known)))
+        solver.add(all_of(before))
+        solver.add(all_of(self._meant(kept, part) for part in self.action.guard_about(known)))
         instances = self.action.instances_about(known)
-        solver.add(*(self._meant(kept, instance.formula) for instance in instances))
+        solver.add(all_of(self._meant(kept, instance.formula) for instance in instances))
         lost: list[Lemma] = []
         while left:
             solver.push()
-            solver.add(z3.Not(z3.And(*left.values())))
+            solver.add(negated(all_of(left.values())))
             answer = solver.check()
             broken = _broken(solver, left) if answer == z3.sat else []
             solver.pop()
@@ -167,7 +168,7 @@ class _Step:
                 return lost
             if not broken:
                 broken = [
-                    lemma for lemma, then in left.items() if not _contradicts(solver, z3.Not(then))
+                    lemma for lemma, then in left.items() if not _contradicts(solver, negated(then))
                 ]
                 return [*lost, *broken]
             lost += broken

@@ -2,13 +2,14 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import field
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Any
 
 import z3
 
 from quorate.changes.bits import Application, InBits
 from quorate.engines.finite import Numbers
+from quorate.engines.isolated import IsolatedSolver
 from quorate.system import (
     Action,
     Always,
@@ -20,24 +21,16 @@ from quorate.system import (
     Trace,
     Value,
 )
+from quorate.system.connectives import all_of, any_of, choice, equal, negated
 from quorate.system.given import given_values
 from quorate.system.replacing import replaced
+from quorate.system.terms import TermNode
 from quorate.system.variables import concrete
 from quorate.values import dataclass
 
 SMALL = 400
 """For states with at most this number of bits, the simplest run is searched, and no question is
 split."""
-
-_MANY_CONFLICTS = 10_000
-"""When the SAT solver begins to simplify its clauses. Most is settled before that pays."""
-
-
-def _finite_solver() -> Any:
-    """All is bits, which z3's solver for finite domains hands to a SAT solver."""
-    solver = z3.SolverFor("QF_FD")
-    solver.set("simplify.delay", _MANY_CONFLICTS)
-    return solver
 
 
 @dataclass
@@ -48,10 +41,12 @@ class Unrolling:
     system: System
     claim: Always
     known: Sequence[Lemma]
-    solver: Any = field(default_factory=_finite_solver)
+    solver: IsolatedSolver = field(default_factory=IsolatedSolver)
     depth: int = 0
-    _met: set[tuple[int, int]] = field(default_factory=set)
-    _loose: dict[int, dict[int, Application]] = field(default_factory=dict)
+    _loose: dict[int, list[Application]] = field(default_factory=dict)
+    """For each depth, the numbers that are not defined yet."""
+    _numbered: dict[int, dict[Application, Term]] = field(default_factory=dict)
+    """For each depth, the constant of each number that occurs there."""
     _given: dict[str, Term] = field(default_factory=dict)
     """Known initial values. Inserting them into the first step of a large system removes most of it
     before a solver reads it."""
@@ -81,11 +76,12 @@ class Unrolling:
         said: list[Formula] = []
         for action in actions:
             taken = chosen == self._number_of[action.name]
-            said += [z3.Implies(taken, part) for part in action.full_guard]
+            other = negated(taken)
+            said += [any_of((other, part)) for part in action.full_guard]
             said += [instance.formula for instance in action.instances]
             for name, term in action.updates.items():
-                results[name] = z3.If(taken, term, results[name])
-        said += [v.next == results[v.name] for v in self.system.variables]
+                results[name] = choice(taken, term, results[name])
+        said += [equal(v.next, results[v.name]) for v in self.system.variables]
         said.append(z3.Or(*(chosen == self._number_of[action.name] for action in actions)))
         return self._in_bits(said)
 
@@ -126,33 +122,25 @@ class Unrolling:
     def _say(self, said: InBits, depth: int) -> None:
         """Adds what is said, of `depth`. The numbers in it are defined at once in a small system,
         in which that costs little and each run has to be the simplest one."""
-        loose, new = self._loose.setdefault(depth, {}), list[Formula]()
-        for application in said.applications:
-            identity = application.number.get_id()
-            if (depth, identity) not in self._met:
-                self._met.add((depth, identity))
-                if self.is_small:
-                    new.append(self._defined(application))
-                else:
-                    loose[identity] = application
-        self.solver.add(self._at_depth(z3.And(said.formula, *new), depth))
+        numbered = self._numbered.setdefault(depth, {})
+        new = [application for application in said.applications if application not in numbered]
+        for one in new:
+            numbered[one] = z3.BitVec(f"{self._number}{len(numbered)}@{depth}", width(one.number))
+        self._loose.setdefault(depth, []).extend(() if self.is_small else new)
+        defined = map(self._defined, new) if self.is_small else ()
+        self.solver.add(self._at_depth(all_of([said.formula, *defined]), depth))
 
     def _defined(self, application: Application) -> Formula:
-        return application.number == self._numbers.meaning(application)
+        return equal(application.number, self._numbers.meaning(application))
 
     def _at_depth(self, formula: Formula, depth: int) -> Formula:
         """`formula` at `depth`. The state is renamed with its own depth, the next state with the
         following one, and everything else with that of the step."""
         given = self._given if depth == 0 else {}
-        names = ((term, term.decl().name()) for term in self._own)
-        pairs = [(term, given.get(name, at(name, depth, term))) for term, name in names]
-        pairs += [
-            (term, at(f"{self._number}{place}", depth, term))
-            for place, term in enumerate(self._numbers.constants)
-        ]
-        pairs += [(v.next, at(v.name, depth + 1, v.term)) for v in self.system.variables]
-        said = replaced(formula, pairs)
-        return z3.simplify(said) if given else said
+        pairs = [(term, given.get(name, at(term, depth))) for name, term in self._own]
+        pairs += [(one.number, there) for one, there in self._numbered[depth].items()]
+        pairs += [(v.next, at(v.term, depth + 1)) for v in self.system.variables]
+        return replaced(formula, pairs)
 
     def _given_at_first(self) -> Iterator[tuple[str, Term]]:
         for name, value in given_values(self.system.full_initial).items():
@@ -161,16 +149,13 @@ class Unrolling:
             yield name, z3.BitVecVal(value, term.size()) if is_set else z3.BoolVal(bool(value))
 
     @cached_property
-    def _own(self) -> list[Term]:
-        # Actions share inputs with the same name and sort, since a name may be used for different
-        # sets.
-        inputs = {
-            (v.name, v.term.sort().sexpr()): v.term
-            for action in self.system.actions
-            for v in action.inputs
-        }
-        states = [variable.term for variable in self.system.variables]
-        return [*states, *inputs.values(), self._chosen, self._breaking]
+    def _own(self) -> list[tuple[str, Term]]:
+        """The constants of a step but for the next state, with their names. Actions share inputs
+        with the same name and sort."""
+        inputs = (variable for action in self.system.actions for variable in action.inputs)
+        terms = [variable.term for variable in (*self.system.variables, *inputs)]
+        nodes = {TermNode.of(term): term for term in (*terms, self._chosen, self._breaking)}
+        return [(node.head.name, term) for node, term in nodes.items()]
 
     def deepen(self, only: str | None = None) -> None:
         """One more step, by any action, or by the one that is named."""
@@ -194,7 +179,7 @@ class Unrolling:
         return bool(z3.is_true(model.eval(defined, model_completion=True)))
 
     def _action(self, depth: int, model: Any) -> Action:
-        chosen = at(self._chosen.decl().name(), depth, self._chosen)
+        chosen = at(self._chosen, depth)
         return self.system.actions[int(value(model, chosen))]
 
     @cached_property
@@ -204,7 +189,7 @@ class Unrolling:
 
     @property
     def _asked(self) -> Formula:
-        return at(self._breaking.decl().name(), self.depth, self._breaking)
+        return at(self._breaking, self.depth)
 
     def trace(self) -> Trace:
         """The run that the last answer found."""
@@ -212,7 +197,7 @@ class Unrolling:
 
     def _trace(self, model: Any) -> Trace:
         def read(term: Term, depth: int) -> Value:
-            return value(model, at(term.decl().name(), depth, term))
+            return value(model, at(term, depth))
 
         steps = []
         for depth in range(self.depth):
@@ -225,11 +210,17 @@ class Unrolling:
 
 
 def width(term: Term) -> int:
-    return int(term.size()) if z3.is_bv(term) else 1
+    return TermNode.of(term).head.width or 1
 
 
-def at(name: str, depth: int, like: Term) -> Term:
-    return z3.Const(f"{name}@{depth}", like.sort())
+def at(constant: Term, depth: int) -> Term:
+    """The constant that stands for `constant` at a depth."""
+    return _at(TermNode.of(constant), depth)
+
+
+@lru_cache(maxsize=16_384)
+def _at(constant: TermNode, depth: int) -> Term:
+    return z3.Const(f"{constant.head.name}@{depth}", constant.term.sort())
 
 
 def value(model: Any, term: Term) -> Value:

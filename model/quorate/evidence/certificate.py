@@ -10,8 +10,6 @@ them.
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 
-import z3
-
 from quorate.changes.opaque import opaque
 from quorate.errors import EvidenceError
 from quorate.evidence.obligation import Exemption, Obligation, Role
@@ -27,6 +25,7 @@ from quorate.system import (
     Theorem,
     expanded,
 )
+from quorate.system.connectives import all_of, negated
 from quorate.system.steps import after, of_step
 
 
@@ -48,11 +47,11 @@ def stage_obligations(system: System, leaned_on: Sequence[Lemma]) -> Iterator[Ob
     own = tuple(lemma.formula for lemma in leaned_on if lemma.stage == stage)
     reads = _reads(lemma for lemma in leaned_on if lemma.stage == stage)
     definitions = system.definitions
-    whole = z3.And(*own)
+    whole = all_of(own)
     yield Obligation(
         Role.INITIATION,
         f"initiation of stage {stage}",
-        tuple(expanded(definitions, part) for part in (*system.full_initial, z3.Not(whole))),
+        tuple(expanded(definitions, part) for part in (*system.full_initial, negated(whole))),
         written_out=True,
     )
     if any(lemma.written_out for lemma in leaned_on if lemma.stage == stage):
@@ -101,7 +100,7 @@ def claim_obligations(
     """The invariant implies the property."""
     lemmas = tuple(lemma.formula for lemma in invariant)
     if any(lemma.written_out for lemma in invariant):
-        told = (*lemmas, z3.Not(claim.formula))
+        told = (*lemmas, negated(claim.formula))
         meant = tuple(expanded(system.definitions, formula) for formula in told)
         yield Obligation(Role.IMPLICATION, "implication", meant, written_out=True)
         return
@@ -110,7 +109,7 @@ def claim_obligations(
     yield Obligation(
         Role.IMPLICATION,
         "implication",
-        (*lemmas, *instances, z3.Not(claim.formula)),
+        (*lemmas, *instances, negated(claim.formula)),
         theorem_names(claim.instances),
     )
 
@@ -137,7 +136,7 @@ def _each_step_seen_through(
     system: System, action: Action, invariant: Sequence[Lemma], then: Formula
 ) -> Obligation:
     """The same with what defined functions mean."""
-    told = (*(lemma.formula for lemma in invariant), *action.full_guard, z3.Not(then))
+    told = (*(lemma.formula for lemma in invariant), *action.full_guard, negated(then))
     return Obligation(
         Role.EACH_STEP,
         f"each step of {action.name}",
@@ -160,7 +159,7 @@ def kept(  # noqa: PLR0917 - the parts of a step, in their order
     return Obligation(
         role,
         name,
-        (*before, *action.full_guard, *told, z3.Not(then)),
+        (*before, *action.full_guard, *told, negated(then)),
         theorem_names((*instances, *action.instances)),
     )
 
@@ -185,7 +184,7 @@ def theorem_obligations(
 @lru_cache(maxsize=256)
 def _theorem_obligation(definitions: tuple[Definition, ...], theorem: Theorem) -> Obligation:
     """Cached, since all claims about a system use the same theorems."""
-    refuted = z3.Not(expanded(definitions, theorem.statement))
+    refuted = negated(expanded(definitions, theorem.statement))
     return Obligation(
         Role.THEOREM,
         f"theorem: {theorem.name}",
@@ -207,7 +206,7 @@ def _consecution(
     return Obligation(
         Role.CONSECUTION,
         f"consecution of stage {stage} by {action.name}",
-        (*before, *action.guard_about(known), *_formulas(instances), z3.Not(z3.And(*kept))),
+        (*before, *action.guard_about(known), *_formulas(instances), negated(all_of(kept))),
         theorem_names(instances),
     )
 
@@ -227,7 +226,7 @@ def _seen_through(
     """The same with what defined functions mean."""
     before = (lemma.formula for lemma in leaned_on)
     kept = _kept(system, action, leaned_on, stage)
-    told = (*before, *action.full_guard, z3.Not(z3.And(*kept)))
+    told = (*before, *action.full_guard, negated(all_of(kept)))
     return Obligation(
         Role.CONSECUTION,
         f"consecution of stage {stage} by {action.name}",

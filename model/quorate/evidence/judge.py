@@ -14,13 +14,14 @@ from typing import Any
 
 import z3
 
-from quorate.changes.bits import Application, InBits, Translation
+from quorate.changes.bits import Application, InBits, Translation, together
 from quorate.changes.few import AmongFew
 from quorate.changes.parts import in_parts
 from quorate.errors import EvidenceError
 from quorate.evidence.met import Met
 from quorate.evidence.obligation import Obligation, Role
 from quorate.system import Bits, Definition, Formula, Term
+from quorate.system.connectives import all_of, any_of, equal, negated
 from quorate.values import dataclass
 
 _SHARE = 0.1
@@ -49,9 +50,10 @@ class Judge:
     definitions: Sequence[Definition]
     met: Met = field(default_factory=Met, compare=False, repr=False)
     """Obligations that were already met; several judges may share them."""
-    _same: dict[tuple[int, int], Formula] = field(default_factory=dict, compare=False, repr=False)
-    """Facts about two applications, by the identities of their numbers. Most steps have the same
-    ones."""
+    _same: dict[tuple[Application, Application], Formula] = field(
+        default_factory=dict, compare=False, repr=False
+    )
+    """Facts about two applications. Most steps have the same ones."""
 
     def check(
         self, obligations: Iterable[Obligation], remaining_seconds: Callable[[], float]
@@ -83,16 +85,14 @@ class Judge:
             return z3.unknown
         answer = self._asked_in_bits(said, obligation.role, remaining_seconds)
         pairs = zip(said, obligation.formulas, strict=True)
-        is_as_written = all(one.formula.eq(formula) for one, formula in pairs)
+        is_as_written = all(one.formula is formula for one, formula in pairs)
         return answer if answer == z3.unsat or is_as_written else z3.unknown
 
     def _asked_in_bits(
         self, said: Sequence[InBits], role: Role, remaining_seconds: Callable[[], float]
     ) -> Any:
         formulas = [one.formula for one in said]
-        applications = tuple(
-            {a.number.get_id(): a for one in said for a in one.applications}.values()
-        )
+        applications = together(said)
         seconds = _SHARE * remaining_seconds()
         if self._contradict_among_few(formulas, applications, seconds):
             return z3.unsat
@@ -142,10 +142,10 @@ class Judge:
         """The same function of the same argument is the same."""
         for one, other in combinations(applications, 2):
             if one.definition is other.definition:
-                pair = one.number.get_id(), other.number.get_id()
+                pair = one, other
                 if pair not in self._same:
-                    differ = one.argument != other.argument
-                    self._same[pair] = z3.Or(differ, one.number == other.number)
+                    differ = negated(equal(one.argument, other.argument))
+                    self._same[pair] = any_of((differ, equal(one.number, other.number)))
                 yield self._same[pair]
 
     @cached_property
@@ -191,5 +191,5 @@ def _blasted(role: Role) -> Any:
 
 def _ask(solver: Any, formulas: Iterable[Formula], seconds: float) -> Any:
     solver.set("timeout", max(1, int(seconds * 1000)))
-    solver.add(*formulas)
+    solver.add(all_of(formulas))
     return solver.check()

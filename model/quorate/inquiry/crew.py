@@ -1,4 +1,4 @@
-"""Answers questions on all cores, with a separate process for each batch of questions.
+"""Answers questions on all cores, in processes that take one batch after the other.
 
 A solver may crash, or ignore its time limit. Then the answer is Unknown with the reason, in the
 time that was given, and another process answers the remaining questions of the batch.
@@ -15,6 +15,9 @@ from quorate.inquiry.source import GivenQuestions
 from quorate.inquiry.worker import PORTFOLIO, Batch, Worker
 from quorate.system import Unknown
 from quorate.values import dataclass
+
+LIFETIME = 60.0
+"""Seconds after which a process is given no further batch."""
 
 
 @dataclass(frozen=True)
@@ -44,10 +47,6 @@ def _findings(
     try:
         yield from crew.start()
         meanwhile()
-        if crew.waiting and crew.way.inherits:
-            # Later processes are forked from this one, and then have the engines already.
-            for name in ("bmc", "explicit"):
-                import_module(f"quorate.engines.{name}")
         while crew.working:
             watch([worker.question for worker in crew.working])
             yield from crew.step()
@@ -103,9 +102,9 @@ class _Crew:
         )
 
     def _next(self, worker: Worker) -> None:
-        """If processes are cheap, each batch gets a new one, so that nothing that z3 keeps in
-        memory accumulates."""
-        if self.waiting and not worker.is_lost and not self.way.inherits:
+        """A process goes on with the next batch, since similar systems share most of their terms
+        and obligations. An old one is replaced, so that what it remembers does not pile up."""
+        if self.waiting and not worker.is_lost and monotonic() - worker.born < LIFETIME:
             worker.ask(self.waiting.pop())
             return
         worker.stop()

@@ -111,6 +111,7 @@ class Worker:
     questions: Sequence[Question]
     batch: Batch
     seconds: float
+    born: float
     since: float
     deadline: float
     answered: int = 0
@@ -132,7 +133,7 @@ class Worker:
         """Raises what `started` does."""
         process, pipe = started(way, serve, source, seconds, certify)
         now = monotonic()
-        return cls(process, pipe, questions, batch, seconds, now, now + START)
+        return cls(process, pipe, questions, batch, seconds, now, now, now + START)
 
     @property
     def is_done(self) -> bool:

@@ -7,14 +7,15 @@ import z3
 from quorate.system.actions import Action
 from quorate.system.replacing import replaced
 from quorate.system.systems import System
+from quorate.system.terms import constants
 from quorate.system.variables import Formula, Term
 
 
 def after(system: System, action: Action, formula: Formula) -> Formula:
     """`formula`, which is about a state, for the state after `action`. The result uses the state
     before it and the inputs, and needs no next-state variables and no frame axioms."""
-    updates = action.updates.items()
-    return replaced(formula, ((system.variable[name].term, term) for name, term in updates))
+    changed = constants(formula) & action.updates.keys()
+    return replaced(formula, [(system.variable[x].term, action.updates[x]) for x in changed])
 
 
 def of_step(system: System, action: Action, formula: Formula) -> Formula:
