@@ -12,7 +12,7 @@ from quorate.artifacts.writer import Written
 from quorate.drawing.grammar import number_of
 from quorate.drawing.layout import svg
 from quorate.drawing.names import escaped
-from quorate.explaining.because import account_of
+from quorate.explaining.because import account_of, explained
 from quorate.inquiry.finding import Finding
 from quorate.inquiry.line import trace_line
 from quorate.telling.archive import Families
@@ -52,7 +52,7 @@ def write_gallery(
     before = _LINK.findall(_text(page)) if page.is_file() else []
     unfolded = Folded(findings).unfolded
     refuted = [finding for finding in unfolded if finding.counterexample is not None]
-    chosen = refuted if every else best(refuted)
+    chosen = list(explained(refuted if every else best(refuted)))
     # The files that are kept must not depend on the installed Graphviz.
     pictures = Pictures(gallery.path, gallery.called, partial(svg, embedded=True))
     for picture in pictures.write(chosen):

@@ -1,9 +1,9 @@
 """Simplifies formulas that treat all members of sets alike.
 
 Everything that depends on a particular member, or on the number of members, is left open. A set
-with given members becomes any set, and "the number of members is odd" becomes any truth value. So
-satisfiable formulas stay satisfiable. The rest is simplified, so that most equal sets become the
-same term.
+with given members becomes any set; "the number of members is odd" and "the third node is a member"
+become any truth value. So satisfiable formulas stay satisfiable. The rest is simplified, so that
+most equal sets become the same term.
 """
 
 from collections.abc import Iterator, Sequence
@@ -59,7 +59,7 @@ def _left_open(width: int, terms: Sequence[Term]) -> Iterator[tuple[Term, Term]]
     context = terms[0].ctx
     members = z3.BitVecSort(width, context)
     without_lowest = z3.Function(_WITHOUT_LOWEST, members, members)
-    taken, odd, given = constants(*terms), list[Formula](), list[Term]()
+    taken, truths, given = constants(*terms), list[Formula](), list[Term]()
     seen, stack = set[TermNode](), [TermNode.of(term) for term in terms]
     while stack:
         node = stack.pop()
@@ -67,8 +67,8 @@ def _left_open(width: int, terms: Sequence[Term]) -> Iterator[tuple[Term, Term]]
             continue
         seen.add(node)
         kind, children = node.kind, node.children
-        if kind == z3.Z3_OP_XOR:
-            odd.append(node.term)
+        if kind == z3.Z3_OP_XOR or _is_about_one_member(node, width):
+            truths.append(node.term)
         elif not children:
             is_set = kind == z3.Z3_OP_BNUM and node.is_bits(width)
             if is_set and 0 < node.number < 2**width - 1:
@@ -79,10 +79,18 @@ def _left_open(width: int, terms: Sequence[Term]) -> Iterator[tuple[Term, Term]]
         else:
             stack.extend(children)
     names = (name for name in map("any {}".format, count()) if name not in taken)
-    for truth, name in zip(odd, names, strict=False):
+    for truth, name in zip(truths, names, strict=False):
         yield truth, z3.Bool(name, context)
     for term, name in zip(given, names, strict=False):
         yield term, z3.Const(name, members)
+
+
+def _is_about_one_member(node: TermNode, width: int) -> bool:
+    """It compares a bit of a set."""
+    return node.kind == z3.Z3_OP_EQ and any(
+        side.kind == z3.Z3_OP_EXTRACT and side.is_bits(1) and side.children[0].is_bits(width)
+        for side in node.children
+    )
 
 
 def _shortened(kind: int, children: Sequence[TermNode]) -> TermNode | None:

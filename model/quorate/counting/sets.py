@@ -6,12 +6,14 @@ witness.
 """
 
 from collections.abc import Iterable, Sequence
-from functools import cached_property, reduce
+from functools import cached_property, lru_cache, reduce
 from typing import TypeAlias
 
 import z3
 
 from quorate.system import Formula, Term
+from quorate.system.connectives import any_of, choice, equal, unequal
+from quorate.system.terms import TermNode
 from quorate.values import dataclass
 
 Members: TypeAlias = Term
@@ -37,9 +39,15 @@ class NodeSets:
         bits = sum(1 << self.names.index(name) for name in set(chosen))
         return z3.BitVecVal(bits, len(self.names))
 
+    def has_any(self, members: Members, chosen: Iterable[str]) -> Formula:
+        """One of the named nodes is in `members`. A solver reads only their bits, whereas it reads
+        all of a comparison with a set."""
+        found = [has(members, self.names.index(name)) for name in chosen]
+        return any_of(found) if found else z3.BoolVal(False)
+
     def where(self, condition: Formula, members: Members) -> Members:
         """`members` if the condition holds, else the empty set."""
-        return z3.If(condition, members, self.nothing)
+        return choice(condition, members, self.nothing)
 
     def picked(self, node: Members, per_node: Sequence[Members]) -> Members:
         """The union of those sets in `per_node` that belong to a node in `node`."""
@@ -50,37 +58,52 @@ class NodeSets:
 
 
 def has(members: Members, index: int) -> Formula:
-    return z3.Extract(index, index, members) == 1
+    return _has(TermNode.of(members), index)
+
+
+@lru_cache(maxsize=16_384)
+def _has(members: TermNode, index: int) -> Formula:
+    """Cached, since most rules and theorems ask this of the same few sets."""
+    return equal(z3.Extract(index, index, members.term), _literal(1, 1))
+
+
+@lru_cache(maxsize=256)
+def _literal(bits: int, width: int) -> Members:
+    return z3.BitVecVal(bits, width)
+
+
+def _nothing_like(members: Members) -> Members:
+    return _literal(0, TermNode.of(members).head.width)
 
 
 def empty(members: Members) -> Formula:
-    return members == 0
+    return equal(members, _nothing_like(members))
 
 
 def some(members: Members) -> Formula:
-    return members != 0
+    return unequal(members, _nothing_like(members))
 
 
 def subset(left: Members, right: Members) -> Formula:
-    return left & ~right == 0
+    return empty(left & ~right)
 
 
 def meets(left: Members, right: Members) -> Formula:
     """The sets have a node in common."""
-    return left & right != 0
+    return some(left & right)
 
 
 def disjoint(left: Members, right: Members) -> Formula:
-    return left & right == 0
+    return empty(left & right)
 
 
 def one(members: Members) -> Formula:
     """The set has exactly one node. requires: it has at most one."""
-    return members != 0
+    return some(members)
 
 
 def at_most_one(members: Members) -> Formula:
-    return members & (members - 1) == 0
+    return empty(members & (members - 1))
 
 
 def lowest(members: Members) -> Members:

@@ -19,6 +19,7 @@ import z3
 from quorate.engines.contract import Remaining
 from quorate.engines.unrolling import Unrolling, at, value, width
 from quorate.system import (
+    Action,
     ActionKind,
     Always,
     Bits,
@@ -36,6 +37,7 @@ from quorate.system import (
 )
 from quorate.system.evaluate import evaluator
 from quorate.system.interpreter import Interpreter
+from quorate.system.terms import constants
 from quorate.values import dataclass
 
 ENGINE = "bmc"
@@ -90,6 +92,8 @@ def follow(
 class _Search(Unrolling):
     """Searches for a run of the current length whose last state breaks the claim."""
 
+    _held_to: int = -1
+
     def ask(self, remaining_seconds: Remaining) -> Any:
         """Whether there is a run of this length whose last state breaks the property. `trace` reads
         it from the model."""
@@ -100,6 +104,7 @@ class _Search(Unrolling):
             answer = self._ask_by_last_action(remaining_seconds)
         if answer == z3.unsat:
             self.solver.add(z3.Not(self._asked))
+            self._held_to = self.depth
         return answer
 
     def _ask_by_last_action(self, remaining_seconds: Remaining) -> Any:
@@ -109,7 +114,7 @@ class _Search(Unrolling):
         solver needs to find a run varies widely."""
         last = at(self._chosen, self.depth - 1)
         left = sorted(
-            range(len(self.system.actions)),
+            (n for n, action in enumerate(self.system.actions) if self._may_break(action)),
             key=lambda number: self.system.actions[number].kind is not ActionKind.OPERATOR,
         )
         conflicts = _FEW_CONFLICTS
@@ -126,6 +131,11 @@ class _Search(Unrolling):
             conflicts = min(10 * conflicts, _ALL_CONFLICTS)
         self.solver.limit_conflicts(_ALL_CONFLICTS)
         return z3.unknown if left else z3.unsat
+
+    def _may_break(self, action: Action) -> bool:
+        """If the claim held one step earlier, the last step has to change what it reads."""
+        is_first = self._held_to == self.depth - 1
+        return not is_first or not constants(self.claim.formula).isdisjoint(action.updates)
 
     def _check(self, formulas: Sequence[Formula], remaining_seconds: Remaining) -> Any:
         kept: Sequence[Formula] = ()

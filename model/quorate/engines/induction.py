@@ -87,9 +87,13 @@ def prove(
     if _implied(claim, known, remaining_seconds):
         return Proved(tuple(known), ENGINE)
     goal = Lemma(claim.name, claim.formula, max((x.stage for x in system.lemmas), default=0))
-    with_goal = inductive(system, [goal, *system.offered], remaining_seconds)
-    if any(lemma is goal for lemma in with_goal):
-        return Proved(with_goal, ENGINE)
+    # Of the lemmas that were dropped, only those of the last stage may lean on the property.
+    proved = {lemma.name for lemma in known}
+    dropped = [x for x in system.offered if x.stage == goal.stage and x.name not in proved]
+    tried = _initially(system, [goal, *dropped], remaining_seconds)
+    more = _stable(system, known, tried, remaining_seconds) or ()
+    if any(lemma is goal for lemma in more):
+        return Proved((*known, *more), ENGINE)
     if remaining_seconds() <= 0:
         return Unknown("the time given was not enough for induction", ENGINE)
     return Unknown("the property is not inductive with the lemmas that the model offers", ENGINE)
@@ -143,9 +147,10 @@ class _Step:
         candidates = [lemma for lemma in kept if lemma.reads & self.action.updates.keys()]
         if not candidates:
             return []
-        before = [self._meant(kept, lemma.formula) for lemma in (*invariants, *kept)]
+        stage = [x for x in (*invariants, *kept) if x.stage == candidates[0].stage]
+        before = [self._meant(stage, lemma.formula) for lemma in (*invariants, *kept)]
         left = {
-            lemma: self._meant(kept, after(self.system, self.action, lemma.formula))
+            lemma: self._meant(stage, after(self.system, self.action, lemma.formula))
             for lemma in candidates
         }
         known = frozenset[str]().union(
@@ -154,9 +159,9 @@ class _Step:
         )
         solver = _solver(remaining_seconds())
         solver.add(all_of(before))
-        solver.add(all_of(self._meant(kept, part) for part in self.action.guard_about(known)))
+        solver.add(all_of(self._meant(stage, part) for part in self.action.guard_about(known)))
         instances = self.action.instances_about(known)
-        solver.add(all_of(self._meant(kept, instance.formula) for instance in instances))
+        solver.add(all_of(self._meant(stage, instance.formula) for instance in instances))
         lost: list[Lemma] = []
         while left:
             solver.push()
@@ -175,10 +180,10 @@ class _Step:
             left = {lemma: then for lemma, then in left.items() if lemma not in broken}
         return lost
 
-    def _meant(self, kept: Sequence[Lemma], formula: Formula) -> Formula:
+    def _meant(self, stage: Sequence[Lemma], formula: Formula) -> Formula:
         """The formulas, with defined functions replaced by their definitions if one of the lemmas
         is `written_out`."""
-        if any(lemma.written_out for lemma in kept):
+        if any(lemma.written_out for lemma in stage):
             return expanded(self.system.definitions, formula)
         return formula
 

@@ -72,7 +72,7 @@ class Unrolling:
         """One step by one of `actions`: over the state before, the inputs, which actions share by
         name, the number of the action that is taken, and the state after."""
         chosen = self._chosen
-        results: dict[str, Term] = {v.name: v.term for v in self.system.variables}
+        takers = {v.name: dict[TermNode, list[Formula]]() for v in self.system.variables}
         said: list[Formula] = []
         for action in actions:
             taken = chosen == self._number_of[action.name]
@@ -80,8 +80,12 @@ class Unrolling:
             said += [any_of((other, part)) for part in action.full_guard]
             said += [instance.formula for instance in action.instances]
             for name, term in action.updates.items():
-                results[name] = choice(taken, term, results[name])
-        said += [equal(v.next, results[v.name]) for v in self.system.variables]
+                takers[name].setdefault(TermNode.of(term), []).append(taken)
+        for variable in self.system.variables:
+            result = variable.term
+            for new, by in takers[variable.name].items():
+                result = choice(any_of(by), new.term, result)
+            said.append(equal(variable.next, result))
         said.append(z3.Or(*(chosen == self._number_of[action.name] for action in actions)))
         return self._in_bits(said)
 

@@ -7,7 +7,7 @@ nothing, unless there was nothing to translate, and the obligation is then decid
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import field
+from dataclasses import field, replace
 from functools import cached_property
 from itertools import combinations
 from typing import Any
@@ -22,6 +22,7 @@ from quorate.evidence.met import Met
 from quorate.evidence.obligation import Obligation, Role
 from quorate.system import Bits, Definition, Formula, Term
 from quorate.system.connectives import all_of, any_of, equal, negated
+from quorate.system.terms import identity, symbols
 from quorate.values import dataclass
 
 _SHARE = 0.1
@@ -35,9 +36,18 @@ _EASY = 5_000
 """Nearly all obligations are settled within this many conflicts, without any preparation. The rest
 needs fewer, and each is found faster, with simplified terms."""
 
-_AT_ONCE = 60
-"""Things that are looked at at once. A rule about more of them, such as the resources of a large
-group, is never settled easily, so each part of it is prepared at once."""
+_FEW = 4
+"""A rule about many things, such as the resources of a large group, is asked about so many at a
+time."""
+
+_MOST_PARTS = 15
+"""A rule of no more parts than this is settled faster as a whole."""
+
+_WIDE = 64
+"""Obligations about larger sets than this are never settled easily."""
+
+_SIMPLIFIED = ("simplify", "propagate-values", "solve-eqs")
+"""The tactics that simplify terms before they are taken apart into bits."""
 
 _MANY = 24
 """Only in sets with at least this many members is it worth looking at a few of them."""
@@ -61,8 +71,21 @@ class Judge:
         """Raises `EvidenceError` unless every obligation is met."""
         for obligation in obligations:
             if not self.met.has(obligation, self.definitions):
-                self._check_one(obligation, remaining_seconds)
+                if not self._has_met_core(obligation, remaining_seconds):
+                    self._check_one(obligation, remaining_seconds)
                 self.met.add(obligation, self.definitions)
+
+    def _has_met_core(self, obligation: Obligation, remaining_seconds: Callable[[], float]) -> bool:
+        """Its core is a part of it, and is unsatisfiable."""
+        is_part = {*map(identity, obligation.core)} <= {*map(identity, obligation.formulas)}
+        if not obligation.core or not is_part or obligation.satisfiable:
+            return False
+        core = replace(obligation, formulas=obligation.core, core=())
+        if not self.met.has(core, self.definitions):
+            if self._answer_in_bits(core, remaining_seconds) != z3.unsat:
+                return False
+            self.met.add(core, self.definitions)
+        return True
 
     def _check_one(self, obligation: Obligation, remaining_seconds: Callable[[], float]) -> None:
         answer = self._answer_in_bits(obligation, remaining_seconds)
@@ -97,16 +120,19 @@ class Judge:
         if self._contradict_among_few(formulas, applications, seconds):
             return z3.unsat
         same = tuple(self._functions(applications))
-        parts = [formulas] if same else _in_parts(formulas)
-        if len(parts) > 1:
-            answers = (_ask(_blasted(role), part, _SHARE * remaining_seconds()) for part in parts)
-            return next((answer for answer in answers if answer != z3.unsat), z3.unsat)
-        solver = z3.SolverFor("QF_FD")
-        solver.set("simplify.delay", _CONFLICTS)
-        if not same:
-            solver.set("max_conflicts", _EASY)
+        *given, last = formulas
+        parts = in_parts(last.arg(0), _FEW) if z3.is_not(last) else ()
+        if len(parts) > _MOST_PARTS:
+            if _ask(z3.Then(*_SIMPLIFIED).solver(), formulas, seconds) == z3.unsat:
+                return z3.unsat
+            return _broken_in_part([*given, *same], parts, remaining_seconds)
         formulas += same
-        answer = _ask(solver, formulas, seconds)
+        answer = z3.unknown
+        if same or all(head.width <= _WIDE for head in symbols(*formulas)):
+            solver = _finite()
+            if not same:
+                solver.set("max_conflicts", _EASY)
+            answer = _ask(solver, formulas, seconds)
         return _ask(_blasted(role), formulas, seconds) if answer == z3.unknown else answer
 
     def _contradict_among_few(
@@ -170,23 +196,36 @@ def _overlooked(
             yield z3.Or(few.differ(theirs, members, place), same)
 
 
-def _in_parts(formulas: Sequence[Formula]) -> Sequence[Sequence[Formula]]:
-    """The last formula denies a rule, and the rule is broken if one of its parts is. So this
-    returns the formulas once for each part."""
-    *given, denied = formulas
-    if not z3.is_not(denied):
-        return [formulas]
-    return [[*given, z3.Not(part)] for part in in_parts(denied.arg(0), _AT_ONCE)]
+def _broken_in_part(
+    given: Sequence[Formula], parts: Sequence[Formula], remaining_seconds: Callable[[], float]
+) -> Any:
+    """Whether one of the parts of a rule can be false. The solver reads only once what is given."""
+    solver = _finite()
+    solver.add(all_of(given))
+    for part in parts:
+        solver.push()
+        answer = _ask(solver, [negated(part)], _SHARE * remaining_seconds())
+        if answer != z3.unsat:
+            return answer
+        solver.pop()
+    return z3.unsat
+
+
+def _finite() -> Any:
+    """A solver that hands formulas about bits to a SAT solver as they are."""
+    solver = z3.SolverFor("QF_FD")
+    solver.set("simplify.delay", _CONFLICTS)
+    return solver
 
 
 def _blasted(role: Role) -> Any:
     """A solver for formulas that are simplified and bit-blasted first. Some steps take a hundred
     conflicts or a hundred thousand, depending on luck, if the search continues with recently active
     variables. With those that recently led to conflicts, it takes few."""
-    sat = z3.Tactic("sat")
+    sat = z3.With("sat", "simplify.delay", _CONFLICTS)
     if role is Role.PROGRESS:
         sat = z3.With(sat, "branching.heuristic", "chb")
-    return z3.Then("simplify", "bit-blast", sat).solver()
+    return z3.Then(*_SIMPLIFIED, "bit-blast", "aig", sat).solver()
 
 
 def _ask(solver: Any, formulas: Iterable[Formula], seconds: float) -> Any:

@@ -36,6 +36,9 @@ class Obligation:
     instances: tuple[str, ...] = ()
     written_out: bool = False
     satisfiable: bool = False
+    core: tuple[Formula, ...] = ()
+    """Some of the formulas, which may be unsatisfiable by themselves, and which other obligations
+    have too. A hint for the judge, who does not trust it."""
 
     @property
     def expected(self) -> str:

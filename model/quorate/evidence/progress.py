@@ -10,6 +10,7 @@ one shrinks it.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import z3
 
@@ -17,6 +18,7 @@ from quorate.errors import EvidenceError
 from quorate.evidence.certificate import kept, theorem_names, theorem_obligations, touches
 from quorate.evidence.obligation import Exemption, Obligation, Role
 from quorate.system import Action, Ceases, Formula, LeadsTo, Lemma, Progress, System, Term
+from quorate.system.connectives import all_of, any_of, equal, negated, unequal
 from quorate.system.steps import after, possible
 from quorate.system.terms import constants
 
@@ -59,12 +61,14 @@ def _leads_to(system: System, claim: LeadsTo, lemmas: tuple[Formula, ...]) -> It
         if not _must_shrink(claim, action, reads):
             continue
         shrinks = shrinking(system, action, claim.measure, strictly=action.name in claim.fair)
-        then = z3.Or(
-            after(system, action, claim.goal),
-            z3.And(after(system, action, claim.waiting), shrinks),
-        )
+        goes_on = all_of((after(system, action, claim.waiting), shrinks))
+        not_yet = (*waits, negated(after(system, action, claim.goal)))
         name = f"progress by {action.name}"
-        yield kept(Role.PROGRESS, name, action, waits, then, claim.instances)
+        step = kept(Role.PROGRESS, name, action, not_yet, goes_on, claim.instances)
+        if z3.is_true(claim.waiting):
+            # Claims with the same measure then differ only in their goals, which seldom matter.
+            step = replace(step, core=(*lemmas, *step.formulas[len(not_yet) :]))
+        yield step
 
 
 def _ceases(system: System, claim: Ceases, lemmas: tuple[Formula, ...]) -> Iterator[Obligation]:
@@ -124,6 +128,6 @@ def shrinking(
         then = after(system, action, now)
         if then.eq(now):
             continue
-        less = z3.And(then & ~now == 0, then != now)
-        result = z3.Or(less, z3.And(then == now, result))
+        less = all_of((then & ~now == 0, unequal(then, now)))
+        result = any_of((less, all_of((equal(then, now), result))))
     return result

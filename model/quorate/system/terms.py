@@ -151,6 +151,8 @@ class TermNode:
         ast, context = z3.Ast.from_buffer(_HANDLE(self._address)), self._within.ctx
         if self.head.sort_kind == z3.Z3_BOOL_SORT:
             return z3.BoolRef(ast, context)
+        if self.head.width and self.children:
+            return z3.BitVecRef(ast, context)
         return z3.z3._to_expr_ref(ast, context)
 
     @property

@@ -7,11 +7,13 @@ import z3
 from quorate.counting.marks import one_mark_more
 from quorate.counting.sets import Members, has
 from quorate.system import Formula, Term
+from quorate.system.connectives import choice, concatenated
 
 
 def gathered(conditions: Sequence[Formula]) -> Members:
     """The set whose members are those of the conditions that hold, the first being the lowest."""
-    return joined([z3.If(holds, z3.BitVecVal(1, 1), z3.BitVecVal(0, 1)) for holds in conditions])
+    inside, outside = z3.BitVecVal(1, 1), z3.BitVecVal(0, 1)
+    return joined([choice(holds, inside, outside) for holds in conditions])
 
 
 def bit(members: Members, place: int) -> Term:
@@ -29,5 +31,8 @@ def in_marks(members: Members) -> Term:
 
 def joined(lowest_first: Sequence[Term]) -> Members:
     """One set of several, the first having the lowest bits."""
-    highest_first = list(reversed(lowest_first))
-    return z3.Concat(*highest_first) if len(highest_first) > 1 else highest_first[0]
+    if len(lowest_first) == 1:
+        return lowest_first[0]
+    # z3 joins two at a time, and a chain of them would have a term of every width.
+    half = len(lowest_first) // 2
+    return concatenated(joined(lowest_first[half:]), joined(lowest_first[:half]))

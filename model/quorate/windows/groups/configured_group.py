@@ -221,9 +221,13 @@ class ConfiguredGroup:
         """A command to one resource may reach others."""
         return any(self.brought_with)
 
-    def holds(self, place: int, online: Members) -> Formula:
-        """What the resource depends on is satisfied by `online` (rules R3, R4)."""
-        clauses = [meets(online, self.sets.of(clause)) for clause in self.needs[place].clauses]
+    def holds(self, place: int, online: Members, without: str | None = None) -> Formula:
+        """What the resource depends on is satisfied by `online`, even `without` a resource (rules
+        R3, R4)."""
+        clauses = [
+            self.sets.has_any(online, (name for name in clause if name != without))
+            for clause in self.needs[place].clauses
+        ]
         return z3.And(*clauses) if clauses else z3.BoolVal(True)
 
     def supported(self, online: Members) -> Members:

@@ -3,7 +3,7 @@ of one group to those of another (decision 19)."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field
-from functools import cached_property, lru_cache
+from functools import cache, cached_property, lru_cache
 from typing import Any
 
 from quorate.cluster import Cluster
@@ -38,7 +38,7 @@ class GroupShape:
         """Converts a run of the system with the equal shape `of` to one of this system."""
         if not isinstance(of, GroupShape) or of != self:
             raise ValueError("this is a run of another shape")
-        return _Renaming(of.names, self.names).trace(trace)
+        return self.names.renaming(of.names).trace(trace)
 
 
 @dataclass(frozen=True)
@@ -47,6 +47,13 @@ class OwnNames:
     of claims about these groups."""
 
     places: Places
+    _renamings: dict[int, "_Renaming"] = field(default_factory=dict, compare=False, repr=False)
+
+    def renaming(self, of: "OwnNames") -> "_Renaming":
+        """From other names to these. It is kept, since each claim has a run to convert."""
+        if id(of) not in self._renamings:
+            self._renamings[id(of)] = _Renaming(of, self)
+        return self._renamings[id(of)]
 
     def shape_of(self, claim: Claim) -> GroupShape | None:
         """None if the claim does not come from a page of the catalogue for one group."""
@@ -132,18 +139,23 @@ class _Renaming:
         return Step(self._action.get(step.action, step.action), inputs, self._state(step.state))
 
     def _state(self, state: Mapping[str, Value]) -> dict[str, Value]:
-        kinds = _of_nodes(*self.to.places.at_places)
+        nodes = self._nodes
         return {
-            new: self._nodes(state[old]) if of_nodes else state[old]
-            for old, new, of_nodes in zip(self.of.variables, self.to.variables, kinds, strict=True)
+            new: nodes(state[old]) if of_nodes else state[old]
+            for old, new, of_nodes in self._variables
         }
 
-    def _nodes(self, value: Value) -> Value:
-        """A set of nodes, with each node at the bit that its place has here."""
-        old, new = self.of.places.bits, self.to.places.bits
-        if not value or old == new:
-            return value
-        return sum(1 << new[place] for place, bit in enumerate(old) if int(value) >> bit & 1)
+    @cached_property
+    def _variables(self) -> Sequence[tuple[str, str, bool]]:
+        """The old and the new name of each variable, and whether it is a set of nodes."""
+        kinds = _of_nodes(*self.to.places.at_places)
+        return tuple(zip(self.of.variables, self.to.variables, kinds, strict=True))
+
+    @cached_property
+    def _nodes(self) -> Callable[[Value], Value]:
+        """Moves each node of a set to the bit that its place has here. Runs have few sets."""
+        moves = tuple(zip(self.of.places.bits, self.to.places.bits, strict=True))
+        return cache(lambda nodes: sum(1 << new for old, new in moves if nodes >> old & 1))
 
     @cached_property
     def _drained(self) -> Mapping[str, str]:

@@ -200,19 +200,23 @@ class ClaimedGroup:
             for resource in self.resources
             if resource.kind is ResourceKind.VIRTUAL_MACHINE
             and not resource.writes_to
-            and not self._needs_a_disk(resource)
+            and resource.name not in self._on_disks
         )
 
-    def _needs_a_disk(self, resource: Resource) -> bool:
-        by_name = {other.name: other for other in self.resources}
-        needed = [by_name[c[0]] for c in resource.depends_on.clauses if len(c) == 1]
-        return any(o.kind is ResourceKind.DISK or self._needs_a_disk(o) for o in needed)
+    @cached_property
+    def _on_disks(self) -> frozenset[str]:
+        """The disks, and what cannot be online without one of them."""
+        found = set(self.of_kind(ResourceKind.DISK))
+        for resource in self.resources:
+            if any(len(c) == 1 and c[0] in found for c in resource.depends_on.clauses):
+                found.add(resource.name)
+        return frozenset(found)
 
     # Dependencies (rules R3, R4).
 
     def satisfied(self, need: Dependency, online: Members) -> Formula:
         """Every OR dependency has an alternative in `online`."""
-        found = [meets(online, self.sets.of(clause)) for clause in need.clauses]
+        found = [self.sets.has_any(online, clause) for clause in need.clauses]
         return z3.And(*found) if found else z3.BoolVal(True)
 
     def supported(self, online: Members) -> Members:

@@ -1,5 +1,6 @@
 """Paths to the premises of claims about a group: the verbs of the steps that lead there."""
 
+from collections.abc import Mapping
 from typing import assert_never
 
 from quorate.cluster import (
@@ -23,12 +24,13 @@ MOST_FOLLOWED = 63
 cluster that Windows allows."""
 
 
-def _below(group: Group, name: str) -> frozenset[str]:
-    """The smallest set of resources that must be online before this one."""
-    needs = {resource.name: resource.depends_on for resource in group.resources}
-    found = frozenset[str]()
-    for clause in needs[name].clauses:
-        found |= min(({other} | _below(group, other) for other in clause), key=len)
+def _below(group: Group) -> Mapping[str, frozenset[str]]:
+    """For each resource, the smallest set of resources that must be online before it."""
+    found = dict[str, frozenset[str]]()
+    for resource in group.providers_first:
+        clauses = resource.depends_on.clauses
+        least = (min((found[name] | {name} for name in clause), key=len) for clause in clauses)
+        found[resource.name] = frozenset[str]().union(*least)
     return found
 
 
@@ -52,13 +54,13 @@ def all_failovers(cluster: Cluster, group: Group) -> tuple[Verb, ...]:
     and then the resource that failed too often fails again. A group that starts after others would
     have to wait for them, so it completes each failover and then fails as often again."""
     moving = _first_to_move(group)
-    below = (Verb.START, Verb.COME_ONLINE) * len(_below(group, moving.name))
+    below = (Verb.START, Verb.COME_ONLINE) * len(_below(group)[moving.name])
     failovers = failovers_allowed(cluster, group)
     if not cluster.start_conditions(group.name):
         again = (Verb.OUTAGE, Verb.FORM, *below, Verb.START, Verb.FAIL, Verb.BEGIN_FAILOVER)
         return (*one_failover(group), *again * (failovers - 1))
     stopped = [_left_without(group, moving.name, beginnings(cluster, [group])[0].online)]
-    stopped += [_below(group, moving.name)] * (failovers - 2)
+    stopped += [_below(group)[moving.name]] * (failovers - 2)
     path = one_failover(group)
     for left in stopped[: failovers - 1]:
         arrived = (*(Verb.STOP, Verb.GO_OFFLINE) * len(left), Verb.TRANSFER)
@@ -144,7 +146,8 @@ def _first_to_move(group: Group) -> Resource:
     """The resource that moves the group after the fewest failures. Raises `ValueError` if none
     does."""
     moving = (r for r in group.resources if r.restart is RestartAction.FAIL_OVER)
-    return min(moving, key=lambda r: (_tolerated(r), len(_below(group, r.name))))
+    below = _below(group)
+    return min(moving, key=lambda r: (_tolerated(r), len(below[r.name])))
 
 
 def _tolerated(resource: Resource) -> int:

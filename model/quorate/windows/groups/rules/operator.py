@@ -5,7 +5,7 @@ from types import MappingProxyType
 
 import z3
 
-from quorate.counting.sets import Members, disjoint, empty, has, meets, one, some, subset
+from quorate.counting.sets import Members, disjoint, empty, has, one, some, subset
 from quorate.system import Action, ActionKind, Enumeration, Formula, Term, Variable
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.rules.group_state import GroupState
@@ -195,15 +195,16 @@ def _bring_online(group: GroupState) -> Action:
         if driven is not None:
             updates[driven.name] = group.driven | resource
         return _bring(group, may_be, updates, resource)
-    below = gathered([_is_below(group, name) for name in group.names])
+    below = _below(group, resource)
     too = group.sets.where(PROVIDERS.term == 1, below)
     updates = {
         group.wanted_variable.name: group.wanted | resource | too,
         driven.name: group.driven | resource | below,
     }
     missing = ~group.driven | group.failed
-    lacks = [meets(missing, group.sets.of(needs)) for needs in group.brought_with]
-    may_be = ~(group.wanted & group.driven) | group.failed | (gathered(lacks) & ~group.active)
+    may_be = (
+        ~(group.wanted & group.driven) | group.failed | (_above(group, missing) & ~group.active)
+    )
     return _bring(group, may_be, updates, resource | (below & ~group.active), (PROVIDERS,))
 
 
@@ -221,8 +222,21 @@ def _bring(
     return _to_resource(group, Verb.BRING_ONLINE, chosen, updates, inputs)
 
 
-def _is_below(group: GroupState, name: str) -> Formula:
-    """The resource is one that the chosen one needs."""
-    chosen = group.resource.term
-    above = [has(chosen, place) for place, needs in enumerate(group.brought_with) if name in needs]
-    return z3.Or(*above) if above else z3.BoolVal(False)
+def _below(group: GroupState, chosen: Members) -> Members:
+    """Everything that one of `chosen` needs, directly or not, including alternatives."""
+    reasons = {name: [z3.BoolVal(False)] for name in group.names}
+    for place, resource in reversed(list(enumerate(group.resources))):
+        is_brought = z3.Or(has(chosen, place), *reasons[resource.name])
+        for provider in resource.depends_on.providers:
+            reasons[provider].append(is_brought)
+    return gathered([z3.Or(*reasons[name]) for name in group.names])
+
+
+def _above(group: GroupState, chosen: Members) -> Members:
+    """Everything that needs one of `chosen`, directly or not, including as an alternative."""
+    needs = dict[str, Formula]()
+    for resource in group.resources:
+        providers = resource.depends_on.providers
+        directly = group.sets.has_any(chosen, providers)
+        needs[resource.name] = z3.Or(directly, *(needs[name] for name in providers))
+    return gathered([needs[name] for name in group.names])

@@ -27,9 +27,8 @@ def needed_by(group: GroupState, dependents: Members) -> Members:
 
 
 def _is_needed_by(group: GroupState, name: str, dependents: Members) -> Formula:
-    without = group.online & ~group.sets.of([name])
     missing = [
-        z3.And(has(dependents, other), z3.Not(group.holds(other, without)))
+        z3.And(has(dependents, other), z3.Not(group.holds(other, group.online, without=name)))
         for other, resource in enumerate(group.resources)
         if name in resource.depends_on.providers
     ]
@@ -66,8 +65,9 @@ def _written(placed: PlacedGroup) -> dict[str, Term]:
             continue
         writers = other.sets.nothing
         for place, name in enumerate(group.names):
-            own = other.sets.of(r.name for r in other.resources if name in r.writes_to)
-            writers = writers | other.sets.where(has(resource, place), own)
+            own = [r.name for r in other.resources if name in r.writes_to]
+            if own:
+                writers = writers | other.sets.where(has(resource, place), other.sets.of(own))
         unwritten, lost = other.writes.unwritten, other.writes.lost
         updates[lost.name] = lost.term | (unwritten.term & writers)
         if other is group:
