@@ -9,6 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.changes.few import AmongFew
+from quorate.counting.sets import has
 from sweeping import examples
 
 WIDTH = 4
@@ -40,6 +41,7 @@ named = st.sampled_from([X, Y, Z, ~NOBODY, NOBODY, SOME])
 counted = st.sampled_from([X, Y, X & Y])
 conditions = st.one_of(
     st.sampled_from([P, Q, MARKS == 1, is_odd(X), is_odd(Y)]),
+    made_of(has, counted, st.integers(0, WIDTH - 1)),
     counted.map(lambda members: without_lowest(members) == 0),
     made_of(lambda one, other: one & other == 0, named, named),
 )
@@ -69,6 +71,7 @@ POSSIBLE = {
     "one who is in another set": [alone(X), X & Y != 0],
     "one who is in two others": [alone(X), X & Y != 0, X & Z != 0, Y != Z],
     "one who is another one": [alone(X), alone(Y), X == Y, X != 0],
+    "one member by name and not another": [has(X, 0), z3.Not(has(X, 1)), z3.Not(has(Y, 0))],
     "nobody": [alone(X), X == 0, Y != 0],
     "two and another": [without_lowest(X) != 0, X & Y == 0, Y != 0],
     "named members and others": [X == SOME, ~X != 0],
@@ -99,6 +102,7 @@ IMPOSSIBLE = {
     "one in two that are apart": [alone(X), Y & Z == 0, X & Y != 0, X & Z != 0],
     "one who is there is not another": [alone(X), alone(Y), X != Y, X & Y != 0],
     "two of one": [alone(X), without_lowest(X | Y) != 0, Y & ~X == 0],
+    "a member by name": [has(X, 2), z3.If(has(X, 2), Y, Z) != Y],
     "a choice": [z3.If(P, X, Y) != X, X == Y],
     "a condition about sets": [z3.If(X == 0, Y, X) == 0, Y != 0],
     "an odd number": [is_odd(X), z3.Not(is_odd(X))],
@@ -137,7 +141,7 @@ def test_two_sets_that_are_the_same_do_not_differ_among_a_few():
 
 
 NOT_ALIKE = {
-    "one member by name": z3.Extract(2, 2, X) == 1,
+    "some members by name": z3.Extract(2, 1, X) == 1,
     "an order of sets": z3.ULT(X, Y),
     "a sum": X + Y == Z,
     "three that differ": z3.Distinct(X, Y, Z),

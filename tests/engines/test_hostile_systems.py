@@ -33,7 +33,6 @@ from quorate.system import (
     Unknown,
     Variable,
 )
-from quorate.system.smtlib import Writer
 from sweeping import examples
 
 DEEPEST = 6
@@ -180,12 +179,12 @@ def test_all_engines_find_the_same(asked: tuple[System, Always]) -> None:
 def certified(asked: Bound, claim: Always, proof: Proved) -> None:
     """The proof is confirmed from its text alone."""
     again = bound(asked.text)
-    texts = [one.to_smt2(Writer()) for one in Proof.of(asked, claim, proof).owed()]
-    assert [one.to_smt2(Writer()) for one in Proof.of(again, claim, proof).owed()] == texts
+    texts = [one.to_smt2() for one in Proof.of(asked, claim, proof).owed()]
+    assert [one.to_smt2() for one in Proof.of(again, claim, proof).owed()] == texts
     with tempfile.TemporaryDirectory() as folder:
         for one in Proof.of(again, claim, proof).owed():
             path = Path(folder) / "f.smt2"
-            path.write_bytes(one.to_smt2(Writer()).encode())
+            path.write_bytes(one.to_smt2().encode())
             assert recheck(path, Z3, 60) == one.expected
 
 

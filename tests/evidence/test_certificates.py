@@ -42,7 +42,6 @@ from quorate.system import (
     Theorem,
     Variable,
 )
-from quorate.system.smtlib import Writer
 from quorate.windows.membership import Membership
 from quorate.windows.membership.claims.properties import recovers
 from sweeping import one_in
@@ -535,7 +534,7 @@ def test_the_same_formulas_are_the_same_text_whenever_they_are_made():
         x, quoted = number("x", 8).term, number('a ?x7 "$x8', 8).term
         shared = (x + 1) & (quoted + x)
         formulas = (shared + shared == 3, shared + x != shared)
-        return Obligation(Role.IMPLICATION, name, formulas).to_smt2(Writer())
+        return Obligation(Role.IMPLICATION, name, formulas).to_smt2()
 
     first = text("one")
     others = [z3.BitVec(f"other {place}", 8) + place for place in range(50)]
@@ -558,7 +557,7 @@ def test_a_certificate_is_smt_lib_with_its_reason():
     start, *others = everything(system, both_three(system), (equal(),))
     assert (start.expected, {o.expected for o in others}) == ("sat", {"unsat"})
     for obligation in (start, *others):
-        text = obligation.to_smt2(Writer())
+        text = obligation.to_smt2()
         assert text.startswith(f"; {obligation.name}\n; expected: {obligation.expected}\n")
         solver = z3.SimpleSolver()
         solver.from_string(text)
@@ -575,7 +574,7 @@ def test_names_of_nodes_do_not_break_the_files():
     model = Membership(of, run())
     for obligation in Owed(model.system).invariant(model.system.offered):
         solver = z3.SimpleSolver()
-        solver.from_string(obligation.to_smt2(Writer()))
+        solver.from_string(obligation.to_smt2())
         assert solver.check() == z3.unsat
 
 

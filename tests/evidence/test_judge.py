@@ -162,10 +162,13 @@ def test_what_is_not_settled_soon_is_seen_in_bits_all_the_same(monkeypatch):
         assert accepts(*formulas)
 
 
-@pytest.mark.parametrize("broken", [None, 0, judge._AT_ONCE, 3 * judge._AT_ONCE - 1])
+THINGS = 2 * judge._FEW * judge._MOST_PARTS + 1
+
+
+@pytest.mark.parametrize("broken", [None, 0, judge._FEW - 1, judge._FEW, THINGS - 1])
 def test_one_of_many_things_breaks_a_rule_wherever_it_stands(broken):
     """With this many things, the rule is asked in parts."""
-    things = [z3.BitVecs(f"has{place} may{place}", 3) for place in range(3 * judge._AT_ONCE)]
+    things = [z3.BitVecs(f"has{place} may{place}", 3) for place in range(THINGS)]
     kept = (has & ~may == 0 for place, (has, may) in enumerate(things) if place != broken)
     rule = z3.And(*(has & may == has for has, may in things))
     asked = Obligation(Role.IMPLICATION, "all keep it", (*kept, z3.Not(rule)))
@@ -244,6 +247,42 @@ def test_what_was_met_says_nothing_of_other_definitions():
     Judge((SIZE,), met).check([asked], hour)
     with pytest.raises(EvidenceError):
         Judge((larger,), met).check([asked], hour)
+
+
+def test_what_was_met_holds_whatever_the_members_of_sets_are_called(monkeypatch):
+    met, asked = Met(), Obligation(Role.IMPLICATION, "at most three", (SIZE(X) > 3,))
+    Judge((SIZE,), met).check([asked], hour)
+    monkeypatch.setattr(judge, "_ask", None)
+    renamed = replace(SIZE, parameter=Variable("set", Bits(("p", "q", "r"))))
+    Judge((renamed,), met).check([asked], hour)
+
+
+NEVER = (X == Y, X != Y)
+
+
+def test_obligations_with_one_core_are_met_together(monkeypatch):
+    asked = Judge(())
+    asked.check([Obligation(Role.PROGRESS, "one", (X == 1, *NEVER), core=NEVER)], hour)
+    monkeypatch.setattr(judge, "_ask", None)
+    asked.check([Obligation(Role.PROGRESS, "other", (X == 2, *NEVER), core=NEVER)], hour)
+
+
+def test_a_core_that_is_too_small_costs_no_proof():
+    Judge(()).check([Obligation(Role.PROGRESS, "asked", NEVER, core=NEVER[:1])], hour)
+
+
+@pytest.mark.parametrize(
+    "forged",
+    [
+        Obligation(Role.PROGRESS, "it is no part", NEVER[:1], core=NEVER),
+        Obligation(Role.PROGRESS, "it is possible", NEVER[:1], core=NEVER[:1]),
+        Obligation(Role.START, "it has to be possible", NEVER, satisfiable=True, core=NEVER),
+    ],
+    ids=lambda forged: forged.name,
+)
+def test_a_core_is_not_trusted(forged):
+    with pytest.raises(EvidenceError):
+        Judge(()).check([forged], hour)
 
 
 def test_what_must_be_possible_is_not_what_must_not():

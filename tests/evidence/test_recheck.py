@@ -14,7 +14,6 @@ from quorate.evidence.certificate import (
 )
 from quorate.evidence.owed import Owed
 from quorate.evidence.recheck import CVC5, Z3, recheck, solvers
-from quorate.system.smtlib import Writer
 
 SOLVERS = [
     pytest.param(name, marks=[] if name in solvers() else pytest.mark.skip("not installed"))
@@ -32,7 +31,7 @@ def test_every_solver_that_is_installed_is_asked(monkeypatch, installed):
 
 SYSTEM = twins(equal())
 GOOD = {
-    f"{number}.smt2": obligation.to_smt2(Writer())
+    f"{number}.smt2": obligation.to_smt2()
     for number, obligation in enumerate(
         [
             *Owed(SYSTEM).invariant((equal(),)),
@@ -93,7 +92,7 @@ def test_a_file_without_one_of_its_assertions_is_not_confirmed(solver, left_out,
     (implication,) = claim_obligations(SYSTEM, both_three(SYSTEM), (equal(),))
     lemma, negation = implication.formulas
     weaker = replace(implication, formulas=((lemma, negation)[left_out],))
-    (tmp_path / "f.smt2").write_text(weaker.to_smt2(Writer()), encoding="utf-8")
+    (tmp_path / "f.smt2").write_text(weaker.to_smt2(), encoding="utf-8")
     assert recheck(tmp_path / "f.smt2", solver, 60) == "sat"
 
 
@@ -139,7 +138,7 @@ def test_that_a_first_state_exists_is_confirmed_by_an_answer_of_its_own(solver, 
     for system, answer in ((SYSTEM, "sat"), (replace(SYSTEM, initial=NOWHERE), "unsat")):
         obligation = start_obligation(system)
         assert obligation.expected == "sat"
-        (tmp_path / "f.smt2").write_text(obligation.to_smt2(Writer()), encoding="utf-8")
+        (tmp_path / "f.smt2").write_text(obligation.to_smt2(), encoding="utf-8")
         assert recheck(tmp_path / "f.smt2", solver, 60) == answer
 
 

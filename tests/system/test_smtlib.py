@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.system.operators import OPERATORS
-from quorate.system.smtlib import Writer, read
+from quorate.system.smtlib import read, script, term_text
 from quorate.system.symbols import bare, quoted
 
 A, B, C = z3.Bools("a b c")
@@ -60,9 +60,9 @@ TERMS = [
 ]
 
 
-@pytest.mark.parametrize("term", TERMS, ids=lambda term: Writer().term(term))
+@pytest.mark.parametrize("term", TERMS, ids=term_text)
 def test_what_is_read_back_is_the_same_term(term):
-    (again,) = read([Writer().term(term)], SYMBOLS)
+    (again,) = read([term_text(term)], SYMBOLS)
     assert again.eq(term)
 
 
@@ -88,36 +88,36 @@ def test_every_operator_of_the_language_is_among_them():
     ],
 )
 def test_what_can_be_held_in_two_ways_is_written_in_one(term, text):
-    assert Writer().term(term) == text
+    assert term_text(term) == text
     (again,) = read([text], SYMBOLS)
-    assert Writer().term(again) == text
+    assert term_text(again) == text
 
 
 def test_what_stands_twice_and_is_long_is_bound():
     long = z3.If(A, X + Y, X & Y) | Z
-    text = Writer().term(long + long == X)
+    text = term_text(long + long == X)
     assert text.startswith("(let ((%x1 (bvor ")
     assert text.count("ite") == 1
-    assert Writer().term(~X + ~X) == "(bvadd (bvnot x) (bvnot x))"
+    assert term_text(~X + ~X) == "(bvadd (bvnot x) (bvnot x))"
 
 
 def test_a_text_grows_with_its_term_and_not_with_its_paths():
     term = X
     for _ in range(200):
         term = z3.If(A, term, term + term)
-    assert len(Writer().term(term)) < 20_000
-    assert read([Writer().term(term)], SYMBOLS)[0].eq(term)
+    assert len(term_text(term)) < 20_000
+    assert read([term_text(term)], SYMBOLS)[0].eq(term)
 
 
 def test_a_text_does_not_depend_on_what_was_written_before():
-    writer = Writer()
-    scripts = [writer.script([asked(term)]) for term in TERMS]
-    assert scripts == [Writer().script([asked(term)]) for term in TERMS]
+    long = (X & Y) | (~X & ~Y)
+    assert "%x1" in term_text(long + long)
+    assert term_text(long) == "(bvor (bvand x y) (bvand (bvnot x) (bvnot y)))"
 
 
 def test_a_script_declares_what_it_speaks_of_and_asks():
-    script = Writer().script([X == Y, SIZE(X) > 3], ["a name\nof two lines"])
-    assert script == (
+    written = script([X == Y, SIZE(X) > 3], ["a name\nof two lines"])
+    assert written == (
         "; a name of two lines\n"
         "(set-logic ALL)\n"
         "(declare-fun x () (_ BitVec 3))\n"
@@ -134,7 +134,7 @@ def test_a_script_declares_what_it_speaks_of_and_asks():
 )
 def test_what_the_language_does_not_have_is_refused(term):
     with pytest.raises(TypeError, match="the language does not have"):
-        Writer().script([asked(term)])
+        script([asked(term)])
 
 
 NO_TERMS = [
@@ -170,12 +170,12 @@ def test_any_name_is_one_that_solvers_read_as_a_name(name):
     """A constant or function with this name can have any value, even if a theory uses the name."""
     constant, other = z3.BitVec(name, 3), z3.BitVec(f"{name}'", 3)
     function = z3.Function(name, X.sort(), N.sort())
-    script = Writer().script([constant != other, z3.UGT(constant, 4)])
-    assert z3.Solver().check(*z3.parse_smt2_string(script)) == z3.sat
-    assert by_cvc5(script) == "sat"
-    applied = Writer().script([function(X) > 3, function(Y) < 0])
+    written = script([constant != other, z3.UGT(constant, 4)])
+    assert z3.Solver().check(*z3.parse_smt2_string(written)) == z3.sat
+    assert by_cvc5(written) == "sat"
+    applied = script([function(X) > 3, function(Y) < 0])
     assert by_cvc5(applied) == "sat"
-    (again,) = read([Writer().term(constant + constant)], {name: constant})
+    (again,) = read([term_text(constant + constant)], {name: constant})
     assert again.eq(constant + constant)
 
 

@@ -27,7 +27,7 @@ from quorate.system import (
     Variable,
 )
 from quorate.system.reading import lemmas_of, property_of, system_of
-from quorate.system.writing import Scribe
+from quorate.system.writing import lemmas_data, property_data, system_data
 
 X, Y = number("x"), number("y")
 DOUBLE = Definition("double", X, Integer(), 2 * z3.BV2Int(X.term))
@@ -73,9 +73,9 @@ def through_json(data: object) -> object:
 
 @pytest.mark.parametrize("system", SYSTEMS, ids=lambda system: system.name)
 def test_a_system_is_read_back(system):
-    data = Scribe().system(system)
+    data = system_data(system)
     again = system_of(through_json(data))
-    assert Scribe().system(again) == data
+    assert system_data(again) == data
     assert again.variables == system.variables
     assert again.definitions == system.definitions
     assert again.lemmas == system.lemmas
@@ -123,15 +123,15 @@ PROPERTIES: list[tuple[System, Property]] = [
 
 @pytest.mark.parametrize(("system", "claim"), PROPERTIES, ids=lambda one: one.name)
 def test_a_property_is_read_back(system, claim):
-    data = Scribe().property(claim)
+    data = property_data(claim)
     again = property_of(through_json(data), system)
-    assert Scribe().property(again) == data
+    assert property_data(again) == data
     assert again == claim
 
 
 def test_lemmas_are_read_back():
     system = counting()
-    data = Scribe().lemmas(system.lemmas)
+    data = lemmas_data(system.lemmas)
     assert lemmas_of(through_json(data), system) == system.lemmas
 
 
@@ -139,17 +139,17 @@ def test_sorts_are_read_back():
     sorts = (Boolean(), Bits(("a", "b")), Single(("a",)), Integer())
     variables = tuple(Variable(f"v{place}", sort) for place, sort in enumerate(sorts))
     system = System("sorts", variables, (), (action("stay", [], {}),))
-    assert system_of(Scribe().system(system)).variables == variables
+    assert system_of(system_data(system)).variables == variables
 
 
 def test_two_theorems_of_one_name_are_refused():
     impostor = replace(SOME, statement=DOUBLE(X.term) >= 1)
     with pytest.raises(ValueError, match="two theorems have the name"):
-        Scribe().property(Always("x", COUNT.term != 6, (SOME(COUNT.term), impostor(COUNT.term))))
+        property_data(Always("x", COUNT.term != 6, (SOME(COUNT.term), impostor(COUNT.term))))
 
 
 def changed(path: list[str | int], value: object) -> object:
-    data = through_json(Scribe().system(counting()))
+    data = through_json(system_data(counting()))
     at = data
     for key in path[:-1]:
         at = at[key]
@@ -161,7 +161,7 @@ def changed(path: list[str | int], value: object) -> object:
 
 
 DAMAGED = [
-    *((f"without {key}", [key], ...) for key in Scribe().system(counting()) if key != "lemmas"),
+    *((f"without {key}", [key], ...) for key in system_data(counting()) if key != "lemmas"),
     ("a sort of no kind", ["variables", 0, "sort"], "real"),
     ("an unknown variable", ["start", 0], "(= counter #b000)"),
     ("a number for a term", ["start", 0], 3),
@@ -185,6 +185,6 @@ def test_damaged_data_is_refused(path, value):
 
 
 def test_a_claim_of_no_kind_is_refused():
-    data = Scribe().property(not_at(jumper(), 3, "at"))
+    data = property_data(not_at(jumper(), 3, "at"))
     with pytest.raises(ValueError, match="no kind"):
         property_of({**data, "kind": "never"}, jumper())

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import lru_cache
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 import z3
@@ -24,8 +25,8 @@ from quorate.cluster import (
     Witness,
     WitnessKind,
 )
-from quorate.system.smtlib import Writer
-from quorate.system.writing import Scribe
+from quorate.system.smtlib import term_text
+from quorate.system.writing import property_data, system_data
 from quorate.windows.membership.claims.catalogue import claims_about_membership
 from quorate.windows.membership.rules.cuts import CLOUD_WAYS
 from quorate.windows.refinement import refined, refining
@@ -58,18 +59,17 @@ def with_share(draw: st.DrawFn) -> Cluster:
     )
 
 
-class Losing(Writer):
-    """Writes terms as if a node that is cut off always lost its path to the cloud."""
+def losing(term) -> str:
+    """The text of a term if a node that is cut off always lost its path to the cloud."""
+    if z3.substitute(term, (WAY, LOST)).eq(term):
+        return term_text(term)
+    chosen = [(one, _chosen(one)) for one in _within(term) if _hangs_on_the_way(one)]
+    return term_text(z3.substitute(term, *chosen))
 
-    def term(self, term) -> str:
-        if z3.substitute(term, (WAY, LOST)).eq(term):
-            return super().term(term)
-        chosen = [(one, self._chosen(one)) for one in _within(term) if _hangs_on_the_way(one)]
-        return super().term(z3.substitute(term, *chosen))
 
-    def _chosen(self, either):
-        is_so, then, otherwise = either.children()
-        return then if z3.is_true(z3.simplify(z3.substitute(is_so, (WAY, LOST)))) else otherwise
+def _chosen(either):
+    is_so, then, otherwise = either.children()
+    return then if z3.is_true(z3.simplify(z3.substitute(is_so, (WAY, LOST)))) else otherwise
 
 
 def _hangs_on_the_way(term) -> bool:
@@ -88,20 +88,22 @@ def _within(term) -> Iterator[Any]:
 
 
 @lru_cache
+@patch("quorate.system.writing.term_text", losing)
 def runs(circumstances) -> str:
     """The text of everything that decides which runs there are, without the hints for proofs."""
-    system = Scribe(Losing()).system(replace(circumstances.model().system, lemmas=()))
+    system = system_data(replace(circumstances.model().system, lemmas=()))
     for action in system["actions"]:
         del action["instances"]
         action["inputs"] = [one for one in action["inputs"] if one["name"] != "cloud"]
     return str({**system, "theorems": ()})
 
 
+@patch("quorate.system.writing.term_text", losing)
 def asked(claim) -> str:
     """The text of the claim and its premise."""
     model = claim.circumstances.model()
     properties = claim.make_property(model), claim.make_premise(model).never
-    said = [Scribe(Losing()).property(one) for one in properties]
+    said = [property_data(one) for one in properties]
     return str([{**one, "instances": (), "theorems": ()} for one in said])
 
 

@@ -16,6 +16,7 @@ from quorate.inquiry.claim import Claim
 from quorate.inquiry.seam import Circumstances
 from quorate.system import Property, System
 from quorate.system.reading import property_of
+from quorate.system.writing import property_data
 from quorate.windows.catalogue import claims_about
 from sweeping import more, one_in
 
@@ -26,8 +27,8 @@ FILES = [
 ]
 
 
-def texts(asked: Bound, obligations: Iterable[Obligation]) -> list[str]:
-    return [one.to_smt2(asked.scribe.writer) for one in obligations]
+def texts(obligations: Iterable[Obligation]) -> list[str]:
+    return [one.to_smt2() for one in obligations]
 
 
 def of_lemmas(asked: Bound) -> list[str]:
@@ -35,11 +36,11 @@ def of_lemmas(asked: Bound) -> list[str]:
     offered = asked.system.offered
     stages = sorted({lemma.stage for lemma in offered})
     leaned_on = [tuple(x for x in offered if x.stage <= stage) for stage in stages]
-    return texts(asked, [asked.owed.start, *chain(*map(asked.owed.stage, leaned_on))])
+    return texts([asked.owed.start, *chain(*map(asked.owed.stage, leaned_on))])
 
 
 def of_claim(asked: Bound, claim: Property) -> list[str]:
-    return texts(asked, asked.owed.claim(claim, asked.system.offered))
+    return texts(asked.owed.claim(claim, asked.system.offered))
 
 
 def assert_same(system: System, claims: list[Property]) -> None:
@@ -49,9 +50,9 @@ def assert_same(system: System, claims: list[Property]) -> None:
     leaned_on = Bound(replace(again.system, lemmas=system.lemmas))
     assert of_lemmas(leaned_on) == of_lemmas(asked)
     for claim in claims:
-        data = asked.scribe.property(claim)
+        data = property_data(claim)
         read = property_of(data, again.system)
-        assert leaned_on.scribe.property(read) == data
+        assert property_data(read) == data
         assert of_claim(leaned_on, read) == of_claim(asked, claim)
 
 

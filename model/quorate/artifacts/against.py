@@ -16,6 +16,7 @@ from quorate.inquiry.claim import Claim
 from quorate.inquiry.finding import Question, questions_about
 from quorate.inquiry.load import load_claims
 from quorate.inquiry.seam import Circumstances, Model
+from quorate.system.writing import property_data
 from quorate.telling.archive import Families
 from quorate.values import dataclass
 from quorate.windows.catalogue import claims_about
@@ -46,7 +47,7 @@ class Claims:
         yield from self._of_other_shapes(question, said.also)
         try:
             model, bound = self._model(question.claim.circumstances)
-            property_ = bound.scribe.property(question.asks(model))
+            property_ = property_data(question.asks(model))
         except (ValueError, TypeError) as error:
             yield f"the claim cannot be made today: {error}"
             return

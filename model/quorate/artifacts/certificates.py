@@ -14,7 +14,7 @@ from quorate.evidence.contents import (
     is_manifest,
     is_written_by_quorate,
 )
-from quorate.evidence.manifest import manifest_of
+from quorate.evidence.manifest import manifest_of, unchecked_manifest
 from quorate.evidence.texts import file_sha256, sha256
 from quorate.inquiry.certify import manifest_path
 from quorate.inquiry.finding import Finding
@@ -87,7 +87,7 @@ def _texts(findings: Sequence[Finding], called: Called) -> Iterator[tuple[str, s
 def _bound(text: str, circumstances: Mapping[str, Any], also: tuple[str, ...]) -> str:
     """The manifest, extended by the circumstances of its claim and by the other claims that it
     covers."""
-    manifest = manifest_of(text)
+    manifest = unchecked_manifest(text)
     statement = replace(manifest.statement, circumstances=circumstances, also=also)
     return replace(manifest, statement=statement).text()
 

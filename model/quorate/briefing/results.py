@@ -64,27 +64,29 @@ def cluster_subject(
     )
 
 
-def claimed_subjects(
-    found: Sequence[Finding], path: Path, picture: PictureOf
-) -> list[ReportedSubject]:
-    """What claim files are about, with the findings. `path` is the file or folder that was read."""
+def claimed_subjects(found: Sequence[Finding], path: Path) -> list[ReportedSubject]:
+    """What claim files are about, with the findings. `path` is the file or folder that was read.
+    Runs that were expected are left out: no format shows them, and there is one for each tooth."""
+
+    def report(finding: Finding) -> ReportedFinding:
+        is_expected = outcome_of(finding) is Outcome.AS_EXPECTED
+        return _with_run(finding, place, None if is_expected else _run(finding, None))
+
     place = _here(Place(str(path))) if path.is_file() else None
     subjects: dict[str, list[Finding]] = {}
     for finding in filterfalse(goes_without_saying, found):
         subjects.setdefault(finding.question.claim.subject.name, []).append(finding)
     return [
-        ReportedSubject(
-            name,
-            name,
-            place,
-            (),
-            tuple(reported(finding, place, picture(finding)) for finding in findings),
-        )
+        ReportedSubject(name, name, place, (), tuple(map(report, findings)))
         for name, findings in subjects.items()
     ]
 
 
 def reported(finding: Finding, place: Place | None, picture: Path | None) -> ReportedFinding:
+    return _with_run(finding, place, _run(finding, picture))
+
+
+def _with_run(finding: Finding, place: Place | None, run: Run | None) -> ReportedFinding:
     question, claim = finding.question, finding.question.claim
     return ReportedFinding(
         claim.name,
@@ -98,7 +100,7 @@ def reported(finding: Finding, place: Place | None, picture: Path | None) -> Rep
         finding.answer.engine,
         finding.seconds,
         place,
-        _run(finding, picture),
+        run,
         claim.about,
         claim.assuming,
         finding.condition,

@@ -9,6 +9,7 @@ import z3
 
 from quorate.changes.change import Change
 from quorate.system import Action, Always, Formula, Lemma, Step, System, Trace, Value
+from quorate.system.connectives import all_of
 from quorate.system.interpreter import Interpreter
 from quorate.system.terms import constants
 from quorate.system.variables import concrete
@@ -81,12 +82,11 @@ def _first(system: System, seen: Mapping[str, Value]) -> dict[str, Value]:
     """An initial state of the whole that agrees with the given values."""
     if len(seen) == len(system.variables):
         return dict(seen)
-    solver = z3.SimpleSolver()
-    solver.add(*system.full_initial)
-    for variable in system.variables:
-        if variable.name in seen:
-            solver.add(variable.term == variable.sort.literal(seen[variable.name]))
+    agrees = [v.term == v.sort.literal(seen[v.name]) for v in system.variables if v.name in seen]
+    # In a context of its own, what the solver chooses does not depend on earlier questions.
+    solver = z3.SimpleSolver(z3.Context())
+    solver.add(all_of((*system.full_initial, *agrees)).translate(solver.ctx))
     if solver.check() != z3.sat:
         raise TypeError("the initial formulas leave no state")
-    model = solver.model()
+    model = solver.model().translate(z3.main_ctx())
     return {v.name: concrete(model.eval(v.term, model_completion=True)) for v in system.variables}

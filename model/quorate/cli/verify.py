@@ -108,6 +108,6 @@ def verify(  # noqa: PLR0917 - click passes each option by its name
     if formats.wanted:
         from quorate.briefing.results import claimed_subjects, report_of  # noqa: PLC0415
 
-        refusals += formats.leave(report_of(claimed_subjects(found, path, lambda _: None)))
+        refusals += formats.leave(report_of(claimed_subjects(found, path)))
     printer.end(refusals)
     raise SystemExit(report.exit_code(found))

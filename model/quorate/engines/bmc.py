@@ -36,6 +36,7 @@ from quorate.system import (
     Value,
 )
 from quorate.system.evaluate import evaluator
+from quorate.system.given import given_values
 from quorate.system.interpreter import Interpreter
 from quorate.system.terms import constants
 from quorate.values import dataclass
@@ -303,6 +304,10 @@ class _Search(Unrolling):
                 if isinstance(variable.sort, Bits):
                     model = self._plainest(model, term, fixed, remaining_seconds)
                 model = self._least(model, term, fixed, remaining_seconds)
+        given = given_values(self.system.full_initial)
+        for variable in self.system.variables:
+            if variable.name not in given and not isinstance(variable.sort, Single):
+                model = self._least(model, at(variable.term, 0), fixed, remaining_seconds)
         return model
 
     def _least(
@@ -310,15 +315,22 @@ class _Search(Unrolling):
     ) -> Any:
         """A model with the least value of a term that agrees with `fixed`, to which the value is
         added."""
+        least = int(value(model, term))
         for bit in reversed(range(width(term))):
-            off = z3.Extract(bit, bit, term) == 0 if z3.is_bv(term) else z3.Not(term)
-            if int(value(model, term)) >> bit & 1:
-                if self._check([*fixed, off], remaining_seconds) != z3.sat:
-                    fixed.append(z3.Not(off))
-                    continue
-                model = self.solver.model()
-            fixed.append(off)
+            if least >> bit & 1:
+                smaller = _begins_with(term, least ^ 1 << bit, bit)
+                if self._check([*fixed, smaller], remaining_seconds) == z3.sat:
+                    model = self.solver.model()
+                    least = int(value(model, term))
+        fixed.append(_begins_with(term, least, 0))
         return model
+
+
+def _begins_with(term: Term, number: int, lowest: int) -> Formula:
+    """From the `lowest` one upwards, the bits of `term` are those of `number`."""
+    if z3.is_bool(term):
+        return term if number else z3.Not(term)
+    return z3.Extract(width(term) - 1, lowest, term) == number >> lowest
 
 
 def _plain(members: Term) -> Sequence[Formula]:

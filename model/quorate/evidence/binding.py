@@ -5,7 +5,6 @@ What reads and writes texts is imported when there is one: most proofs leave non
 
 from dataclasses import replace
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 import z3
 
@@ -14,9 +13,6 @@ from quorate.evidence.owed import Owed
 from quorate.evidence.wellformed import WellFormed
 from quorate.system import System
 from quorate.values import dataclass
-
-if TYPE_CHECKING:
-    from quorate.system.writing import Scribe
 
 FORMAT = "quorate system 1"
 
@@ -40,18 +36,12 @@ class Bound:
     system: System
 
     @cached_property
-    def scribe(self) -> "Scribe":
-        """Writes everything about the system. What terms share is written once."""
-        from quorate.system.writing import Scribe  # noqa: PLC0415
-
-        return Scribe()
-
-    @cached_property
     def text(self) -> str:
         """The file of the system."""
         from quorate.evidence.texts import json_text  # noqa: PLC0415
+        from quorate.system.writing import system_data  # noqa: PLC0415
 
-        data = self.scribe.system(replace(self.system, lemmas=()))
+        data = system_data(replace(self.system, lemmas=()))
         return json_text({"format": FORMAT, **data})
 
     @cached_property

@@ -117,6 +117,11 @@ def manifest_of(text: str) -> Manifest:
     return manifest
 
 
+def unchecked_manifest(text: str) -> Manifest:
+    """As `manifest_of`, for a text that `Manifest.text` has just written."""
+    return _manifest(json_object(text))
+
+
 def _manifest(data: dict[str, Any]) -> Manifest:
     statement = Statement(
         _said(data["cluster"]),

@@ -1,13 +1,9 @@
 """Proof obligations: formulas, and what a solver must say about them for a proof to be valid."""
 
 import enum
-from typing import TYPE_CHECKING
 
 from quorate.system import Formula
 from quorate.values import dataclass
-
-if TYPE_CHECKING:
-    from quorate.system.smtlib import Writer
 
 SAT, UNSAT = "sat", "unsat"
 
@@ -45,10 +41,12 @@ class Obligation:
         """What a solver must say."""
         return SAT if self.satisfiable else UNSAT
 
-    def to_smt2(self, writer: "Writer") -> str:
+    def to_smt2(self) -> str:
         """The obligation as an SMT-LIB 2 file, which any SMT solver can check."""
+        from quorate.system.smtlib import script  # noqa: PLC0415 - most proofs are not written
+
         used = (f"uses an instance of the theorem: {name}" for name in self.instances)
-        return writer.script(self.formulas, [self.name, f"expected: {self.expected}", *used])
+        return script(self.formulas, [self.name, f"expected: {self.expected}", *used])
 
 
 @dataclass(frozen=True)

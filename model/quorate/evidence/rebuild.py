@@ -13,6 +13,7 @@ from quorate.evidence.obligation import Exemption, Obligation
 from quorate.evidence.texts import sha256
 from quorate.system import Lemma, Property, Proved
 from quorate.system.reading import lemmas_of, property_of
+from quorate.system.writing import lemmas_data, property_data
 from quorate.values import dataclass
 
 
@@ -90,20 +91,19 @@ class Folder:
         except UNREADABLE as error:
             raise EvidenceError(f"its claim or its lemmas say nothing: {error}") from error
         proof.check()
-        writer = proof.bound.scribe.writer
         owed = dict.fromkeys(
-            Listed(one.role, one.name, "", sha256(one.to_smt2(writer)), one.expected)
+            Listed(one.role, one.name, "", sha256(one.to_smt2()), one.expected)
             for one in proof.owed()
         )
         return list(owed), list(proof.exempt())
 
     def _proof(self, manifest: Manifest, asked: Bound, claim: Property) -> Proof:
         asked.well_formed.check_claim(claim)
-        if asked.scribe.property(claim) != manifest.claim:
+        if property_data(claim) != manifest.claim:
             raise EvidenceError("its claim is not written as claims are")
         answered = reduction(asked, claim) if manifest.reduced else (asked, claim)
         proof = Proof(*answered, lemmas_of(manifest.invariant, answered[0].system))
-        if tuple(proof.bound.scribe.lemmas(proof.invariant)) != manifest.invariant:
+        if tuple(lemmas_data(proof.invariant)) != manifest.invariant:
             raise EvidenceError("its lemmas are not written as lemmas are")
         return proof
 

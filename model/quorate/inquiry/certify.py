@@ -14,6 +14,7 @@ from quorate.inquiry.claim import Claim
 from quorate.inquiry.finding import Asked, Question
 from quorate.inquiry.naming import digest, slug
 from quorate.system import Property, Proved
+from quorate.system.writing import lemmas_data, property_data
 from quorate.values import dataclass
 
 
@@ -53,11 +54,10 @@ class Certifier:
     ) -> dict[str, str]:
         """The texts by their paths; `manifest_at` is that of the manifest."""
         shown = Proof.of(self.bound, claim, proof)
-        scribe = shown.bound.scribe
         files: dict[str, str] = {}
         owed: dict[Listed, None] = {}
         for obligation in shown.owed():
-            text = obligation.to_smt2(scribe.writer)
+            text = obligation.to_smt2()
             name = _name(obligation, text)
             files[name] = text
             owed[
@@ -70,8 +70,8 @@ class Certifier:
             about,
             system,
             sha256(self.bound.text),
-            self.bound.scribe.property(claim),
-            tuple(scribe.lemmas(proof.invariant)),
+            property_data(claim),
+            tuple(lemmas_data(proof.invariant)),
             proof.reduced,
             tuple(owed),
             tuple(shown.exempt()),

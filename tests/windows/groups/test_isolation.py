@@ -18,7 +18,7 @@ from quorate.inquiry.reduced_questions import searched
 from quorate.inquiry.seam import Frame
 from quorate.system import Always, Refuted, State, Step, Trace
 from quorate.system.interpreter import Interpreter
-from quorate.system.writing import Scribe
+from quorate.system.writing import system_data
 from quorate.windows.groups.assumptions import Assumptions, Detection
 from quorate.windows.groups.claims.catalogue import claims_about_groups
 from quorate.windows.groups.claims.memory_properties import stale_remembered
@@ -35,7 +35,7 @@ OLDER = replace(CLUSTER, version=WindowsVersion.WINDOWS_2012_R2)
 
 
 def written(cluster: Cluster, group: str, detection: Detection) -> object:
-    return Scribe().system(Groups(cluster, Assumptions((group,), detection)).system)
+    return system_data(Groups(cluster, Assumptions((group,), detection)).system)
 
 
 @pytest.mark.parametrize("detection", Detection)

@@ -34,7 +34,7 @@ from quorate.system import Always, Bits, Ceases, EachStep, LeadsTo, Step, Trace
 from quorate.system.evaluate import evaluator
 from quorate.system.interpreter import Interpreter
 from quorate.system.variables import concrete
-from quorate.system.writing import Scribe
+from quorate.system.writing import property_data, system_data
 from quorate.windows.groups.assumptions import Assumptions
 from quorate.windows.groups.claims.catalogue import claims_about_groups
 from quorate.windows.groups.places import Places
@@ -160,10 +160,10 @@ def test_other_names_make_the_same_shapes_and_the_same_texts(cluster, seed):
 
 def _text(claim, model):
     """The text of the claim. The first claim about a system has the text of the system too."""
-    scribe, asked = Scribe(), [claim.make_property(model), claim.make_premise(model).never]
-    said = [scribe.property(one) for one in asked]
+    asked = [claim.make_property(model), claim.make_premise(model).never]
+    said = [property_data(one) for one in asked]
     first = claim.name == "acyclic" or claim.circumstances.assumptions.detection.leaves_stale_nodes
-    return str([*said, scribe.system(replace(model.system, name=""))] if first else said)
+    return str([*said, system_data(replace(model.system, name=""))] if first else said)
 
 
 @given(clusters(), st.randoms(use_true_random=False))

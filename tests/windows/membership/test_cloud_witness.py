@@ -22,7 +22,7 @@ from quorate.cluster import (
 from quorate.inquiry.finding import Asked, ProofFound, Question
 from quorate.inquiry.inquire import inquire
 from quorate.system import Refuted
-from quorate.system.writing import Scribe
+from quorate.system.writing import property_data, system_data
 from quorate.windows.catalogue import claims_about
 from quorate.windows.membership import Assumptions, Faults, Membership, Verb
 from quorate.windows.membership.situation import Event
@@ -46,12 +46,11 @@ def in_text(cluster: Cluster) -> list[str]:
     nodes."""
     nobody = replace(Faults(), isolation=0)
     model = Membership(cluster, Assumptions(nobody, force=True))
-    scribe = Scribe()
     promised = Requirements(isolation=0, partition=1, any_two=False)
     claims = [c for c in claims_about(cluster, promised) if not c.about]
-    said = [str(scribe.system(model.system))]
+    said = [str(system_data(model.system))]
     for claim in claims:
-        text = scribe.property(claim.make_property(claim.circumstances.model()))
+        text = property_data(claim.make_property(claim.circumstances.model()))
         text.get("formulas", {}).pop("isolation", None)
         said += [claim.name, str(text)]
     return said

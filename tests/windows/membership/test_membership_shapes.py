@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from corpus.cases import cluster
 from corpus.random_clusters import clusters
 from quorate.cluster import Cluster, Node, Requirements, WindowsVersion
-from quorate.system.writing import Scribe
+from quorate.system.writing import property_data, system_data
 from quorate.windows.membership.claims.catalogue import claims_about_membership
 from quorate.windows.shapes import shape_anywhere
 from sweeping import examples
@@ -72,10 +72,10 @@ def _names(own: Cluster) -> list[str]:
 
 def _text(claim) -> str:
     """The system, the claim and its premise. Names occur only where they stand for something."""
-    model, scribe = claim.circumstances.model(), Scribe()
+    model = claim.circumstances.model()
     asked = [claim.make_property(model), claim.make_premise(model).never]
-    said = [scribe.property(one) for one in asked]
-    return str([*said, scribe.system(replace(model.system, name=""))])
+    said = [property_data(one) for one in asked]
+    return str([*said, system_data(replace(model.system, name=""))])
 
 
 THREE = cluster(3)
