@@ -1,7 +1,7 @@
 """What happens to mutants: to one on one site, and to those without the same part on all sites."""
 
 import time
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from mutation.difference import difference
@@ -55,31 +55,35 @@ def fate_of(part: Part, numbers: Sequence[int]) -> Fate:
     """The fate of the mutants without this part on the sites with these numbers. One that is
     noticed is enough."""
     started = time.monotonic()
-    found = (
-        _seen(part, numbers, whole=True)
-        or _seen(part, numbers, whole=False)
-        or _seen_by_teeth(part, numbers)
-        or _unseen(part, numbers)
-    )
+    reasons: dict[int, str] = {}
+
+    def busy() -> Iterator[int]:
+        """The sites on which the part matters. Most mutants are noticed on the first."""
+        for number in numbers:
+            if number not in reasons:
+                reasons[number] = _idle(part, number)
+            if not reasons[number]:
+                yield number
+
+    found = _seen(part, busy(), whole=True) or _seen(part, busy(), whole=False)
+    if found is None and all(reasons.values()):
+        found = Fate(sites()[numbers[0]].room, part, idle=" or ".join(sorted({*reasons.values()})))
+    found = found or _seen_by_teeth(part, numbers) or _unseen(part, [*busy()])
     return replace(found, seconds=time.monotonic() - started)
 
 
 def parts(only: str = "") -> dict[tuple[str, Part], list[int]]:
     """Every part that mutants can lack, by room, for the actions with `only` in their verb, and the
-    numbers of the sites that have it. Sites with forced quorum are used only if no other site has
-    it."""
+    numbers of the sites that have it. Sites with forced quorum come last."""
     found: dict[tuple[str, Part], list[int]] = {}
     for number, site in enumerate(sites()):
         for part in ground(number).mutants:
             if only in part.verb:
                 found.setdefault((site.room, part), []).append(number)
-    forced = {number for number, site in enumerate(sites()) if site.is_forced}
-    return {
-        part: [n for n in numbers if n not in forced] or numbers for part, numbers in found.items()
-    }
+    return {part: sorted(on, key=lambda n: sites()[n].is_forced) for part, on in found.items()}
 
 
-def _seen(part: Part, numbers: Sequence[int], *, whole: bool) -> Fate | None:
+def _seen(part: Part, numbers: Iterable[int], *, whole: bool) -> Fate | None:
     """The fate if proofs or premises notice the mutants. A run that breaks a claim is searched on
     only a few sites. `whole` selects the mutants that lack the whole part."""
     noticed: Fate | None = None
@@ -97,8 +101,7 @@ def _seen(part: Part, numbers: Sequence[int], *, whole: bool) -> Fate | None:
 
 
 def _seen_by_teeth(part: Part, numbers: Sequence[int]) -> Fate | None:
-    """The fate if only a tooth notices the mutants. A tooth may notice what is idle as long as no
-    rule is broken."""
+    """The fate if only a tooth notices the mutants."""
     room = sites()[numbers[0]].room
     tooth = lost_tooth(room, part)
     if tooth is None:
@@ -106,20 +109,16 @@ def _seen_by_teeth(part: Part, numbers: Sequence[int]) -> Fate | None:
     return Fate(room, part, f"no tooth of {tooth.title}", where=tooth.claim.subject.name)
 
 
+def _idle(part: Part, number: int) -> str:
+    """Why the part has no effect in any action of the site; empty if that is not proved."""
+    own = ground(number)
+    reasons = [idle(own, mutant) for mutant in own.mutants[part] if mutant.whole]
+    return reasons[0] if all(reasons) else ""
+
+
 def _unseen(part: Part, numbers: Sequence[int]) -> Fate:
-    """Whether mutants that nobody notices are idle on every site."""
-    reasons, busy, differs = set[str](), list[str](), ""
-    for visited, number in enumerate(numbers):
-        (mutant, *_) = ground(number).mutants[part]
-        reason = idle(ground(number), mutant)
-        if reason:
-            reasons.add(reason)
-        else:
-            busy.append(sites()[number].title)
-            own = ground(number)
-            differs = differs or difference(own.system, mutant.system, own.lemmas)
-        if busy and visited >= TRIES:
-            break
-    words = "" if busy else " or ".join(sorted(reasons))
-    room = sites()[numbers[0]].room
-    return Fate(room, part, idle=words, differs=differs, where=", ".join(busy))
+    """The fate of mutants that nobody notices, although they are not idle on these sites."""
+    tried = map(ground, numbers[:TRIES])
+    runs = (difference(one.system, one.mutants[part][0].system, one.lemmas) for one in tried)
+    where = ", ".join(sites()[number].title for number in numbers)
+    return Fate(sites()[numbers[0]].room, part, differs=next(filter(None, runs), ""), where=where)

@@ -1,7 +1,7 @@
 """What is known about a system before it is broken."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cache, cached_property
 from typing import assert_never
 
@@ -13,6 +13,7 @@ from mutation.sites import Site, sites
 from mutation.vocabulary import vocabulary
 from quorate.counting.sets import empty, some
 from quorate.engines.induction import inductive
+from quorate.evidence.met import Met
 from quorate.inquiry.claim import Claim, Expectation
 from quorate.inquiry.decide import Inquiry
 from quorate.inquiry.inquire import Clock
@@ -42,6 +43,8 @@ class Ground:
     result even then."""
 
     site: Site
+    met: Met = field(default_factory=Met)
+    """A mutant has most obligations in common with its system."""
 
     @cached_property
     def model(self) -> Membership | Groups:
@@ -58,7 +61,7 @@ class Ground:
     @cached_property
     def expected(self) -> list[Expected]:
         clock = Clock(3 * PATIENCE)
-        inquiry = Inquiry(self.system, clock.remaining)
+        inquiry = Inquiry(self.system, clock.remaining, met=self.met)
         found = []
         for claim in self.site.claims:
             clock.restart()
@@ -108,6 +111,8 @@ def _more_lemmas(model: Membership | Groups) -> Iterator[Lemma]:
         case Membership():
             nobody = model.state.current == model.state.sets.everything
             yield Lemma("nobody is outdated where nothing changes", nobody, 9)
+            yield Lemma("nobody is kept from forming", empty(model.state.prevented), 9)
+            yield from _of_faults_in_order(model.state)
             yield from _of_the_witness(model.state)
         case Groups():
             for group in model.state.groups:
@@ -118,6 +123,14 @@ def _more_lemmas(model: Membership | Groups) -> Iterator[Lemma]:
                     yield Lemma(f"what migrates is settled ({group.key})", kept, 9)
         case _:
             assert_never(model)
+
+
+def _of_faults_in_order(state: MembershipState) -> Iterator[Lemma]:
+    if state.spent is None or len(state.assumptions.in_order) != 2:
+        return
+    first, last = (some(state.spent.counters[verb].term) for verb in state.assumptions.in_order)
+    yield Lemma("the last fault comes after the first", z3.Implies(last, first), 9)
+    yield Lemma("the witness is held until the last fault", z3.Or(last, some(state.holder)), 9)
 
 
 def _of_the_witness(state: MembershipState) -> Iterator[Lemma]:

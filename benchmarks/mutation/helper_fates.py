@@ -11,7 +11,7 @@ from mutation.difference import difference
 from mutation.fates import Fate
 from mutation.ground import Ground, ground
 from mutation.helpers import Helper, helpers
-from mutation.limits import PATIENCE, PROOF
+from mutation.limits import PATIENCE, PROOF, TRIES
 from mutation.proofs import NO_SEARCH, contradict
 from mutation.sites import sites
 from quorate.inquiry.claim import Expectation
@@ -50,7 +50,8 @@ def _together(helper: Helper, fates: Sequence[Fate]) -> Fate:
     busy = [one.where for one in fates if not one.idle]
     reasons = dict.fromkeys(one.idle for one in fates)
     words = "" if busy else " or ".join(reasons)
-    differs = next((one.differs for one in fates if one.differs), "")
+    places = [place for place in _places(helper.room) if sites()[place].title in busy]
+    differs = next(filter(None, (_difference(helper, ground(n)) for n in places[:TRIES])), "")
     return Fate(helper.room, helper.part, idle=words, differs=differs, where=", ".join(busy))
 
 
@@ -64,26 +65,33 @@ def on_site(helper: Helper, ground: Ground) -> Fate:
         try:
             model = ground.site.circumstances.model()
             system = model.system
+            if _are_the_same(whole, system, None):
+                return replace(unnoticed, idle="every step is built as it was")
             asked = [(claim, claim.make_property(model)) for claim in claims]
             premises = [(claim, claim.make_premise(model)) for claim in claims]
         except (ValueError, LookupError, AttributeError, TypeError, z3.Z3Exception) as error:
             return replace(unnoticed, noticed=f"no model: {type(error).__name__}")
-    if _are_the_same(whole, system, None):
-        return replace(unnoticed, idle="every step is built as it was")
-    inquiry = Inquiry(system, clock.remaining, NO_SEARCH)
+    if _are_the_same(whole, system, ground):
+        return replace(unnoticed, idle="the same steps wherever a run comes")
+    inquiry = Inquiry(system, clock.remaining, NO_SEARCH, ground.met)
     for claim, claimed in sorted(asked, key=lambda one: not isinstance(one[1], Always)):
         clock.restart()
         if not isinstance(inquiry.decide(claimed, claim.deepest), Proved):
             return replace(unnoticed, noticed=f"no proof of {claim.name}")
-    if _are_the_same(whole, system, ground):
-        return replace(unnoticed, idle="the same steps wherever a run comes")
     patient = Clock(PATIENCE)
-    seeker = Inquiry(system, patient.remaining)
+    seeker = Inquiry(system, patient.remaining, met=ground.met)
     for claim, premise in premises:
         patient.restart()
         if not isinstance(seeker.reach(premise, claim.path, claim.deepest), Refuted):
             return replace(unnoticed, noticed=f"no premise of {claim.name}")
-    return replace(unnoticed, differs=difference(whole, system, ground.lemmas))
+    return unnoticed
+
+
+def _difference(helper: Helper, ground: Ground) -> str:
+    whole = ground.system
+    with helper.broken():
+        system = ground.site.circumstances.model().system
+    return difference(whole, system, ground.lemmas)
 
 
 def _are_the_same(one: System, other: System, ground: Ground | None) -> bool:

@@ -15,5 +15,4 @@ ENOUGH = 2
 WAYS = 300
 """The number of choices of an action's inputs that are looked at one by one."""
 TRIES = 3
-"""The smallest number of systems on which a mutant that nobody notices is checked for being
-idle."""
+"""The number of systems on which a run to the difference of a survivor is searched."""

@@ -41,7 +41,7 @@ def lost_proofs(ground: Ground, mutant: Mutant) -> list[Expected]:
     """Claims that are proved of the unbroken system and no longer of the mutant. Those that are
     easy to refute come first. If there are many, only a few are returned."""
     clock = Clock(PROOF)
-    inquiry = Inquiry(mutant.system, clock.remaining, NO_SEARCH)
+    inquiry = Inquiry(mutant.system, clock.remaining, NO_SEARCH, ground.met)
     lost = list[Expected]()
     for one in _doubtful(ground, mutant):
         clock.restart()

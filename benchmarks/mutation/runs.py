@@ -31,10 +31,9 @@ def takes(trace: Trace, action: str) -> bool:
 
 def broken_run(mutant: Mutant, lost: Sequence[Expected]) -> str:
     """The claim that a run of the mutant breaks, and the number of steps, if one is found."""
-    known = Inquiry(mutant.system, Clock(PATIENCE).remaining).known
     for one in lost:
         deepest, seconds = min(DEEPEST, one.claim.deepest), Clock(SEARCH).remaining
-        found = searched(bmc.search, mutant.system, one.property, deepest, seconds, known)
+        found = searched(bmc.search, mutant.system, one.property, deepest, seconds)
         if isinstance(found, Refuted) and shows(mutant.system, found.trace, one.property):
             return f"{one.claim.name} in {len(found.trace)}"
     return ""
@@ -44,7 +43,7 @@ def missed(ground: Ground, mutant: Mutant) -> str:
     """The premise that the mutant does not reach, or the claim that it should refute and does not.
     Runs without the broken action are runs of the mutant too."""
     clock = Clock(PATIENCE)
-    inquiry, reached = Inquiry(mutant.system, clock.remaining), set[str]()
+    inquiry, reached = Inquiry(mutant.system, clock.remaining, met=ground.met), set[str]()
     for one in ground.expected:
         clock.restart()
         claim = one.claim

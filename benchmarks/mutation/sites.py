@@ -12,6 +12,7 @@ from quorate.windows.catalogue import claims_about
 from quorate.windows.groups import GroupsCircumstances
 from quorate.windows.groups.claims.catalogue import noticed_at_once
 from quorate.windows.membership import MembershipCircumstances
+from quorate.windows.step_claims import claims_about_steps_of_groups, claims_about_steps_of_islands
 
 ROOMS: dict[str, type] = {"membership": MembershipCircumstances, "groups": GroupsCircumstances}
 """The models that are broken, with their names in the score, and the circumstances of their
@@ -49,6 +50,8 @@ def sites_of(room: str, title: str, cluster: Cluster, requirements: Requirements
     for claim in (
         *claims_about(cluster, requirements),
         *(claim for group in cluster.groups for claim in noticed_at_once(cluster, group)),
+        *claims_about_steps_of_islands(cluster),
+        *claims_about_steps_of_groups(cluster),
     ):
         if claim.expectation in {Expectation.HOLDS, Expectation.REFUTED}:
             systems.setdefault(claim.circumstances, []).append(claim)

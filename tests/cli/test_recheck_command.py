@@ -120,7 +120,7 @@ def emptied(path: Path) -> None:
 
 
 def of_another_format(path: Path) -> None:
-    replaced(path, "quorate certificate 2", "quorate certificate 1")
+    replaced(path, "quorate certificate 3", "quorate certificate 1")
 
 
 DAMAGES: dict[str, Callable[[Path], None]] = {

@@ -12,10 +12,12 @@ from quorate.system import (
     Bits,
     Boolean,
     Enumeration,
+    HoldsTo,
     Refuted,
     System,
     Variable,
 )
+from quorate.system.steps import possible_whenever
 
 LIT = Variable("lit", Boolean())
 SWITCH, LAMPS = Variable("switch", Boolean()), Variable("lamps", Bits(("a", "b")))
@@ -92,3 +94,17 @@ def test_one_node_or_neighbours_are_told_of_sooner_than_scattered_ones(
     found = bmc.search(system, Always("dark", z3.Not(LIT.term)), 3, lambda: 3600.0)
     assert isinstance(found, Refuted)
     assert [step.inputs for step in found.trace.steps] == [{"nodes": told}]
+
+
+def test_a_run_starts_in_the_least_state_that_it_can():
+    anywhere = System("any lamps", (LAMPS, COLOUR), (LAMPS.term != 0,), ())
+    found = bmc.search(anywhere, Always("red", COLOUR.term == 0), 0, lambda: 3600.0)
+    assert found.trace.initial == {"lamps": 1, "colour": 1}
+
+
+def test_a_step_that_is_missing_is_found_whichever_input_it_has():
+    wanted = z3.And(LAMPS.term != 0, COLOUR.term != 0)
+    more = z3.Or(wanted, z3.And(LIT.term, LAMPS.term == 3, SWITCH.term))
+    for condition, verdict in ((wanted, HoldsTo), (more, Refuted)):
+        claim = possible_whenever("possible", ROOM, {"try": condition})
+        assert isinstance(bmc.search(ROOM, claim, 1, lambda: 3600.0), verdict)

@@ -3,6 +3,7 @@ says so, and the other questions are not affected."""
 
 import multiprocessing
 import sys
+from dataclasses import replace
 from pathlib import Path
 from time import monotonic
 
@@ -10,7 +11,10 @@ import pytest
 from troubles import claim_file
 from ways import WAYS, choose
 
-from quorate.inquiry import worker
+from corpus.cases import cluster
+from quorate.asking.choosing import Choice
+from quorate.cluster import Group, Requirements, Resource
+from quorate.inquiry import crew, worker
 from quorate.inquiry.finding import Asked, Finding
 from quorate.inquiry.load import ClaimFiles
 from quorate.inquiry.run import Limits, run
@@ -162,3 +166,18 @@ def test_fewer_processes_do_where_there_is_no_room_for_many(
 def test_a_deviation_is_a_system_of_its_own() -> None:
     deviations: set[Deviation | None] = {f.question.deviation for f in found(LEASE)}
     assert len(deviations) == 2
+
+
+def test_an_old_process_is_replaced_also_after_runs_were_renamed(monkeypatch) -> None:
+    """The source is sent again then, with all that its questions have computed meanwhile."""
+    monkeypatch.setattr(crew, "LIFETIME", 0.0)
+    groups = tuple(Group(name, (Resource(f"{name} app"),)) for name in "GH")
+    twins = replace(cluster(3), groups=groups)
+    source = Choice(twins, Requirements(), ("right-owner", "stale-remembered"), ())
+    processes, findings = set(), []
+    for finding in run(source.questions(), Limits(60.0, 1), certify=False, source=source):
+        findings.append(finding)
+        processes |= {child.pid for child in multiprocessing.active_children()}
+    assert len(processes) == 2
+    assert any(finding.decided_as for finding in findings)
+    assert all(finding.as_expected for finding in findings)

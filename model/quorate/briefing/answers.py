@@ -112,8 +112,8 @@ OF_GROUPS = (
     TeamQuestion(
         "Can every group still run if a site is lost?",
         {"can-run-without-site", "data-in-reach"},
-        ("Yes", "A node that may own it is left"),
-        ("Not every group", "The site has all nodes that may own it, or the only copy of its data"),
+        ("Yes", "A node that can run it is left"),
+        ("Not every group", "The site has all nodes that can run it, or the only copy of its data"),
         _not_without_site,
     ),
 )

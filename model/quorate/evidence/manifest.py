@@ -15,7 +15,7 @@ from quorate.evidence.obligation import Exemption, Role
 from quorate.evidence.texts import json_object, json_text, sha256
 from quorate.values import dataclass
 
-FORMAT = "quorate certificate 2"
+FORMAT = "quorate certificate 3"
 
 
 @dataclass(frozen=True)

@@ -1,10 +1,13 @@
 """Formulas about a single step: what is true after it, expressed with the state before it."""
 
 from collections.abc import Mapping
+from itertools import product
 
 import z3
 
 from quorate.system.actions import Action
+from quorate.system.definitions import expanded
+from quorate.system.properties import Always
 from quorate.system.replacing import replaced
 from quorate.system.systems import System
 from quorate.system.terms import constants
@@ -37,3 +40,18 @@ def possible(action: Action) -> Formula:
     if any(variable.name not in action.choices for variable in action.inputs):
         return z3.BoolVal(False)
     return may_take(action, action.choices)
+
+
+def possible_whenever(name: str, system: System, conditions: Mapping[str, Formula]) -> Always:
+    """The property that each of the named actions is possible with all inputs that satisfy its
+    condition. A model that lacks steps proves too much, and no claim about its steps notices that.
+
+    The formula has a part for each choice of inputs, so this is for small systems. Raises
+    `TypeError` for an input without bound.
+    """
+    parts = []
+    for action in (system.action[one] for one in conditions):
+        allowed = z3.Implies(conditions[action.name], z3.And(*action.full_guard))
+        choices = ([(v.term, v.sort.literal(x)) for x in v.sort.values()] for v in action.inputs)
+        parts += [replaced(allowed, chosen) for chosen in product(*choices)]
+    return Always(name, expanded(system.definitions, z3.And(*parts)))

@@ -182,6 +182,25 @@ def test_owners_are_asked_about_where_they_are_limited_and_the_loss_of_a_site_is
     assert len(claims_of(known)) == 1
 
 
+def addressed(*subnets: str, storage: tuple[Storage, ...] = ()) -> Cluster:
+    """Each site has a subnet of its name, and the group needs an address in one of `subnets`."""
+    addresses = [Resource(f"IP {one}", ResourceKind.ADDRESS, subnet=one) for one in subnets]
+    either = Dependency((tuple(address.name for address in addresses),))
+    name = Resource("name", ResourceKind.NETWORK_NAME, depends_on=either)
+    plain = stretched(*storage)
+    nodes = tuple(replace(node, subnets=(node.site,)) for node in plain.nodes)
+    return replace(plain, nodes=nodes, groups=(Group("G", (DISK, APP, *addresses, name)),))
+
+
+@pytest.mark.parametrize("storage", [(), (Storage("disk", FOUR, ("X", "Y")),)])
+def test_a_group_does_not_outlive_the_only_site_in_which_it_has_an_address(storage):
+    assert about_owners(addressed("X", "Y", storage=storage)) == []
+    (claim,) = about_owners(addressed("X", storage=storage))
+    said = asked(claim).account().text()
+    assert "Without the site X, G lacks an IP address that it needs on every node" in said
+    assert "C and D are in none of the subnets of IP X." in said
+
+
 def followed(*sites: str, version: WindowsVersion, **changes: object) -> Cluster:
     """One node for each letter, named A, B and so on, in the site with that letter."""
     names = "ABCD"[: len(sites)]

@@ -38,7 +38,7 @@ class GroupShape:
         """Converts a run of the system with the equal shape `of` to one of this system."""
         if not isinstance(of, GroupShape) or of != self:
             raise ValueError("this is a run of another shape")
-        return self.names.renaming(of.names).trace(trace)
+        return _Renaming(of.names, self.names).trace(trace)
 
 
 @dataclass(frozen=True)
@@ -47,13 +47,6 @@ class OwnNames:
     of claims about these groups."""
 
     places: Places
-    _renamings: dict[int, "_Renaming"] = field(default_factory=dict, compare=False, repr=False)
-
-    def renaming(self, of: "OwnNames") -> "_Renaming":
-        """From other names to these. It is kept, since each claim has a run to convert."""
-        if id(of) not in self._renamings:
-            self._renamings[id(of)] = _Renaming(of, self)
-        return self._renamings[id(of)]
 
     def shape_of(self, claim: Claim) -> GroupShape | None:
         """None if the claim does not come from a page of the catalogue for one group."""
@@ -118,6 +111,13 @@ def _of_nodes(cluster: Cluster, assumptions: Assumptions) -> tuple[bool, ...]:
     return tuple(getattr(sort, "names", ()) == cluster.node_names for sort in sorts)
 
 
+@lru_cache(maxsize=256)
+def _moving(moves: tuple[tuple[int, int], ...]) -> Callable[[Value], Value]:
+    """Moves each node of a set from its old bit to its new one. Cached, since the runs of a
+    thousand groups have few different sets."""
+    return cache(lambda nodes: sum(1 << new for old, new in moves if nodes >> old & 1))
+
+
 @dataclass(frozen=True)
 class _Renaming:
     """Converts names and bits of some groups to those of the groups at the same places."""
@@ -153,9 +153,7 @@ class _Renaming:
 
     @cached_property
     def _nodes(self) -> Callable[[Value], Value]:
-        """Moves each node of a set to the bit that its place has here. Runs have few sets."""
-        moves = tuple(zip(self.of.places.bits, self.to.places.bits, strict=True))
-        return cache(lambda nodes: sum(1 << new for old, new in moves if nodes >> old & 1))
+        return _moving(tuple(zip(self.of.places.bits, self.to.places.bits, strict=True)))
 
     @cached_property
     def _drained(self) -> Mapping[str, str]:

@@ -236,6 +236,12 @@ class ClaimedGroup:
         above = {n: {m for m in self.names if n in self._stands_on(m)} for n in self.names}
         return union([self.sets.nothing, *(self._if_chosen(n, above[n]) for n in self.names)])
 
+    @cached_property
+    def kept_in_isolation(self) -> Members:
+        """The virtual machines, and everything that they need (rule M4)."""
+        machines = self.of_kind(ResourceKind.VIRTUAL_MACHINE)
+        return self.sets.of(machines.union(*map(self._stands_on, machines)))
+
     def _if_chosen(self, name: str, others: Iterable[str]) -> Members:
         chosen = has(self.resource, self.names.index(name))
         return self.sets.where(chosen, self.sets.of(others))

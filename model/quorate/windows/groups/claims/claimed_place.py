@@ -9,11 +9,11 @@ from typing import assert_never
 
 import z3
 
-from quorate.cluster import HOURS, StartupTrigger
+from quorate.cluster import HOURS, OfflineAction, ResourceKind, StartupTrigger
 from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset, union
 from quorate.system import EachStep, Formula, each_step
 from quorate.values import dataclass
-from quorate.windows.groups.bits import bit, joined
+from quorate.windows.groups.bits import bit, gathered, joined
 from quorate.windows.groups.claims.claimed_group import ClaimedGroup
 from quorate.windows.groups.model import Groups
 from quorate.windows.groups.situation import Phase
@@ -232,6 +232,18 @@ class ClaimedPlace:
                     disk = other.names.index(name)
                     found += [other.owner == self.group.owner, has(other.online, disk)]
         return z3.And(*found)
+
+    @cached_property
+    def saved_if_stopped(self) -> Members:
+        """The virtual machines that are configured to be saved, and have their files (rule V1)."""
+        saves = [
+            self.data_is_there(place)
+            if resource.kind is ResourceKind.VIRTUAL_MACHINE
+            and resource.offline_action is OfflineAction.SAVE
+            else z3.BoolVal(False)
+            for place, resource in enumerate(self.group.resources)
+        ]
+        return gathered(saves)
 
     def of(self, group: ClaimedGroup) -> "ClaimedPlace":
         """The same for another group."""

@@ -9,7 +9,6 @@ from dataclasses import replace
 
 import z3
 
-from quorate.cluster import OfflineAction, ResourceKind
 from quorate.counting.sets import Members, disjoint, has, some, subset
 from quorate.system import EachStep, Formula, Variable
 from quorate.windows.groups.bits import gathered
@@ -178,15 +177,8 @@ def saved_is_restored(model: Groups, name: str) -> EachStep:
     place = claimed(model, name)
     group = place.group
     saved, chosen = there(group.variables.memory).saved, group.resource
-    saves = [
-        place.data_is_there(place_of)
-        if resource.kind is ResourceKind.VIRTUAL_MACHINE
-        and resource.offline_action is OfflineAction.SAVE
-        else z3.BoolVal(False)
-        for place_of, resource in enumerate(group.resources)
-    ]
     rules = {
-        Verb.GO_OFFLINE: saved.next == saved.term | (chosen & gathered(saves)),
+        Verb.GO_OFFLINE: saved.next == saved.term | (chosen & place.saved_if_stopped),
         Verb.COME_ONLINE: saved.next == saved.term & ~chosen,
     }
     return _kept("saved-is-restored", model, place, [saved], rules)

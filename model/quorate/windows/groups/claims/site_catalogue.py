@@ -19,7 +19,7 @@ from quorate.windows.groups.violations import Violation
 
 def claims_about_sites(cluster: Cluster) -> Iterator[Claim]:
     """A claim for each group whose data has a known place, and for each group that not every node
-    may own, if the cluster can survive the loss of some site."""
+    can run, if the cluster can survive the loss of some site."""
     sites = sites_survived(cluster)
     if not sites:
         return
@@ -28,9 +28,12 @@ def claims_about_sites(cluster: Cluster) -> Iterator[Claim]:
         for group in bundle:
             if not group.promises.site:
                 continue
+            # The claim about data already fails if no possible owner is left.
+            covered = cluster.node_names
             if said & (group.disks | group.data):
                 yield claim_of_page(cluster, group, _of_data(cluster, group, sites))
-            elif len(group.possible_owners(cluster.node_names)) < len(cluster.nodes):
+                covered = group.possible_owners(cluster.node_names)
+            if len(cluster.can_run(group)) < len(covered):
                 yield claim_of_page(cluster, group, _of_owners(cluster, sites))
 
 
@@ -38,13 +41,14 @@ def _of_owners(cluster: Cluster, sites: tuple[str, ...]) -> Page:
     return Page(
         "can-run-without-site",
         "{group} is active only on nodes that may own it, and if any one site is lost while the "
-        "cluster keeps running, one of these nodes is left",
-        "if all nodes that may own it were in the lost site, the group stays offline although the "
+        "cluster keeps running, one of these nodes is left on which it has the IP addresses that "
+        "it needs",
+        "if all nodes that can run it were in the lost site, the group stays offline although the "
         "cluster runs",
-        "a site is lost, and no node is left that may own {group}",
+        "a site is lost, and no node is left that can run {group}",
         can_run_without_site,
         a_site_is_lost,
-        "G5: a group runs on its possible owners only (wsfc.md 5.2)",
+        "G5: a group runs on its possible owners only (wsfc.md 5.2), an address in its subnet (8)",
         path=_until_a_site_is_lost(cluster, sites),
         deepest=_crashes(cluster, sites)[-1] + 2,
         shown=Violation.NO_OWNER_LEFT,

@@ -36,11 +36,12 @@ def data_in_reach(model: Groups, name: str) -> Always:
 
 
 def can_run_without_site(model: Groups, name: str) -> Always:
-    """The group is active only on nodes that may own it, and these are not all in one site that the
-    others have lost."""
+    """The group is active only on nodes that may own it, and those of them that are in the
+    subnets of the addresses that it needs are not all in one site that the others have lost."""
     group, sets = claimed(model, name).group, model.state.sets
+    able = sets.of(model.cluster.can_run(group.group))
     left = [
-        z3.Or(z3.Not(_is_lost(model, site)), meets(group.possible, sets.of(_outside(model, site))))
+        z3.Or(z3.Not(_is_lost(model, site)), meets(able, sets.of(_outside(model, site))))
         for site in sites_survived(model.cluster)
     ]
     owned = z3.Or(empty(group.active), subset(group.owner, group.possible))

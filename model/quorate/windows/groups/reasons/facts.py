@@ -56,6 +56,7 @@ class Kind(enum.Enum):
     NO_PATH = "the things are active on the node, and only the others have a path to them"
     DATA_LOST = "with the site the things are out of reach"
     OWNERS_LOST = "with the site all nodes are lost that may own the group"
+    SUBNETS_LOST = "without the site the nodes are left, on which the group lacks an address"
     OUT_OF_TURN = "the things start on the node, and the other groups, which come first, do not run"
 
     # The settings that these facts depend on.

@@ -39,17 +39,15 @@ def resting(seen: Seen, wrong: Fact) -> Iterator[Fact]:
             yield from _where_it_stood(seen, wrong)
         case Kind.OWNERS_LOST:
             yield _of(seen, Kind.OWNERS, nodes=seen.possible)
+        case Kind.SUBNETS_LOST:
+            yield from _out_of_subnets(seen, wrong)
         case Kind.BESIDE:
             yield _of(seen, Kind.AVOIDS, groups=wrong.groups)
             free = [n for n in seen.free(seen.end, seen.now.owner) if not _taken(seen, wrong, n)]
             if free:
                 yield _of(seen, Kind.FREE, nodes=tuple(free))
         case Kind.LEFT_FAILED:
-            for name in wrong.things:
-                resource = seen.resource(name)
-                if resource.restart.restarts:
-                    most = resource.restart_threshold
-                    yield _of(seen, Kind.TOLERATED, things=(name,), most=most)
+            yield from _tolerated(seen, wrong)
             yield _of(seen, Kind.ALLOWED, count=wrong.count, most=wrong.most)
         case Kind.FAILED_TOO_SELDOM | Kind.TRIED_TOO_OFTEN:
             yield _of(seen, Kind.TOLERATED, things=wrong.things, most=wrong.most)
@@ -217,6 +215,22 @@ def _unaware_since(seen: Seen, node: str) -> int:
 
 def _isolated_since(seen: Seen, node: str) -> int:
     return _since(seen, lambda at: node in seen.account.situation(at).isolated)
+
+
+def _tolerated(seen: Seen, wrong: Fact) -> Iterator[Fact]:
+    for resource in map(seen.resource, wrong.things):
+        if resource.restart.restarts:
+            most = resource.restart_threshold
+            yield _of(seen, Kind.TOLERATED, things=(resource.name,), most=most)
+
+
+def _out_of_subnets(seen: Seen, wrong: Fact) -> Iterator[Fact]:
+    """For each address, the nodes that are left and not in its subnet."""
+    left = [node for node in seen.account.cluster.nodes if node.name in wrong.nodes]
+    for address in seen.group.resources:
+        out = tuple(node.name for node in left if address.subnet not in node.subnets)
+        if address.subnet is not None and out:
+            yield _of(seen, Kind.SUBNET, things=(address.name,), nodes=out)
 
 
 def _where_it_stood(seen: Seen, wrong: Fact) -> Iterator[Fact]:

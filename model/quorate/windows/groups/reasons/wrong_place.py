@@ -170,10 +170,16 @@ def _out_of_reach(seen: Seen) -> Fact | None:
 
 
 def _no_owner_left(seen: Seen) -> Fact | None:
-    for site in seen.account.cluster.sites:
-        inside = frozenset(seen.account.cluster.nodes_in(site.name))
-        if seen.end.members and not inside & seen.end.members and inside.issuperset(seen.possible):
+    cluster = seen.account.cluster
+    for site in cluster.sites:
+        inside = frozenset(cluster.nodes_in(site.name))
+        if not seen.end.members or inside & seen.end.members:
+            continue
+        if inside.issuperset(seen.possible):
             return seen.fact(Kind.OWNERS_LOST, (), seen.now.owner, sites=(site.name,))
+        if inside.issuperset(cluster.can_run(seen.group)):
+            left = [name for name in seen.possible if name not in inside]
+            return seen.fact(Kind.SUBNETS_LOST, (), *left, sites=(site.name,))
     return _wrong_owner(seen)
 
 

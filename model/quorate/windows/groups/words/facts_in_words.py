@@ -48,6 +48,7 @@ def fact_in_words(names: GroupNames, now: GroupSituation, fact: Fact) -> str:
             | Kind.NO_PATH
             | Kind.DATA_LOST
             | Kind.OWNERS_LOST
+            | Kind.SUBNETS_LOST
         ):
             return place_in_words.in_words(words)
         case (

@@ -48,5 +48,9 @@ def in_words(w: FactWords) -> str:
         case Kind.OWNERS_LOST:
             (site,) = fact.sites
             return f"Without the site {w.names.site(site)}, no node is left that may own {w.group}"
+        case Kind.SUBNETS_LOST:
+            (site,) = fact.sites
+            lacks = f"{w.group} lacks an IP address that it needs on every node that may own it"
+            return f"Without the site {w.names.site(site)}, {lacks}"
         case _:
             raise ValueError(f"{fact.kind.value!r} is told elsewhere")

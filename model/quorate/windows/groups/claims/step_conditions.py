@@ -1,0 +1,237 @@
+"""When each step can happen, as claims say it: written a second time, without the code of the
+rules. Claims ask in both directions: a step happens only then, and it always can then."""
+
+from collections.abc import Mapping
+
+import z3
+
+from quorate.cluster import ResourceKind, RestartAction
+from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset
+from quorate.system import Always, EachStep, Formula
+from quorate.system.steps import possible_whenever
+from quorate.windows.groups.bits import gathered, in_marks
+from quorate.windows.groups.claims.claimed_group import ClaimedGroup
+from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
+from quorate.windows.groups.claims.failover_properties import a_failover_is_left
+from quorate.windows.groups.model import Groups
+from quorate.windows.groups.situation import Phase
+from quorate.windows.groups.verbs import Verb
+
+_Rules = Mapping[Verb, Formula]
+
+
+def steps_have_causes(model: Groups, name: str) -> EachStep:
+    """A step happens only under its condition."""
+    place = claimed(model, name)
+    rules = {
+        **_of_nodes(place),
+        **_of_resources(place),
+        **_of_commands(place),
+        **_of_moves(place),
+        **_of_cut_off_nodes(place),
+    }
+    return place.each_step("steps-have-causes", model, rules)
+
+
+def steps_are_possible(model: Groups, name: str) -> Always:
+    """A step can happen whenever its condition holds."""
+    conditions = steps_have_causes(model, name).formulas
+    return possible_whenever("steps-are-possible", model.system, conditions)
+
+
+def may_move_live(group: ClaimedGroup, target: Members) -> Formula:
+    """The group is at rest, and what is online can be so on `target` (rule V2)."""
+    changing = group.starting | group.stopping | group.failed
+    fits = subset(group.online, group.local(target))
+    return z3.And(group.online == group.desired, empty(changing), fits)
+
+
+def _of_nodes(place: ClaimedPlace) -> _Rules:
+    """Whatever works can fail, and whatever is lost can return (rules Q1, Q3, Q6)."""
+    state, node = place.state, place.state.node.term
+    listening, runs = state.may_belong & ~state.unaware, some(state.members)
+    rules = {
+        Verb.CRASH: meets(node, state.members),
+        Verb.CUT_OFF: meets(node, state.members),
+        Verb.OUTAGE: runs,
+        Verb.NOTICE: meets(node, state.stale),
+        Verb.ISOLATE: meets(node, state.unaware),
+        Verb.FENCE: z3.And(runs, meets(node, state.stale)),
+        Verb.RETURN: z3.And(runs, meets(node, listening & ~state.members)),
+        Verb.FORM: z3.And(z3.Not(runs), state.may_run(listening, others_cut_off=True)),
+    }
+    if state.volumes is not None:
+        volume, working = state.volumes.choice.term, state.volumes.variable.term
+        rules[Verb.VOLUME_FAILURE] = meets(volume, working)
+        rules[Verb.VOLUME_RETURN] = meets(volume, ~working)
+    return rules
+
+
+def _of_resources(place: ClaimedPlace) -> _Rules:
+    """What a resource does on the owner of its group (rules R2 to R8)."""
+    group, chosen = place.group, place.group.resource
+    variables = group.variables
+    is_unwanted = z3.And(group.is_in(Phase.SERVING), disjoint(chosen, group.desired))
+    rules = {
+        Verb.START: _may_start(place),
+        Verb.COME_ONLINE: meets(chosen, group.starting),
+        Verb.STOP: z3.And(
+            meets(chosen, group.online),
+            z3.Or(is_unwanted, group.is_in(Phase.MOVING)),
+            subset(group.active, group.supported(group.online & ~chosen)),
+        ),
+        Verb.GO_OFFLINE: meets(chosen, group.stopping),
+        Verb.FAIL: meets(chosen, group.online | group.starting),
+        Verb.KEEP_REPORTING: meets(chosen, group.starting | group.stopping),
+        Verb.RESTART_PERIOD_PASSES: meets(chosen, variables.ever_failed.term),
+    }
+    if variables.writes is not None:
+        writers = group.online & group.that(lambda resource: bool(resource.writes_to))
+        rules[Verb.WRITE] = meets(chosen, writers & ~variables.writes.unwritten.term)
+    if variables.asked is not None:
+        is_outdated = variables.asked.term != group.online & group.addresses
+        rules[Verb.ASK_AGAIN] = z3.And(group.answers, is_outdated)
+    return rules
+
+
+def _may_start(place: ClaimedPlace) -> Formula:
+    group, state = place.group, place.state
+    ready = group.desired & ~group.active & ~_exhausted(group) & group.supported(group.online)
+    elsewhere = gathered([some(nodes) for nodes in group.stale_activity])
+    has_files = gathered([place.data_is_there(bit) for bit in range(len(group.names))])
+    barred = state.paused | place.occupied if place.is_kept_apart else state.paused
+    return z3.And(
+        group.is_in(Phase.SERVING),
+        meets(group.owner, state.members & ~barred),
+        meets(group.resource, ready),
+        disjoint(group.resource, _locked(group) & elsewhere),
+        disjoint(group.resource, _machines(group) & ~has_files),
+        z3.Or(some(group.active | group.failed), place.is_its_turn),
+    )
+
+
+def _of_commands(place: ClaimedPlace) -> _Rules:
+    """The cluster takes every command that changes something, and sends no group to a node that may
+    not have it (rules M6, G2, G5, R1)."""
+    group, state = place.group, place.state
+    node, chosen = state.node.term, group.resource
+    moves = z3.And(_rests(place), meets(node, place.plannable & ~group.owner))
+    listens = z3.Not(group.is_in(Phase.MIGRATING))
+    missing = ~group.driven | group.failed
+    lacks = z3.And(disjoint(chosen, group.active), meets(group.needed_by_chosen, missing))
+    rules = {
+        Verb.PAUSE: meets(node, state.members & ~state.paused),
+        Verb.RESUME: meets(node, state.paused),
+        Verb.MOVE: moves,
+        Verb.MIGRATE: z3.And(moves, may_move_live(group, node)),
+        Verb.TAKE_OFFLINE: z3.And(listens, meets(chosen, group.wanted | group.driven)),
+        Verb.BRING_ONLINE: z3.And(listens, z3.Or(meets(chosen, missing | ~group.wanted), lacks)),
+    }
+    if not state.places_anywhere:
+        rules[Verb.DRAIN] = rules[Verb.PAUSE]
+    return rules
+
+
+def _of_moves(place: ClaimedPlace) -> _Rules:
+    """When a group sets out by itself (rules R6, G3, F3). `next-owner` says where it arrives."""
+    group = place.group
+    beyond_help = z3.If(meets(group.owner, place.state.paused), group.failed, _exhausted(group))
+    moving = group.that(lambda resource: resource.restart is RestartAction.FAIL_OVER)
+    return {
+        Verb.BEGIN_FAILOVER: z3.And(
+            _rests(place),
+            meets(beyond_help, moving & group.driven),
+            some(place.favoured(place.elsewhere)),
+            _is_below_threshold(place),
+        ),
+        Verb.FAILOVER_PERIOD_PASSES: some(group.variables.failovers_variable.term),
+        Verb.SWITCH: group.is_in(Phase.MIGRATING),
+        Verb.HOUR_PASSES: z3.Not(z3.Or(*(_is_busy(place.of(one)) for one in place.groups))),
+        Verb.BEGIN_FAILBACK: _goes_back(place),
+    }
+
+
+def _of_cut_off_nodes(place: ClaimedPlace) -> _Rules:
+    """A node that has not noticed starts resources by the same rules as an owner (rule M3)."""
+    group, node = place.group, place.state.node.term
+    run, chosen = group.variables.stale_run, group.resource
+    if run is None:
+        return {}
+    here = gathered([meets(node, nodes) for nodes in group.stale_activity])
+    anywhere = group.active | gathered([some(nodes) for nodes in group.stale_activity])
+    ready = group.wanted & group.local(node) & ~here & group.supported(here & ~run.starting.term)
+    has_files = gathered(
+        [z3.And(*(_is_in_reach(place, name) for name in r.writes_to)) for r in group.resources]
+    )
+    return {
+        Verb.START_CUT_OFF: z3.And(
+            meets(node, run.owners.term & place.state.unaware),
+            meets(chosen, ready),
+            disjoint(chosen, _locked(group) & anywhere),
+            disjoint(chosen, _machines(group) & ~has_files),
+        ),
+        Verb.COME_ONLINE_CUT_OFF: meets(chosen, run.starting.term),
+    }
+
+
+def _is_in_reach(place: ClaimedPlace, store: str) -> Formula:
+    """The chosen node, which was cut off, has this volume or disk."""
+    for other in place.groups:
+        run = other.variables.stale_run
+        if run is not None and store in other.names:
+            disk = other.names.index(store)
+            is_active = meets(place.state.node.term, other.stale_activity[disk])
+            return z3.And(is_active, z3.Not(has(run.starting.term, disk)))
+    return place.volume_is_there(store)
+
+
+def _rests(place: ClaimedPlace) -> Formula:
+    """The group is on a member, and not on its way."""
+    return z3.And(place.group.is_in(Phase.SERVING), place.owner_runs)
+
+
+def _goes_back(place: ClaimedPlace) -> Formula:
+    returned = place.group.variables.returned
+    if returned is None:
+        return z3.BoolVal(False)
+    is_called = z3.And(some(returned.term), some(place.best_preferred))
+    return z3.And(_rests(place), is_called, place.window_is_open)
+
+
+def _is_busy(place: ClaimedPlace) -> Formula:
+    """The group moves or is about to, which takes less than an hour."""
+    is_taken_over = z3.And(place.owner_is_lost, some(place.heirs))
+    return z3.Or(z3.Not(place.group.is_in(Phase.SERVING)), is_taken_over, _goes_back(place))
+
+
+def _is_below_threshold(place: ClaimedPlace) -> Formula:
+    """By default a group may fail over one time less than there are nodes. Each run has its own
+    reading of which nodes these are: all, the members, or those that may take it (rule G3)."""
+    group, state = place.group, place.state
+    reading, begun = group.variables.counted, group.variables.failovers_variable.term
+    if reading is None:
+        return a_failover_is_left(place)
+    fewer = z3.If(reading.term == 1, state.members, place.available | group.owner)
+    nodes = in_marks(z3.If(reading.term == 0, state.sets.everything, fewer))
+    allowed = range(group.failovers_allowed)
+    return z3.Or(*(z3.And(z3.Not(has(begun, k)), has(nodes, k + 1)) for k in allowed))
+
+
+def _exhausted(group: ClaimedGroup) -> Members:
+    """The failed resources that are not restarted in place any more (rule R6)."""
+    return group.failed & gathered([group.failed_too_often(i) for i in range(len(group.names))])
+
+
+def _machines(group: ClaimedGroup) -> Members:
+    return group.sets.of(group.of_kind(ResourceKind.VIRTUAL_MACHINE))
+
+
+def _locked(group: ClaimedGroup) -> Members:
+    """What only one node can have: disks, and machines on shared volumes with their configurations
+    (rule M3)."""
+    locked = set(group.of_kind(ResourceKind.DISK))
+    configurations = group.of_kind(ResourceKind.VIRTUAL_MACHINE_CONFIGURATION)
+    for machine in group.group.of_kind(ResourceKind.VIRTUAL_MACHINE):
+        if set(machine.writes_to) & set(group.cluster.volumes):
+            locked |= {machine.name, *configurations & group.group.below(machine.name)}
+    return group.sets.of(locked if group.variables.assumptions.reservation else ())

@@ -1,0 +1,101 @@
+"""Claims that the models take the steps that their rules name, all of them and no others.
+
+They are about the models, not about a design, so `quorate check` does not ask them. They notice a
+slip in a rule, but not a rule that Windows does not have.
+"""
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from quorate.cluster import Cluster
+from quorate.inquiry.claim import Claim
+from quorate.system import Property
+from quorate.windows import groups, membership
+from quorate.windows.groups.assumptions import Detection
+from quorate.windows.groups.claims import premises as group_premises
+from quorate.windows.groups.claims import step_conditions, step_effects
+from quorate.windows.groups.claims.catalogue import claim_of_page
+from quorate.windows.groups.claims.pages import Page
+from quorate.windows.membership.claims import premises, step_properties
+
+_SOURCE = "the rules of docs/wsfc.md, as docs/semantics.md and docs/groups.md read them"
+
+
+class _AboutSteps(NamedTuple):
+    name: str
+    sentence: str
+    why: str
+    violation: str
+    of_islands: Callable[[Any], Property]
+    of_group: Callable[[Any, str], Property]
+
+
+_CLAIMED = (
+    _AboutSteps(
+        "steps-have-causes",
+        "a step for which a condition is stated happens only under that condition",
+        "a step without a cause would refute claims that are true",
+        "the last step happens although its condition does not hold",
+        step_properties.steps_have_causes,
+        step_conditions.steps_have_causes,
+    ),
+    _AboutSteps(
+        "steps-are-possible",
+        "a step for which a condition is stated can happen whenever that condition holds",
+        "a model that lacks a step would prove claims that are false",
+        "a step cannot happen although its condition holds",
+        step_properties.steps_are_possible,
+        step_conditions.steps_are_possible,
+    ),
+    _AboutSteps(
+        "steps-take-effect",
+        "a step for which an effect is stated has that effect",
+        "a model in which a fault or a command does nothing would prove claims that are false",
+        "the last step does not do what its rule says",
+        step_properties.steps_take_effect,
+        step_effects.steps_take_effect,
+    ),
+)
+
+
+def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
+    """With an operator who may force quorum; the effects also where faults are counted. requires:
+    the cluster is small, has at least two nodes, and its votes are static."""
+    forcing = membership.MembershipCircumstances(cluster, membership.Assumptions(force=True))
+    once = membership.Assumptions(membership.Faults(crash=1, isolation=1))
+    counting = membership.MembershipCircumstances(cluster, once)
+    for one in _CLAIMED:
+        claim = Claim(
+            one.name,
+            one.sentence,
+            one.why,
+            one.violation,
+            forcing,
+            one.of_islands,
+            premises.two_sides_are_up,
+            sources=(_SOURCE,),
+        )
+        yield claim
+        if one.of_islands is step_properties.steps_take_effect:
+            yield replace(claim, name=f"{one.name}-if-counted", circumstances=counting)
+
+
+def claims_about_steps_of_groups(cluster: Cluster) -> Iterator[Claim]:
+    """For each group, with nodes that notice late that they are cut off, and at once. requires: the
+    cluster is small."""
+    for one in _CLAIMED:
+        late = Page(
+            one.name,
+            one.sentence,
+            one.why,
+            one.violation,
+            one.of_group,
+            group_premises.something_failed,
+            _SOURCE,
+            path=(groups.Verb.FAIL,),
+            detection=Detection.EVENTUAL,
+        )
+        at_once = replace(late, name=f"{one.name}-if-noticed-at-once", detection=Detection.INSTANT)
+        for group in cluster.groups:
+            yield from (claim_of_page(cluster, group, page) for page in (late, at_once))
