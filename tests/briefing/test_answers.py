@@ -208,3 +208,8 @@ def test_where_no_sites_are_named_the_smallest_fault_may_be_the_loss_of_one():
         ),
         ("Does it survive the loss of a site?", "Not checked", Outcome.UNDECIDED),
     ]
+
+
+def test_one_of_several_smallest_faults_is_called_an_example():
+    answer = _stopped(matrix((MAY, STOPS), ((ON, ON), (STOPS, STOPS))), ())
+    assert answer.sentence == "For example, a node crashes."

@@ -183,7 +183,9 @@ def test_of_alike_nodes_the_second_fault_befalls_another_one():
     found = survival(cluster, Exposure(), 60)
     matrix = found.matrix(lambda _: "run")
     assert matrix.any_two_stop
-    assert matrix.smallest == Stopping("A, B or C crashes, and then another of them crashes", 2)
+    assert matrix.smallest == Stopping(
+        "A, B or C crashes, and then another of them crashes", 2, has_others=True
+    )
 
 
 def test_the_second_crash_hits_another_node_also_where_a_connection_shares_the_row():
@@ -195,7 +197,9 @@ def test_the_second_crash_hits_another_node_also_where_a_connection_shares_the_r
     )
     matrix = survival(cluster, Exposure(), 60).matrix(lambda _: "run")
     assert "the connection between two nodes fails" in matrix.rows[0].happens
-    assert matrix.smallest == Stopping("A, B or C crashes, and then another of them crashes", 2)
+    assert matrix.smallest == Stopping(
+        "A, B or C crashes, and then another of them crashes", 2, has_others=True
+    )
     five = Cluster("c", tuple(map(Node, "ABCDE")), NodeMajority())
     assert not survival(five, Exposure(), 60).matrix(lambda _: "run").any_two_stop
 
@@ -298,7 +302,9 @@ def test_two_faults_that_stop_it_only_at_once_are_called_so():
     cloud = Witness("Azure", WitnessKind.CLOUD, ("A", "B", "C"))
     cluster = Cluster("c", tuple(map(Node, "ABC")), NodeAndCloudMajority(), cloud)
     matrix = survival(cluster, Exposure(), 60).matrix(lambda _: "run")
-    assert matrix.smallest == Stopping("any two nodes crash at once", 2, at_once=True)
+    assert matrix.smallest == Stopping(
+        "any two nodes crash at once", 2, at_once=True, has_others=True
+    )
 
 
 @pytest.mark.parametrize(

@@ -121,7 +121,9 @@ def test_what_helps_with_one_matter_is_advised_where_nothing_helps_with_another(
 def test_what_cannot_be_helped_is_said(advised):
     run = advised(PAIR.replace('"A", "B"', '"A"') + "\n[survives]\ncrash = 1\n")
     assert run.returncode == 1
-    assert "No change was found that helps. Every single change and every pair" in run.stdout
+    assert (
+        "No change was found that helps and makes no other claim fail. Every single" in run.stdout
+    )
 
 
 @swept

@@ -62,3 +62,10 @@ def test_a_cluster_is_like_itself_in_another_format(tmp_path):
     data = json.loads(quorate("compare", path, again, "--json").stdout)
     assert (data["differing"], data["worse"], data["patch"]) == ([], [], "")
     assert len(data["claims"]) > 5
+
+
+@swept
+def test_a_promise_that_is_lost_with_the_kind_of_witness_is_worse(compared):
+    share = SHARE.replace("2008", "2019")
+    found = compared(share, share.replace("file-share", "cloud"), "--json")
+    assert json.loads(found.stdout)["worse"] == ["survives-isolation(1)"]

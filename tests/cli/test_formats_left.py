@@ -130,3 +130,23 @@ def test_claim_files_leave_them_too(tmp_path):
     assert (case.get("name"), case.get("file")) == ("no-split-brain", "claims.py")
     [found] = json.loads((tmp_path / "a.sarif").read_text())["runs"][0]["results"]
     assert found["kind"] == "pass"
+
+
+def lines_of_errors(folder, text, *options):
+    """The exit code, and the line of each error in the SARIF file."""
+    (folder / "cluster.toml").write_text(text, encoding="utf-8")
+    run = quorate("check", folder / "cluster.toml", "--sarif", folder / "out.sarif", *options)
+    results = json.loads((folder / "out.sarif").read_bytes())["runs"][0]["results"]
+    places = [one["locations"][0] for one in results if one["level"] == "error"]
+    return run.returncode, [place["physicalLocation"]["region"]["startLine"] for place in places]
+
+
+def test_a_mistake_in_the_file_is_reported_at_its_line(tmp_path):
+    mistaken = CLUSTER.replace("node-majority", "nod-majority")
+    assert lines_of_errors(tmp_path, mistaken, "--junit", tmp_path / "out.xml") == (2, [4])
+    assert "nod-majority" in ET.parse(tmp_path / "out.xml").find(".//failure").text
+
+
+def test_a_promise_that_nobody_wrote_is_reported_at_the_quorum_mode(tmp_path):
+    pair = 'version = "2008"\nnodes = ["A", "B"]\nquorum.mode = "node-majority"\n'
+    assert lines_of_errors(tmp_path, pair, "--claim", "survives-crash(1)") == (1, [3])

@@ -21,7 +21,7 @@ SITES = Link("doubts", "How to check it")
 CLAIMS = Link("claims", "Every claim")
 
 SPLIT, FORCED = "no-split-brain", "no-split-brain-if-forced"
-ORDER = frozenset({"acyclic", "online-needs-dependencies", "offline-in-reverse"})
+ORDER = frozenset({"acyclic", "online-needs-dependencies", "offline-in-reverse", "no-lost-write"})
 TWICE = frozenset({"no-dual-activity", "vm-runs-once"})
 ADDRESS = frozenset({"one-answers", "answers-from-owner", "one-owner"})
 LOST = frozenset({"no-lost-write", "planned-keeps-memory"})
@@ -87,7 +87,7 @@ OF_GROUPS = (
         "Is anything started or stopped in the wrong order?",
         ORDER,
         ("No", "Resources start after what they depend on, and stop before it"),
-        ("Yes", "The order of dependencies is broken"),
+        ("Yes", "Something starts before what it needs, or stops after it"),
     ),
     TeamQuestion(
         "Can two nodes use the same data, or run the same virtual machine, at the same time?",
@@ -109,14 +109,16 @@ OF_GROUPS = (
         ("Yes", "A planned move or stop loses data that was not written yet"),
         _may_lose_data,
     ),
-    TeamQuestion(
-        "Can every group still run if a site is lost?",
-        {"can-run-without-site", "data-in-reach"},
-        ("Yes", "A node that can run it is left"),
-        ("Not every group", "The site has all nodes that can run it, or the only copy of its data"),
-        _not_without_site,
-    ),
 )
+
+WITHOUT_SITE = TeamQuestion(
+    "Can every group still run if a site is lost?",
+    {"can-run-without-site", "data-in-reach"},
+    ("Yes", "A node that can run it is left"),
+    ("Not every group", "The site has all nodes that can run it, or the only copy of its data"),
+    _not_without_site,
+)
+ONE_SITE = "survives-site(1)"
 
 
 def _in_both_readings(names: Collection[str]) -> frozenset[str]:
@@ -162,8 +164,17 @@ def of_its_groups(
 ) -> Iterator[Answer]:
     """The first questions of a team about groups. Nothing if there are none."""
     if cluster.groups:
-        for asked in (*OF_GROUPS, AFTER_FAILURE, _after_crash(cluster)):
+        for asked in (*OF_GROUPS, _without_site(found), AFTER_FAILURE, _after_crash(cluster)):
             yield from _asked(asked, found, anchor, cluster)
+
+
+def _without_site(found: Sequence[ReportedFinding]) -> TeamQuestion:
+    """No group runs if the cluster stops, whichever nodes are left to it."""
+    refuted = {one.claim for one in found if one.run is not None}
+    if ONE_SITE not in refuted or not refuted.isdisjoint(WITHOUT_SITE.names):
+        return WITHOUT_SITE
+    stops = ("No", "The loss of a site can stop the whole cluster")
+    return TeamQuestion(WITHOUT_SITE.question, {ONE_SITE}, WITHOUT_SITE.holds, stops)
 
 
 def _after_crash(cluster: Cluster) -> TeamQuestion:
@@ -234,6 +245,8 @@ def _stopped(matrix: Matrix, broken: tuple[str, ...]) -> Answer:
         sentence = "It keeps running after any two faults that were checked."
         return Answer(question, "More than two faults", Outcome.AS_EXPECTED, sentence, TWO_FAULTS)
     told = f"{capital(smallest.happens)}."
+    if smallest.has_others:
+        told = f"For example, {smallest.happens}."
     outcome = Outcome.NOT_AS_EXPECTED if broken else Outcome.OPEN
     if smallest.faults == 1:
         return Answer(question, "One fault", outcome, told, ONE_FAULT, broken)

@@ -4,6 +4,7 @@ planned stop, and after one more fault."""
 from collections.abc import Iterator, Sequence
 from itertools import product
 
+from quorate.briefing.answers import LOST
 from quorate.briefing.consequences import crowded, named_groups
 from quorate.briefing.offline import offline_groups
 from quorate.drawing.grammar import capital
@@ -70,12 +71,13 @@ class _Patching:
         excepted = _nodes([*self.stopping, *self.refused])
         but = f", but not {one_of(excepted)}" if excepted else ""
         down = f", perhaps without {named_groups(self._down)}" if self._down else ""
-        return f"Yes, one at a time{but}{down}"
+        loses = f", but {named_groups(self._losing)} may lose data" if self._losing else ""
+        return f"Yes, one at a time{but}{down}{loses}"
 
     def _outcome(self) -> Outcome:
         if self.stopping:
             return Outcome.NOT_AS_EXPECTED
-        excepted = self.refused or self._down or self._crowded or self._seconds
+        excepted = self.refused or self._down or self._crowded or self._seconds or self._losing
         undecided = self._open_groups or self._some_second_is_undecided
         if self.possible and not excepted and not undecided:
             return Outcome.AS_EXPECTED
@@ -182,8 +184,16 @@ class _Patching:
         if self._open_groups:
             yield f"it is not decided whether {named_groups(self._open_groups)} can be moved away"
         drained = {one.about for one in self._drains if one.outcome is Outcome.AS_EXPECTED}
-        if groups and drained.issuperset(groups) and not (self._down or self._open_groups):
+        if self._losing:
+            yield f"moving {named_groups(self._losing)} away may lose data that is not written yet"
+        elif groups and drained.issuperset(groups) and not (self._down or self._open_groups):
             yield "every group can be moved to another node first"
+
+    @property
+    def _losing(self) -> Sequence[str]:
+        """The groups that may lose data in a planned move."""
+        refuted = (one for one in self.found if one.claim in LOST and one.run is not None)
+        return list(dict.fromkeys(one.about for one in refuted))
 
     @property
     def _drains(self) -> Sequence[ReportedFinding]:

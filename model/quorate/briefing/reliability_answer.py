@@ -8,6 +8,7 @@ from quorate.artifacts.renderer import Render
 from quorate.briefing.fault_words import NOT_TOLD_APART, minutes
 from quorate.briefing.figures import Figures
 from quorate.briefing.reliability_tables import may_lose_storage, variation_in_words
+from quorate.drawing.names import written
 from quorate.reliability import (
     MINUTES,
     Losses,
@@ -16,9 +17,10 @@ from quorate.reliability import (
     in_each_way,
     ways_that_differ,
 )
-from quorate.results import Outcome
+from quorate.results import Outcome, ReportedFinding
 from quorate.review import Answer, DowntimeRow, Link, Picture, Review, downtime_chart
 from quorate.telling.attempts import Failed, attempted
+from quorate.windows.membership.claims.shared_risks import title_of
 
 WHERE = Link("fault-sets", "What it takes to stop it")
 
@@ -31,7 +33,7 @@ def with_reliability(review: Review, figures: Figures, render: Render) -> Review
     said = figures.said(_chart(figures, render))
     answers: Sequence[Answer] = review.answers
     if figures.imported.exposure.risks:
-        answers = (*answers, _of_risks(figures, said.risks))
+        answers = (*answers, _of_risks(figures, said.risks, review.findings))
     return replace(review, reliability=said, answers=tuple(answers))
 
 
@@ -57,7 +59,7 @@ def _why_not(figures: Figures) -> str | None:
     return found.why if isinstance(found, Failed) else found
 
 
-def _of_risks(figures: Figures, sentence: str) -> Answer:
+def _of_risks(figures: Figures, sentence: str, found: Sequence[ReportedFinding]) -> Answer:
     """The answer about shared risks. As in `check`, the cluster should survive each risk that is
     not accepted. Nothing is promised about groups here."""
     question = "Does a single shared risk stop it?"
@@ -68,11 +70,17 @@ def _of_risks(figures: Figures, sentence: str) -> Answer:
     promised = figures.imported.requirements.promises_something
     accepted = {one.name for one in figures.imported.exposure.risks if one.accepted}
     stopping = {name for name, groups in harm.items() if groups is None}
-    broken = promised and not accepted.issuperset(stopping)
+    proved = {one.claim for one in found if one.outcome is Outcome.AS_EXPECTED}
+    at_once = [name for name in figures.estimate.by_side if title_of(name) in proved]
+    broken = promised and not accepted.union(at_once).issuperset(stopping)
     outcome = Outcome.NOT_AS_EXPECTED if broken else Outcome.OPEN
-    certain = stopping.difference(figures.estimate.by_choice)
+    certain = stopping.difference(figures.estimate.by_choice, figures.estimate.by_side)
     verdict = "Yes" if certain else "It can" if stopping else "A group"
-    return Answer(question, verdict, outcome, sentence, WHERE)
+    more = tuple(
+        f"It is proved to survive {written(name)} if all of that fails at the same moment."
+        for name in at_once
+    )
+    return Answer(question, verdict, outcome, sentence, WHERE, more)
 
 
 def _chart(figures: Figures, render: Render) -> Picture | None:

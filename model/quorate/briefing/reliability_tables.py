@@ -280,7 +280,8 @@ def may_lose_storage(cluster: Cluster) -> bool:
 
 def _stopped_by(names: Sequence[str], estimate: Estimate, cluster: Cluster) -> Iterator[str]:
     """Says which of these risks stop the cluster for certain, and which only may."""
-    certain = [written(name) for name in names if name not in estimate.by_choice]
+    uncertain = {*estimate.by_choice, *estimate.by_side}
+    certain = [written(name) for name in names if name not in uncertain]
     others = [written(name) for name in names if name in estimate.by_choice]
     if certain:
         stop = "stops" if len(certain) == 1 else "stop"
@@ -289,6 +290,11 @@ def _stopped_by(names: Sequence[str], estimate: Estimate, cluster: Cluster) -> I
         yield (
             f"{enumerated(others)} alone can stop {either(cluster)}, depending on which node has "
             "no vote"
+        )
+    if split := [written(name) for name in names if name in estimate.by_side]:
+        yield (
+            f"{enumerated(split)} alone can stop {either(cluster)} if the sites lose each other "
+            "first, and the rest then hits the side that went on"
         )
 
 

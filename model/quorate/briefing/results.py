@@ -8,7 +8,8 @@ from typing import Any, TypeAlias, assert_never
 
 from quorate import __version__
 from quorate.briefing.claimed_element import claimed_element
-from quorate.errors import Place
+from quorate.cluster import Attribute
+from quorate.errors import InputError, Place
 from quorate.importers import Imported, Note, NoteKind, key_path
 from quorate.inquiry.finding import Finding, NeverHappens
 from quorate.inquiry.line import trace_line
@@ -24,7 +25,7 @@ from quorate.results import (
 )
 from quorate.telling.archive import Families
 from quorate.telling.attempts import Failed, attempted
-from quorate.telling.verdicts import goes_without_saying, is_open, verdict_text, why
+from quorate.telling.verdicts import IMPORTER, goes_without_saying, is_open, verdict_text, why
 
 PictureOf: TypeAlias = Callable[[Finding], Path | None]
 """The picture of a finding; None if there is none."""
@@ -54,7 +55,10 @@ def cluster_subject(
     shown = list(filterfalse(goes_without_saying, found))
     cluster, requirements = imported.cluster, imported.requirements
     elements = [claimed_element(finding.question.claim, cluster, requirements) for finding in shown]
-    *places, whole = imported.origin.places([*map(key_path, elements), ()])
+    paths = [*map(key_path, elements), key_path((Attribute.RULE,)), ()]
+    *own, quorum, whole = imported.origin.places(paths)
+    # A promise that is made by default has no line, and code hosts annotate only lines.
+    places = [quorum if place.line is None and quorum.line else place for place in own]
     return ReportedSubject(
         cluster.name,
         described,
@@ -80,6 +84,28 @@ def claimed_subjects(found: Sequence[Finding], path: Path) -> list[ReportedSubje
         ReportedSubject(name, name, place, (), tuple(map(report, findings)))
         for name, findings in subjects.items()
     ]
+
+
+def refused_subject(error: InputError) -> ReportedSubject:
+    """Input that cannot be used, with a failure for each mistake in it."""
+    mistakes = tuple(
+        ReportedFinding(
+            claim="usable-input",
+            title=str(_here(one.place)),
+            sentence="the file can be read",
+            why="nothing is checked until it can",
+            sources=(),
+            verdict="NOT USABLE",
+            outcome=Outcome.NOT_AS_EXPECTED,
+            reason=one.reason,
+            engine=IMPORTER,
+            seconds=0.0,
+            place=_here(one.place),
+            run=None,
+        )
+        for one in (error, *error.others)
+    )
+    return ReportedSubject("input", "The input cannot be used", None, (), mistakes)
 
 
 def reported(finding: Finding, place: Place | None, picture: Path | None) -> ReportedFinding:

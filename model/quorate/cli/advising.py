@@ -63,7 +63,8 @@ def _lines(search: Search, advice: Sequence[Advice], forgotten: Advice | None) -
     failing = listed(sorted(search.failing))
     if not advice:
         tried = search.tried(search.failing)
-        yield f"{name}: these claims fail: {failing}. No change was found that helps. {tried}"
+        nothing = "No change was found that helps and makes no other claim fail."
+        yield f"{name}: these claims fail: {failing}. {nothing} {tried}"
         yield from _forgotten_lines(forgotten)
         return
     first, left = advice[0], search.not_helped(advice)

@@ -44,7 +44,8 @@ def check_files(  # noqa: PLR0917 - what, how far, where to
     could not be written."""
     writer.ready()
     formats.ready()
-    read = _read(files, writer, beside)
+    with formats.telling_mistakes():
+        read = _read(files, writer, beside)
     choices = [Choice(one.cluster, one.requirements, tuple(names), one.unmodelled) for one in read]
     asked = [choice.questions() for choice in choices]
     called = {

@@ -1,7 +1,8 @@
 """The files that `check` and `verify` write for other programs, and the annotations for GitHub."""
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -39,6 +40,19 @@ class Formats:
             if path.is_dir():
                 raise InputError("this is a folder; name a file to write", str(path))
             refuse_unwritable(path.parent)
+
+    @contextmanager
+    def telling_mistakes(self) -> Iterator[None]:
+        """Reports an `InputError` in each format, and passes it on. Otherwise a build server would
+        show nothing, or the results of an earlier run."""
+        try:
+            yield
+        except InputError as error:
+            if self.wanted:
+                from quorate.briefing.results import refused_subject, report_of  # noqa: PLC0415
+
+                self.leave(report_of([refused_subject(error)]))
+            raise
 
     def leave(self, report: "Report") -> list[InputError]:
         """Writes the files, and returns the errors of those that could not be written."""

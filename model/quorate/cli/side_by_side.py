@@ -14,6 +14,7 @@ from quorate.drawing.grammar import capital, number_of
 from quorate.drawing.names import enumerated, escaped
 from quorate.drawing.table import plain_columns
 from quorate.importers import Imported, read_all
+from quorate.inquiry.claim import Expectation
 from quorate.inquiry.finding import Asked, Finding, with_premises
 from quorate.inquiry.run import Limits, run
 from quorate.telling.clusters import describe
@@ -72,11 +73,16 @@ class ComparedClusters:
 
     @cached_property
     def worse(self) -> list[str]:
-        """The titles of the claims that are as expected before, and are not, or are unknown,
-        after."""
+        """The titles of the claims that are as expected before, and are not, or are unknown, after.
+        A promise that was kept counts even if it is no promise any more."""
         before, after = self.found
-        common = [title for title in before if title in after]
-        return [t for t in common if before[t].as_expected and not after[t].as_expected]
+        return [title for title in before if title in after and self._is_worse(title)]
+
+    def _is_worse(self, title: str) -> bool:
+        before, after = self._findings(title)
+        was_kept = before.question.expectation is Expectation.HOLDS
+        is_broken = was_kept and after.counterexample is not None
+        return bool(before.as_expected) and (is_broken or not after.as_expected)
 
     @cached_property
     def patch(self) -> str:

@@ -70,7 +70,8 @@ def verify(  # noqa: PLR0917 - click passes each option by its name
             refuse_unwritable(folder)
     formats = Formats.here(junit, sarif, markdown)
     formats.ready()
-    questions = questions_of(load_claims(path))
+    with formats.telling_mistakes():
+        questions = questions_of(load_claims(path))
     called = labels(question.claim.subject for question in questions).__getitem__
     limits = options.limits(seconds, jobs, scheduler)
     form = Output.chosen(as_json=as_json, quiet=quiet)

@@ -23,7 +23,7 @@ class UnreadType:
 
 LEASE = UnreadType(
     "the lease of an availability group",
-    "it stops a primary that was cut off, and is not modelled",
+    "it stops a primary that was cut off",
     ("no-dual-activity", "stale-remembered"),
 )
 FAILOVER_MODE = UnreadType(

@@ -54,7 +54,7 @@ class Claim:
     subject that it is about, such as one group, and is empty for the whole. `assuming` names an
     unusual assumption. `label` is used in names of files if the title is not unique. `provided` is
     a condition that another claim decides. `refused` names the steps that the claim is about but
-    the system refuses.
+    the system refuses. `implies` names weaker claims, which are conditions of others.
 
     For the decision: `make_property` and `make_premise` make formulas from the model. The premise
     is the situation that the claim is about, which must be reachable. `path` names actions that
@@ -91,6 +91,7 @@ class Claim:
     assuming: str = ""
     provided: Proviso | None = None
     in_the_end: bool = False
+    implies: tuple[str, ...] = ()
     refused: Callable[["Claim"], str] | None = None
 
     @property

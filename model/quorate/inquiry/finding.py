@@ -260,9 +260,10 @@ def with_premises(findings: Sequence[Finding]) -> list[Finding]:
     }
     told = [_with_premise(finding, never) for finding in findings]
     proved = {
-        (finding.question.claim.subject, finding.question.claim.name)
+        (finding.question.claim.subject, name)
         for finding in told
         if finding.question.asked is Asked.CLAIM and isinstance(finding.answer, ProofFound)
+        for name in (finding.question.claim.name, *finding.question.claim.implies)
     }
     return [_with_condition(finding, proved) for finding in told]
 

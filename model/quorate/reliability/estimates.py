@@ -35,14 +35,16 @@ class Estimate:
 
     `risks` has the risks that do harm alone: with None if they stop the cluster, else with the
     groups that have no node left. Those in `by_choice` stop the cluster or not, depending on which
-    node Windows lets give up its vote. `assumed` are the kinds of components for which the file
-    does not say all availabilities. If not `is_exact`, the shares are lower bounds.
+    node Windows lets give up its vote, those in `by_side` on which side of a split goes on.
+    `assumed` are the kinds of components for which the file does not say all availabilities. If
+    not `is_exact`, the shares are lower bounds.
     """
 
     cluster: Strength
     groups: tuple[Strength, ...]
     risks: Mapping[str, tuple[str, ...] | None]
     by_choice: tuple[str, ...]
+    by_side: tuple[str, ...]
     assumed: tuple[Failing, ...]
     is_exact: bool
 
@@ -74,11 +76,16 @@ def estimate(cluster: Cluster, exposure: Exposure) -> Estimate:
             for one in strengths
         ]
     risks = dict(_risks(situations[Losses.AT_ONCE]))
+    stopping = [name for name, groups in risks.items() if groups is None]
+    by_choice = tuple(_by_choice(wiring, stopping))
+    may_go_on = situations[Losses.AT_ONCE].may_go_on
+    uncertain = (name for name in stopping if may_go_on([Component(Failing.RISK, name)]))
     return Estimate(
         strengths[0],
         tuple(strengths[1:]),
         risks,
-        tuple(_by_choice(wiring, [name for name, groups in risks.items() if groups is None])),
+        by_choice,
+        tuple(name for name in uncertain if name not in by_choice),
         tuple(_assumed(wiring)),
         available[Losses.AT_ONCE].is_exact,
     )

@@ -2,6 +2,7 @@
 
 import enum
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import TypeAlias
 
 from quorate.values import dataclass
@@ -94,6 +95,8 @@ class Stopping:
     happens: str
     faults: int
     at_once: bool = False
+    has_others: bool = False
+    """As few other faults stop it too."""
 
 
 @dataclass(frozen=True)
@@ -111,19 +114,24 @@ class Matrix:
     def smallest(self) -> Stopping | None:
         """The first of the fewest faults that stop the cluster or may stop it; None if no two do.
         Nodes come first in the table, and sites after them."""
-        for row in self.rows:
-            if row.alone.fate.is_stop:
-                return Stopping(row.example, 1)
+        alone = [Stopping(row.example, 1) for row in self.rows if row.alone.fate.is_stop]
+        found = alone or self._stopping_pairs()
+        return replace(found[0], has_others=len(found) > 1) if found else None
+
+    def _stopping_pairs(self) -> Sequence[Stopping]:
+        """Each pair once, in the first order in which it stops the cluster."""
+        found = dict[frozenset[str], Stopping]()
         for first in self.rows:
             for second, cell in zip(self.rows, first.after, strict=True):
+                pair = frozenset((first.key, second.key))
                 then = cell.second or second.example
                 if cell.in_turn.fate.is_stop:
-                    return Stopping(f"{first.example}, and then {then}", 2)
-                if cell.at_once is not None and cell.at_once.fate.is_stop:
+                    found.setdefault(pair, Stopping(f"{first.example}, and then {then}", 2))
+                elif cell.at_once is not None and cell.at_once.fate.is_stop:
                     both = f"{first.example}, and at the same time {then}"
-                    any_two = "any two nodes crash at once"
-                    return Stopping(any_two if self.any_two_stop else both, 2, at_once=True)
-        return None
+                    happens = "any two nodes crash at once" if self.any_two_stop else both
+                    found.setdefault(pair, Stopping(happens, 2, at_once=True))
+        return list(dict.fromkeys(found.values()))
 
     def after_two(self) -> Iterator[tuple[MatrixRow, Mapping[Consequence, Sequence[MatrixRow]]]]:
         """For each row, what is true after a second incident, in words, and after which ones. Equal

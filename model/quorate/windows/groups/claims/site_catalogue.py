@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from quorate.cluster import Cluster, Group, bundles
-from quorate.inquiry.claim import Claim
+from quorate.inquiry.claim import Claim, Proviso
 from quorate.windows.groups.claims.catalogue import claim_of_page
 from quorate.windows.groups.claims.pages import Page
 from quorate.windows.groups.claims.site_properties import (
@@ -15,6 +15,9 @@ from quorate.windows.groups.claims.site_properties import (
 )
 from quorate.windows.groups.verbs import Verb
 from quorate.windows.groups.violations import Violation
+
+_SURVIVED = Proviso("no site stops the cluster", "survives-site(1)")
+"""These claims say nothing about a site without which the cluster stops."""
 
 
 def claims_about_sites(cluster: Cluster) -> Iterator[Claim]:
@@ -51,6 +54,7 @@ def _of_owners(cluster: Cluster, sites: tuple[str, ...]) -> Page:
         "G5: a group runs on its possible owners only (wsfc.md 5.2), an address in its subnet (8)",
         path=_until_a_site_is_lost(cluster, sites),
         deepest=_crashes(cluster, sites)[-1] + 2,
+        provided=_SURVIVED,
         shown=Violation.NO_OWNER_LEFT,
     )
 
@@ -68,6 +72,7 @@ def _of_data(cluster: Cluster, group: Group, sites: tuple[str, ...]) -> Page:
         "wsfc.md 7: a disk is had by nodes with a path to it, a shared volume through them by all",
         path=_until_a_site_is_lost(cluster, sites),
         deepest=_crashes(cluster, sites)[-1] + 2,
+        provided=_SURVIVED,
         shown=Violation.DATA_OUT_OF_REACH,
     )
 

@@ -56,10 +56,15 @@ def survives_risk(cluster: Cluster, assumptions: Assumptions) -> Claim:
     path = [
         action_name(verb, *(whom[0] if verb is Verb.SITE_FAILURE else ())) for verb, whom in faults
     ]
+    # A side may win the witness, and then lose its path to it, if the network fails earlier.
+    is_split = not {Verb.PARTITION, Verb.LINK_FAILURE}.isdisjoint(assumptions.in_order)
+    at_once = (
+        ", at the same moment" if is_split and Verb.PATH_FAILURE in assumptions.in_order else ""
+    )
     return Claim(
         name=title_of(assumptions.risk),
         sentence=f"{what_keeps_running(cluster)} when {written(assumptions.risk)} fails, and with "
-        f"it {enumerated([*_taken(faults)])}",
+        f"it {enumerated([*_taken(faults)])}{at_once}",
         why="parts that share something fail together, and the design should tolerate one fault",
         violation=what_is_lost(cluster),
         shown=Violation.STOPPED,

@@ -234,6 +234,7 @@ def _survives_often(cluster: Cluster, fault: Fault, times: int) -> Claim:
         _survives(cluster, [fault] * times),
         name=f"survives-{fault.value}({times})",
         sentence=f"{_survives_words(cluster)} {times} {kind.once if times == 1 else kind.often}",
+        implies=tuple(f"survives-{fault.value}({fewer})" for fewer in range(1, times)),
         path=path,
         shown_along=path if _is_long_way_down(cluster, fault, times) else (),
     )

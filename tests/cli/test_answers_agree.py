@@ -1,0 +1,74 @@
+"""No answer of a review contradicts another one."""
+
+import pytest
+from running import quorate
+
+from sweeping import swept
+
+pytestmark = pytest.mark.usefixtures("asked_once")
+
+TWO_SITES = """\
+version = "2008"
+sites = ["X", "Y"]
+nodes = [{ name = "A", site = "X" }, { name = "B", site = "X" }, { name = "C", site = "Y" }]
+quorum.mode = "node-majority"
+
+[[groups]]
+name = "DB"
+resources = [
+    { name = "log", kind = "disk", possible_owners = ["A", "B"] },
+    { name = "server", kind = "service", writes_to = ["log"] },
+]
+"""
+
+CARRIER = """\
+version = "2008"
+sites = ["X", "Y", "Z"]
+nodes = [{ name = "A", site = "X" }, { name = "B", site = "Y" }]
+quorum.mode = "node-and-file-share-majority"
+witness = { name = "W", site = "Z" }
+links = [{ name = "fibre", sites = ["X", "Y"] }]
+risks = [{ name = "Carrier", links = ["fibre"], paths = ["A"] }]
+"""
+
+TWO_CRASHES = """\
+version = "2019"
+nodes = ["A", "B", "C", "D", "E"]
+quorum.mode = "node-majority"
+survives.crash = 2
+groups = [{ name = "G", resources = [{ name = "app", kind = "service" }] }]
+"""
+
+
+def said(folder, text, command, *options):
+    (folder / "cluster.toml").write_text(text, encoding="utf-8")
+    run = quorate(command, folder / "cluster.toml", "-o", folder / "out", *options)
+    assert run.returncode in {0, 1}, run.stderr
+    return " ".join(run.stdout.split())
+
+
+@swept
+def test_what_one_answer_finds_wrong_no_other_calls_fine(tmp_path):
+    answers = said(tmp_path, TWO_SITES, "review")
+    assert "if a site is lost? No. The loss of a site can stop the whole cluster" in answers
+    assert "in the wrong order? Yes." in answers
+    assert "Yes, one at a time, but DB may lose data." in answers
+
+
+def test_a_proof_that_leaves_out_a_site_says_so(tmp_path):
+    asked = ("--claim", "can-run-without-site", "--claim", "survives-site(1)")
+    assert "PROVED if no site stops the cluster" in said(tmp_path, TWO_SITES, "check", *asked)
+
+
+def test_a_risk_that_is_survived_at_once_is_not_called_fatal(tmp_path):
+    answers = said(tmp_path, CARRIER, "review")
+    assert "stop it? It can. Carrier alone can stop the cluster if the sites lose each" in answers
+    page = (tmp_path / "out" / "cluster.html").read_text(encoding="utf-8")
+    assert "proved to survive Carrier if all of that fails at the same moment" in page
+
+
+def test_who_survives_two_crashes_survives_one(tmp_path):
+    asked = ("--claim", "comes-back-after-crash")
+    assert "PROVED if" in said(tmp_path, TWO_CRASHES, "check", *asked)
+    both = (*asked, "--claim", "survives-crash(2)")
+    assert "PROVED if" not in said(tmp_path, TWO_CRASHES, "check", *both)
