@@ -8,13 +8,13 @@ the variable keeps its value. Or it is a whole model made with one broken helper
 is noticed if a claim gets another result than expected: a proof fails, a premise is not reached, or
 a refutation disappears. Then a run that breaks a claim is searched too.
 
-If no claim notices a mutant, it may have no effect. It is `idle` if a solver confirms that: the
+A mutant may have no effect. It is `idle` if a solver confirms that: the
 dropped guard follows from the rest and the lemmas, or allows only steps that the system has anyway,
 or the update never changed anything. All others are survivors. For each of them, the shortest run
 to a difference is searched and replayed.
 
-With `--write`, the score replaces the one in docs/benchmarks.md, or the rows of one room. That page
-explains by hand why the difference is intended for each survivor.
+With `--write`, the score replaces the one in docs/benchmarks.md, or the rows of one room. The exit
+code is 1 if a mutant survives.
 """
 
 import argparse
@@ -27,7 +27,7 @@ from pathlib import Path
 from mutation.fates import Fate, fate_of, parts
 from mutation.helper_fates import chosen, helper_fate
 from mutation.helpers import helpers
-from mutation.score import disagreements, score, unnoticed
+from mutation.score import score, unnoticed
 from mutation.sites import ROOMS, sites
 from run import replaced
 
@@ -82,10 +82,9 @@ def main() -> None:
     page = PAGE.read_text(encoding="utf-8")
     text = "".join(score(fates, rooms, page))
     print(f"{text}\n{''.join(unnoticed(fates))}")
-    if not options.only and options.every == 1:
-        print("".join(disagreements(fates, rooms, page)), end="")
     if options.write:
         PAGE.write_text(replaced(page, "mutants", text), encoding="utf-8")
+    sys.exit(any(one.survives for one in fates))
 
 
 if __name__ == "__main__":

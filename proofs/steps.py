@@ -26,6 +26,9 @@ OF_GROUPS = (
 TEETH = {
     ("three-nodes", "steps-have-causes"): (M.JOINS_STRANGERS,),
     ("three-nodes", "steps-take-effect"): (M.RUNS_WITHOUT_QUORUM,),
+    ("three-nodes", "steps-take-effect-if-counted"): (M.CRASHES_IN_PASSING,),
+    ("small/fenced-web", "steps-have-causes-without-operator"): (G.STARTS_UNSUPPORTED,),
+    ("small/kept-apart", "incident-comes-last(failure)"): (G.MOVES_AFTERWARDS,),
     ("small/fenced-web", "steps-have-causes"): (G.IGNORES_PAUSE,),
     ("small/fenced-web", "steps-are-possible"): (G.NEVER_RESTARTS,),
     ("small/fenced-web", "steps-take-effect"): (G.KEEPS_DRAINED,),

@@ -17,7 +17,7 @@ from mutation.sites import sites
 from quorate.inquiry.claim import Expectation
 from quorate.inquiry.decide import Inquiry
 from quorate.inquiry.inquire import Clock
-from quorate.system import Always, Formula, Proved, Refuted, System
+from quorate.system import Formula, Proved, Refuted, System
 
 
 def chosen(only: str) -> Sequence[int]:
@@ -74,7 +74,7 @@ def on_site(helper: Helper, ground: Ground) -> Fate:
     if _are_the_same(whole, system, ground):
         return replace(unnoticed, idle="the same steps wherever a run comes")
     inquiry = Inquiry(system, clock.remaining, NO_SEARCH, ground.met)
-    for claim, claimed in sorted(asked, key=lambda one: not isinstance(one[1], Always)):
+    for claim, claimed in asked:
         clock.restart()
         if not isinstance(inquiry.decide(claimed, claim.deepest), Proved):
             return replace(unnoticed, noticed=f"no proof of {claim.name}")

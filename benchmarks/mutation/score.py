@@ -1,4 +1,4 @@
-"""The fates of all mutants as a table, compared with the explanations in docs/benchmarks.md."""
+"""The fates of all mutants as a table."""
 
 import re
 from collections.abc import Iterator, Sequence
@@ -39,27 +39,3 @@ def unnoticed(fates: Sequence[Fate]) -> Iterator[str]:
     for one in fates:
         if not one.noticed:
             yield f"{one.room} | {one.part.verb} | {one.part.title} | {one.words} [{one.where}]\n"
-
-
-def disagreements(fates: Sequence[Fate], rooms: Sequence[str], page: str) -> Iterator[str]:
-    """Survivors without an explanation, and explanations of mutants that no longer survive."""
-    there = {one for one in explained(page) if one[0] in rooms}
-    surviving = {(one.room, one.part.verb, one.part.title) for one in fates if one.survives}
-    for line in sorted(surviving - there):
-        yield f"docs/benchmarks.md does not explain {': '.join(line)}\n"
-    for line in sorted(there - surviving):
-        yield f"docs/benchmarks.md explains what does not survive: {': '.join(line)}\n"
-
-
-def explained(page: str) -> set[tuple[str, str, str]]:
-    """The survivors that the page explains, by model, action and part. They are in the tables below
-    the headings of the two models, with a row for one part of one or several actions."""
-    found: set[tuple[str, str, str]] = set()
-    room = ""
-    for line in page.splitlines():
-        if line.startswith("#"):
-            room = line.removeprefix("### Survivors: ") if "Survivors: " in line else ""
-        row = re.match(r"\| (.+?) \| ((?:guard|update|helper): .+?) \| ", line)
-        if room and row:
-            found |= {(room, verb, row[2]) for verb in row[1].split(", ")}
-    return found

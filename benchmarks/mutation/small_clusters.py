@@ -8,6 +8,7 @@ from quorate.cluster import (
     DiskOnly,
     Fault,
     NodeAndDiskMajority,
+    NodeMajority,
     Requirements,
     Witness,
     WitnessKind,
@@ -33,6 +34,13 @@ def for_membership() -> dict[str, Imported]:
     on_disk = replace(four.cluster, rule=NodeAndDiskMajority(), witness=disk)
     return {
         **{file: _read(file) for file in files},
+        "four alone": replace(
+            four,
+            cluster=replace(
+                four.cluster, rule=NodeMajority(), witness=None, sites=four.cluster.sites[:-1]
+            ),
+            requirements=Requirements(site=0),
+        ),
         "four with a disk, two cut off": replace(
             four,
             cluster=on_disk,

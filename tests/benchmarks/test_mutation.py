@@ -12,7 +12,7 @@ from mutation.helpers import MODULES, Helper, helpers
 from mutation.idle import idle
 from mutation.matching import ELSEWHERE, has_them_anyway
 from mutation.mutants import Dropped, Mutant, Part, mutants
-from mutation.score import disagreements, explained, score
+from mutation.score import score
 from mutation.sites import ROOMS, sites, sites_of
 from mutation.teeth import teeth
 
@@ -209,33 +209,6 @@ def test_every_module_of_helpers_has_some_and_each_can_be_broken():
     for one in helpers():
         with one.broken():
             pass
-
-
-PAGE = """
-### Survivors: membership
-
-| action | dropped | why nobody notices |
-| --- | --- | --- |
-| crash, form | update: up | the world does less |
-
-## Another
-
-| crash | guard: some node | not about survivors |
-"""
-
-
-def test_survivors_are_explained_by_hand():
-    survivor = Fate("membership", Part("crash", Dropped.UPDATE, "up"))
-    stranger = Fate("membership", guard("crash", "some node"))
-    idler = Fate("membership", guard("form", "some side"), idle="implied by the rest")
-    assert explained(PAGE) == {
-        ("membership", "crash", "update: up"),
-        ("membership", "form", "update: up"),
-    }
-    assert list(disagreements([survivor, stranger, idler], list(ROOMS), PAGE)) == [
-        "docs/benchmarks.md does not explain membership: crash: guard: some node\n",
-        "docs/benchmarks.md explains what does not survive: membership: form: update: up\n",
-    ]
 
 
 def test_the_score_counts_each_mutant_once():

@@ -10,13 +10,17 @@ from typing import Any, NamedTuple
 
 from quorate.cluster import Cluster
 from quorate.inquiry.claim import Claim
-from quorate.system import Property
+from quorate.system import Property, Sometimes
 from quorate.windows import groups, membership
 from quorate.windows.groups.assumptions import Detection
 from quorate.windows.groups.claims import premises as group_premises
 from quorate.windows.groups.claims import step_conditions, step_effects
 from quorate.windows.groups.claims.catalogue import claim_of_page
+from quorate.windows.groups.claims.claimed_place import claimed
 from quorate.windows.groups.claims.pages import Page
+from quorate.windows.groups.incidents import Crashes, OneDrain, OneFailure
+from quorate.windows.groups.model import Groups
+from quorate.windows.groups.situation import Phase
 from quorate.windows.membership.claims import premises, step_properties
 
 _SOURCE = "the rules of docs/wsfc.md, as docs/semantics.md and docs/groups.md read them"
@@ -82,10 +86,16 @@ def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
 
 
 def claims_about_steps_of_groups(cluster: Cluster) -> Iterator[Claim]:
-    """For each group, with nodes that notice late that they are cut off, and at once. requires: the
-    cluster is small."""
-    for one in _CLAIMED:
-        late = Page(
+    """For each group. requires: the cluster is small, several nodes may own each group, and the
+    witness is on none of the nodes."""
+    for page in _pages():
+        yield from (claim_of_page(cluster, group, page) for group in cluster.groups)
+
+
+def _pages() -> Iterator[Page]:
+    """Each of these assumptions gives a model with other guards."""
+    late = [
+        Page(
             one.name,
             one.sentence,
             one.why,
@@ -96,6 +106,27 @@ def claims_about_steps_of_groups(cluster: Cluster) -> Iterator[Claim]:
             path=(groups.Verb.FAIL,),
             detection=Detection.EVENTUAL,
         )
-        at_once = replace(late, name=f"{one.name}-if-noticed-at-once", detection=Detection.INSTANT)
-        for group in cluster.groups:
-            yield from (claim_of_page(cluster, group, page) for page in (late, at_once))
+        for one in _CLAIMED
+    ]
+    at_once = [
+        replace(page, name=f"{page.name}-if-noticed-at-once", detection=Detection.INSTANT)
+        for page in late
+    ]
+    yield from (*late, *at_once)
+    yield replace(at_once[0], name=f"{late[0].name}-without-operator", operator=False)
+    for word, incident in (("crash", Crashes(1)), ("failure", OneFailure()), ("drain", OneDrain())):
+        yield Page(
+            f"incident-comes-last({word})",
+            f"where a claim is about one {word}, the operator moves {{group}} only before it",
+            "an operator who acts afterwards would hide whether the group recovers by itself",
+            "something happens after the incident that may happen only before it",
+            step_conditions.incident_comes_last,
+            _is_on_its_way,
+            _SOURCE,
+            path=(groups.Verb.MOVE,),
+            incident=incident,
+        )
+
+
+def _is_on_its_way(model: Groups, name: str) -> Sometimes:
+    return Sometimes("the group is moved", claimed(model, name).group.is_in(Phase.MOVING))

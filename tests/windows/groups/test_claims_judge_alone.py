@@ -31,6 +31,7 @@ from quorate.system import Formula
 from quorate.windows.catalogue import claims_about
 from quorate.windows.groups.rules import required_data
 from quorate.windows.groups.rules.placed_group import PlacedGroup
+from quorate.windows.step_claims import claims_about_steps_of_groups
 from sweeping import more
 
 (FOLDER,) = map(Path, quorate.windows.groups.__path__)
@@ -96,7 +97,8 @@ GROUPS = Room(
 
 def claims_of(file: str) -> list[Claim]:
     read = read_cluster(CLUSTERS / f"{file}.toml")
-    return [c for c in claims_about(read.cluster, read.requirements) if c.about]
+    of_design = (c for c in claims_about(read.cluster, read.requirements) if c.about)
+    return [*of_design, *claims_about_steps_of_groups(read.cluster)]
 
 
 def of_each_shape(claims: list[Claim]) -> list[Claim]:

@@ -36,9 +36,11 @@ from quorate.windows.groups.claims import (
     memory_properties,
     progress_properties,
     properties,
+    step_conditions,
     step_properties,
 )
 from quorate.windows.groups.deviations import Deviation as D
+from quorate.windows.groups.incidents import OneFailure
 from quorate.windows.groups.model import Groups
 from sweeping import one_in
 
@@ -222,6 +224,8 @@ SAFETY = [
     (D.STARTS_UNTOLD, BY_HAND, memory_properties.started_by_hand, 2),
     # An outage, the cluster forms, and it starts before the other.
     (D.STARTS_OUT_OF_TURN, IN_TURN, step_properties.starts_in_turn, 3),
+    # It fails, and is moved.
+    (D.MOVES_AFTERWARDS, cluster("AB", ALONE), step_conditions.incident_comes_last, 2),
     # It fails, is moved to C, and is transferred to B.
     (D.GOES_ASTRAY, cluster("ABC", ALONE), step_properties.moves_arrive, 3),
 ]
@@ -269,7 +273,8 @@ def hour() -> float:
 def model_of(of: Cluster, deviation: D) -> Groups:
     """The model with the real rules, and with assumptions that allow to see the broken one."""
     detection = Detection.EVENTUAL if deviation in LATE else Detection.INSTANT
-    return Groups(of, Assumptions(tuple(group.name for group in of.groups), detection))
+    incident = OneFailure() if deviation is D.MOVES_AFTERWARDS else None
+    return Groups(of, Assumptions(of.group_names, detection, incident=incident))
 
 
 def test_every_deviation_is_tried_here():

@@ -36,6 +36,7 @@ from quorate.system import (
 from quorate.system.interpreter import Interpreter
 from quorate.windows.groups import Assumptions as GroupAssumptions
 from quorate.windows.groups import Detection, Deviation
+from quorate.windows.groups.incidents import OneFailure
 from quorate.windows.groups.model import Groups
 from quorate.windows.groups.reading import moments
 from quorate.windows.groups.reasons.account import Account
@@ -80,9 +81,10 @@ CLUSTER = Cluster(
 def model_of(deviation: Deviation | None = None) -> Groups:
     names = tuple(group.name for group in CLUSTER.groups)
     # With eventual detection a node that was cut off goes on by the real rules.
-    instant = deviation is Deviation.LEAVES_RESOURCES_RUNNING
+    instant = deviation in {Deviation.LEAVES_RESOURCES_RUNNING, Deviation.MOVES_AFTERWARDS}
+    incident = OneFailure() if deviation is Deviation.MOVES_AFTERWARDS else None
     detection = Detection.INSTANT if instant else Detection.EVENTUAL
-    model = Groups(CLUSTER, GroupAssumptions(names, detection))
+    model = Groups(CLUSTER, GroupAssumptions(names, detection, incident=incident))
     return deviation.twin(model) if deviation is not None else model
 
 

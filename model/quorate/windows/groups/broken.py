@@ -22,6 +22,7 @@ from quorate.windows.groups.rules.failing import Failure, failure_of_one
 from quorate.windows.groups.rules.failover import beyond_repair
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.losses import losses
+from quorate.windows.groups.rules.narrowed import untouched
 from quorate.windows.groups.rules.operator import node_is_awake
 from quorate.windows.groups.rules.placed_group import PlacedGroup
 from quorate.windows.groups.rules.required_data import with_data
@@ -95,7 +96,7 @@ class _Rules:
         return without_updates(self.system, *names, verbs=[verb], about=self.group.key)
 
 
-def _broken(rules: _Rules, deviation: Deviation) -> System:
+def _broken(rules: _Rules, deviation: Deviation) -> System:  # noqa: PLR0915 - an arm for each
     """The system with the rule broken for one group."""
     placed, group, state = rules.placed, rules.placed.group, rules.placed.state
     every_resource = group.sets.everything
@@ -117,6 +118,9 @@ def _broken(rules: _Rules, deviation: Deviation) -> System:
             return _Rules(early, placed).instead((free(group), every_resource), verbs=[Verb.START])
         case Deviation.IGNORES_POSSIBLE_OWNERS if group.is_restricted:
             return _ignores_possible_owners(rules)
+        case Deviation.MOVES_AFTERWARDS if (incident := state.assumptions.incident) is not None:
+            any_time = ((before, _TRUE) for before in untouched(state, incident))
+            return rules.instead(*any_time, verbs=[Verb.MOVE])
         case Deviation.IGNORES_THRESHOLD:
             return rules.instead((group.may_fail_over, _TRUE), verbs=[Verb.BEGIN_FAILOVER])
         case Deviation.FORGETS_FAILOVERS:
@@ -196,6 +200,7 @@ def _broken(rules: _Rules, deviation: Deviation) -> System:
         case (
             Deviation.STARTS_UNSUPPORTED
             | Deviation.KEEPS_DEPENDENTS
+            | Deviation.MOVES_AFTERWARDS
             | Deviation.DISK_STAYS_BEHIND
             | Deviation.NO_RESERVATION
             | Deviation.KEEPS_FILES

@@ -55,6 +55,7 @@ class Deviation(enum.Enum):
     BRINGS_ALONE = "a resource is brought online alone, without what it depends on"
     FORGETS_PENDING = "what is coming online on a node that is cut off is forgotten"
     LOSES_SAVED = "saved memory is thrown away when the group moves"
+    MOVES_AFTERWARDS = "the operator moves a group after the one incident that a claim is about"
     STARTS_UNTOLD = "a group that waits for the operator starts when another node takes it over"
 
     @property

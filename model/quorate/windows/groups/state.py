@@ -52,7 +52,7 @@ class GroupsState:
 
     @cached_property
     def groups(self) -> Sequence[GroupState]:
-        chosen = self.cluster.groups_named(self.assumptions.groups)
+        chosen = [g for g in self.cluster.groups if g.name in self.assumptions.groups]
         return [
             GroupState(self.cluster, group, self.assumptions, key, self.needs(group))
             for group, key in group_keys(chosen).items()

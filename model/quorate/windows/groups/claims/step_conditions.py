@@ -2,6 +2,8 @@
 rules. Claims ask in both directions: a step happens only then, and it always can then."""
 
 from collections.abc import Mapping
+from itertools import chain
+from typing import assert_never
 
 import z3
 
@@ -11,8 +13,11 @@ from quorate.system import Always, EachStep, Formula
 from quorate.system.steps import possible_whenever
 from quorate.windows.groups.bits import gathered, in_marks
 from quorate.windows.groups.claims.claimed_group import ClaimedGroup
+from quorate.windows.groups.claims.claimed_members import may_belong, may_run
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
 from quorate.windows.groups.claims.failover_properties import a_failover_is_left
+from quorate.windows.groups.claims.properties import there
+from quorate.windows.groups.incidents import Crashes, OneDrain, OneFailure
 from quorate.windows.groups.model import Groups
 from quorate.windows.groups.situation import Phase
 from quorate.windows.groups.verbs import Verb
@@ -23,20 +28,45 @@ _Rules = Mapping[Verb, Formula]
 def steps_have_causes(model: Groups, name: str) -> EachStep:
     """A step happens only under its condition."""
     place = claimed(model, name)
-    rules = {
+    rules = {**_conditions(place), Verb.TAKE_OVER: z3.Not(_is_waited_for(place))}
+    return place.each_step("steps-have-causes", model, rules)
+
+
+def _conditions(place: ClaimedPlace) -> _Rules:
+    return {
         **_of_nodes(place),
         **_of_resources(place),
         **_of_commands(place),
         **_of_moves(place),
         **_of_cut_off_nodes(place),
     }
-    return place.each_step("steps-have-causes", model, rules)
 
 
 def steps_are_possible(model: Groups, name: str) -> Always:
     """A step can happen whenever its condition holds."""
-    conditions = steps_have_causes(model, name).formulas
+    place = claimed(model, name)
+    conditions = place.each_step("steps-are-possible", model, _conditions(place)).formulas
     return possible_whenever("steps-are-possible", model.system, conditions)
+
+
+def incident_comes_last(model: Groups, name: str) -> EachStep:
+    """Where a claim is about one incident, the operator moves groups only before it, and a failure
+    or a drain happens only while no trace of one is left and no group is on its way."""
+    place, incident = claimed(model, name), there(model.assumptions.incident)
+    match incident:
+        case Crashes():
+            before = subset(may_belong(place.state), place.state.members)
+        case OneDrain():
+            before = empty(place.state.paused)
+        case OneFailure():
+            own = [group.variables for group in place.groups]
+            traces = [(v.failed_variable, v.ever_failed, v.failovers_variable) for v in own]
+            before = z3.And(*(empty(variable.term) for variable in chain(*traces)))
+        case _:
+            assert_never(incident)
+    at_rest = z3.And(before, *(group.is_in(Phase.SERVING) for group in place.groups))
+    rules = {Verb.MOVE: before, Verb.MIGRATE: before, Verb.FAIL: at_rest, Verb.DRAIN: at_rest}
+    return place.each_step("incident-comes-last", model, rules)
 
 
 def may_move_live(group: ClaimedGroup, target: Members) -> Formula:
@@ -49,7 +79,7 @@ def may_move_live(group: ClaimedGroup, target: Members) -> Formula:
 def _of_nodes(place: ClaimedPlace) -> _Rules:
     """Whatever works can fail, and whatever is lost can return (rules Q1, Q3, Q6)."""
     state, node = place.state, place.state.node.term
-    listening, runs = state.may_belong & ~state.unaware, some(state.members)
+    listening, runs = may_belong(state) & ~state.unaware, some(state.members)
     rules = {
         Verb.CRASH: meets(node, state.members),
         Verb.CUT_OFF: meets(node, state.members),
@@ -58,7 +88,7 @@ def _of_nodes(place: ClaimedPlace) -> _Rules:
         Verb.ISOLATE: meets(node, state.unaware),
         Verb.FENCE: z3.And(runs, meets(node, state.stale)),
         Verb.RETURN: z3.And(runs, meets(node, listening & ~state.members)),
-        Verb.FORM: z3.And(z3.Not(runs), state.may_run(listening, others_cut_off=True)),
+        Verb.FORM: z3.And(z3.Not(runs), may_run(state, listening)),
     }
     if state.volumes is not None:
         volume, working = state.volumes.choice.term, state.volumes.variable.term
@@ -183,6 +213,15 @@ def _is_in_reach(place: ClaimedPlace, store: str) -> Formula:
             is_active = meets(place.state.node.term, other.stale_activity[disk])
             return z3.And(is_active, z3.Not(has(run.starting.term, disk)))
     return place.volume_is_there(store)
+
+
+def _is_waited_for(place: ClaimedPlace) -> Formula:
+    """The owner has machines online, and has yet to notice that it is isolated (rule M4)."""
+    group, state, run = place.group, place.state, place.group.variables.stale_run
+    if run is None or not state.cluster.isolates_for_long:
+        return z3.BoolVal(False)
+    active = gathered([meets(nodes, group.owner & state.unaware) for nodes in group.stale_activity])
+    return meets(active & ~run.starting.term, _machines(group))
 
 
 def _rests(place: ClaimedPlace) -> Formula:

@@ -14,6 +14,7 @@ from quorate.counting.sets import Members, empty, has, lowest, meets, some
 from quorate.system import EachStep, Formula, Term, Variable
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.claims.claimed_group import ClaimedGroup
+from quorate.windows.groups.claims.claimed_members import may_belong, may_run
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
 from quorate.windows.groups.claims.properties import there
 from quorate.windows.groups.claims.step_conditions import may_move_live
@@ -46,7 +47,7 @@ def _effects(place: ClaimedPlace, verb: Verb) -> _Effects:  # noqa: PLR0915 - an
         case Verb.RETURN:
             yield from _return(place, node)
         case Verb.FORM:
-            yield from _return(place, state.may_belong & ~state.unaware)
+            yield from _return(place, may_belong(state) & ~state.unaware)
         case Verb.VOLUME_FAILURE:
             volumes = there(state.volumes)
             yield from _loses(volumes.variable, volumes.choice.term)
@@ -132,7 +133,7 @@ def _loss(place: ClaimedPlace, verb: Verb) -> _Effects:
     group, state = place.group, place.state
     hit = state.members if verb is Verb.OUTAGE else state.node.term
     rest = state.members & ~hit
-    left = state.sets.where(state.may_run(rest, others_cut_off=verb is Verb.CUT_OFF), rest)
+    left = state.sets.where(may_run(state, rest), rest)
     lost = state.members & ~left
     alive = lost & ~hit if verb is Verb.CRASH else lost
     is_orphaned = meets(group.owner, lost)

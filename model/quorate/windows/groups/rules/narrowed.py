@@ -48,10 +48,10 @@ def _may_happen(verb: Verb, state: GroupsState, incident: Incident) -> Sequence[
     if verb is Verb.CRASH:
         return [_are_at_most(most_crashes(incident) - 1, _missing(state))]
     if verb in _ORDERED:
-        return _untouched(state, incident)
+        return untouched(state, incident)
     if verb is verb_of(incident):
         serving = [group.is_in(Phase.SERVING) for group in state.groups]
-        return [*_untouched(state, incident), *serving]
+        return [*untouched(state, incident), *serving]
     return []
 
 
@@ -71,10 +71,10 @@ def _about_the_rest(state: GroupsState) -> tuple[Instance, ...]:
 
 
 def _has_not_happened(state: GroupsState, incident: Incident) -> Formula:
-    return z3.And(*_untouched(state, incident))
+    return z3.And(*untouched(state, incident))
 
 
-def _untouched(state: GroupsState, incident: Incident) -> Sequence[Formula]:
+def untouched(state: GroupsState, incident: Incident) -> Sequence[Formula]:
     """No effect of the incident is visible. There is a formula for each group, because a proof may
     need only one of them."""
     match incident:

@@ -32,12 +32,28 @@ _MAY_READ = (
 
 def steps_have_causes(model: Membership) -> EachStep:
     """A step happens only under its condition."""
+    rules = {**_conditions(model), Verb.PLANNED_STOP: _can_be_spared(claimed(model))}
+    return each_step("steps-have-causes", model.system, rules, lacking=model.lacking)
+
+
+def _can_be_spared(cluster: ClaimedCluster) -> Formula:
+    """The rest of its island is a majority without the chosen node, with the witness if no other
+    island holds it, and is not behind the tag of a share (rule Q9)."""
+    state, node = cluster.state, cluster.state.node.term
+    island = _with(state, state.islands, node)
+    rest = island & ~node
+    holds = z3.And(state.witness_up, meets(rest, state.paths), subset(state.holder, island))
+    knows = z3.Or(state.witness is None or _has_disk(state), meets(rest, state.current))
+    return z3.And(cluster.majority(rest, holds), knows)
+
+
+def _conditions(model: Membership) -> Mapping[Verb, Formula]:
     cluster = claimed(model)
     state, node, side = model.state, model.state.node.term, model.state.side.term
     is_chosen = [state.island.term == place for place in range(len(state.islands))]
     island = union([*map(state.sets.where, is_chosen, state.islands)])
     is_forced = z3.Or(*map(z3.And, is_chosen, state.forced))
-    rules = {
+    return {
         Verb.FORM: _may_form(cluster),
         Verb.JOIN: z3.And(
             meets(node, _listening(cluster)),
@@ -56,13 +72,22 @@ def steps_have_causes(model: Membership) -> EachStep:
         Verb.TAKE_WITNESS: meets(node, cluster.may_take_witness),
         **_faults_without_witness(cluster),
     }
-    return each_step("steps-have-causes", model.system, rules, lacking=model.lacking)
 
 
 def steps_are_possible(model: Membership) -> Always:
-    """A step can happen whenever its condition holds."""
-    conditions = steps_have_causes(model).formulas
-    return possible_whenever("steps-are-possible", model.system, conditions)
+    """A step can happen whenever its condition holds. So can the crash of any node that does not
+    hold the witness, which stays where it is if its island has a majority with it."""
+    state, cluster, rules = model.state, claimed(model), dict(_conditions(model))
+    if state.witness is not None:
+        rest = _with(state, state.islands, state.holder) & ~state.node.term
+        rules[Verb.CRASH] = z3.And(
+            meets(state.node.term, state.up & ~state.holder),
+            some(state.holder),
+            cluster.majority(rest, z3.BoolVal(True)),
+            state.winner.term == state.holder,
+        )
+    conditions = each_step("steps-are-possible", model.system, rules, lacking=model.lacking)
+    return possible_whenever(conditions.name, model.system, conditions.formulas)
 
 
 def steps_take_effect(model: Membership) -> EachStep:
@@ -88,8 +113,8 @@ def steps_take_effect(model: Membership) -> EachStep:
 
 
 def _forcing(cluster: ClaimedCluster) -> Mapping[Verb, Formula]:
-    """An island that is started by force without a majority is marked so, and no cut stops any of
-    its members while it is (rule Q16)."""
+    """An island that is started by force without a majority is marked so. No cut stops any of
+    its members then, and parts without a majority keep the mark (rule Q16)."""
     state, node = cluster.state, cluster.state.node.term
     if state.forced_marks is None:
         return {}
@@ -97,7 +122,11 @@ def _forcing(cluster: ClaimedCluster) -> Mapping[Verb, Formula]:
     forced = union([*map(state.sets.where, state.forced, state.islands)])
     marked = union([*map(state.sets.where, (v.next for v in state.forced_marks.variables), after)])
     cuts = (Verb.PARTITION, Verb.ISOLATION, Verb.LINK_FAILURE)
-    return dict.fromkeys(cuts, subset(forced, union(after))) | {
+    holder = state.sets.nothing if state.witness is None else state.witness.holder.next
+    weak = [z3.Not(cluster.majority(island, meets(holder, island))) for island in after]
+    still_forced = forced & union([*map(state.sets.where, weak, after)])
+    goes_on = z3.And(subset(forced, union(after)), subset(still_forced, marked))
+    return dict.fromkeys(cuts, goes_on) | {
         Verb.FORCE: disjoint(node, marked) == cluster.majority(node, z3.BoolVal(False))
     }
 
@@ -112,7 +141,10 @@ def _overruling(state: MembershipState, forms_current: Formula) -> Mapping[Verb,
     is_given = meets(_with(state, after, node) & ~node, known.term)
     has_it = z3.Or(meets(side, known.term), forms_current)
     readers = _with(state, after, state.current_variable.next & ~state.current)
-    return dict.fromkeys(_MAY_READ, subset(known.term | readers, known.next)) | {
+    holder = state.sets.nothing if state.witness is None else state.witness.holder.next
+    at_most = known.term | _with(state, after, holder)
+    spreads = z3.And(subset(known.term | readers, known.next), subset(known.next, at_most))
+    return dict.fromkeys(_MAY_READ, spreads) | {
         Verb.FORCE: known.next == node,
         Verb.FORM: known.next == known.term | state.sets.where(has_it, side),
         Verb.JOIN: known.next == z3.If(is_given, known.term | node, known.term & ~node),
@@ -124,6 +156,8 @@ def _may_form(cluster: ClaimedCluster) -> Formula:
     behind its tag, and have a majority (rules Q1, Q5, Q6, Q17)."""
     state = cluster.state
     side, winner = state.side.term, _winner(state)
+    marks = state.forced_marks
+    prevented = state.sets.nothing if marks is None else marks.prevented.term
     sees = [
         z3.Implies(has(side, place), reach & (side | state.running) == side)
         for place, reach in enumerate(state.reach)
@@ -132,7 +166,7 @@ def _may_form(cluster: ClaimedCluster) -> Formula:
     is_behind = z3.And(may_win, state.witness_current, disjoint(side, state.current))
     return z3.And(
         some(side),
-        subset(side, _listening(cluster) & ~state.prevented),
+        subset(side, _listening(cluster) & ~prevented),
         *sees,
         z3.If(may_win, meets(winner, side & state.paths), empty(winner)),
         z3.Or(_has_disk(state), z3.Not(is_behind)),
@@ -177,8 +211,9 @@ def _is_read(state: MembershipState) -> Formula:
     holder, current = state.witness.holder.next, state.current_variable
     part = _with(state, [variable.next for variable in state.island_variables], holder)
     is_given = z3.And(state.witness_current, z3.Or(_has_disk(state), meets(part, current.term)))
-    is_hit = meets(_with(state, state.islands, holder), state.side.term)
-    return z3.Implies(is_hit, current.next == current.term | state.sets.where(is_given, holder))
+    hit = state.side.term | (state.holder & ~state.witness.paths.next)
+    reads = z3.And(is_given, meets(_with(state, state.islands, holder), hit))
+    return current.next == current.term | state.sets.where(reads, holder)
 
 
 def _goes_on(cluster: ClaimedCluster, part: Members, forced: Formula) -> Formula:
