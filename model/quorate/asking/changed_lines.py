@@ -3,6 +3,7 @@
 import difflib
 from dataclasses import replace
 
+from quorate.cluster import Group
 from quorate.importers import Imported, native_text
 
 
@@ -15,4 +16,15 @@ def changed_lines(before: Imported, after: Imported) -> str:
 
 
 def _lines(imported: Imported) -> list[str]:
-    return native_text(replace(imported, notes=(), asks=False)).splitlines()
+    cluster = replace(imported.cluster, groups=tuple(map(_as_written, imported.cluster.groups)))
+    return native_text(replace(imported, cluster=cluster, notes=(), asks=False)).splitlines()
+
+
+def _as_written(group: Group) -> Group:
+    """Without the possible owners that follow from its automatic failover set."""
+    implied = set(group.automatic_failover_set)
+    resources = (
+        replace(one, possible_owners=None) if set(one.possible_owners or ()) == implied else one
+        for one in group.resources
+    )
+    return replace(group, resources=tuple(resources))

@@ -24,7 +24,8 @@ class Choice:
     can be sent to other processes, which make the questions again.
 
     Claims that an `unmodelled` setting may affect are not asked. With `about`, there are only the
-    claims about the group with this name, or those about no group if it is empty.
+    claims about the group with this name, or those about no group if it is empty. If the
+    cluster is a change of an `original`, claims that the change makes needless are asked as well.
     """
 
     cluster: Cluster
@@ -32,11 +33,12 @@ class Choice:
     names: tuple[str, ...] = ()
     unmodelled: tuple[Unmodelled, ...] = ()
     about: str | None = None
+    original: Cluster | None = None
 
     def claims(self) -> Sequence[Claim]:
         """Raises `InputError` for a name that no claim has."""
         claims = (
-            *claims_about(self.cluster, self.requirements, self.about),
+            *claims_about(self.cluster, self.requirements, self.about, self.original),
             *self._lacking.in_one_reading(self.about),
         )
         if self.names and not self.about:

@@ -128,7 +128,9 @@ class ClusterAnswers:
             read, unmodelled = changed_to(self.imported, cluster), self.imported.unmodelled
             if cluster.witness != self.imported.cluster.witness:
                 unmodelled = tuple(one for one in unmodelled if not is_on_what_runs(one))
-            choice = Choice(cluster, read.requirements, (), unmodelled, about)
+            choice = Choice(
+                cluster, read.requirements, (), unmodelled, about, self.imported.cluster
+            )
             self._choices[cluster, about] = choice
         return self._choices[cluster, about]
 

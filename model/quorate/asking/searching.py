@@ -191,11 +191,40 @@ class Search:
                 found = self._nearest(reached.cluster, matter, still, enough=1, left=left)
                 if found:
                     [one] = found
-                    reached = replace(one, decisions=(*reached.decisions, *one.decisions))
+                    reached = _then(reached, one)
                     repaired |= Repairing(self._answers, matter).repaired(one.cluster)
                     break
+        votes = self._matters.get("", Titles()) - repaired
+        if (both := self._with_what_it_uncovers(reached, votes, repaired)) is not None:
+            reached, repaired = both, repaired | votes
         if repaired:
             yield self._advised(reached, repaired, put_together=True)
+
+    def _with_what_it_uncovers(
+        self, reached: Neighbour, votes: Titles, repaired: Titles
+    ) -> Neighbour | None:
+        """Repairs the claims in `votes`, and then those that were proved only on condition of them
+        and fail now: a cluster that survives a site may have a group that does not. None unless all
+        of them hold in the end."""
+
+        def is_hidden(finding: Finding) -> bool:
+            provided = finding.question.claim.provided
+            return _holds(finding) and provided is not None and provided.said_by in votes
+
+        hidden, still = _titles(self._before, is_hidden), self._failing - repaired
+        if not hidden:
+            return None
+        matter, excused = {"": votes}, still | hidden
+        while found := self._nearest(reached.cluster, matter, excused, enough=1):
+            reached = _then(reached, found[0])
+            now = filter(_fails, _claims(self._answers.promised(reached.cluster)))
+            broken = [one.question.claim for one in now if one.question.claim.title in hidden]
+            if not broken:
+                return reached
+            about = broken[0].about
+            matter = {about: Titles(claim.title for claim in broken if claim.about == about)}
+            excused = (still - votes) | {claim.title for claim in broken}
+        return None
 
     def _nearest(
         self,
@@ -335,6 +364,11 @@ def _part(cluster: Cluster, about: str) -> Cluster:
         return cluster
     [own] = [one for one in bundles(cluster.groups) if about in {group.name for group in one}]
     return cluster.with_groups(own)
+
+
+def _then(first: Neighbour, second: Neighbour) -> Neighbour:
+    """Both changes, one after the other."""
+    return replace(second, decisions=(*first.decisions, *second.decisions))
 
 
 def _in_turn(some: Sequence[Neighbour], few: int) -> Iterator[Sequence[Neighbour]]:

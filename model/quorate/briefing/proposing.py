@@ -99,7 +99,7 @@ def answer_of(proposed: Proposal | None, found: Sequence[ReportedFinding]) -> An
             verdict = "Nothing was found in time"
             return Answer(question, verdict, Outcome.NOT_AS_EXPECTED, early, CHANGES, more)
         fails = "the claim that fails" if failing == 1 else f"any of the {failing} claims that fail"
-        sentence = f"None of the changes that were tried helps with {fails}."
+        sentence = f"None of the changes that were tried helps with {fails} and breaks no other."
         verdict = "No change was found"
         return Answer(question, verdict, Outcome.NOT_AS_EXPECTED, sentence, CHANGES, more)
     first = proposed.changes[0]

@@ -23,12 +23,15 @@ from quorate.system import (
     Theorem,
     Variable,
 )
+from quorate.system.connectives import choice
 from quorate.values import dataclass
+
+_ZERO, _ONE = z3.IntVal(0), z3.IntVal(1)
 
 
 def number(formula: Formula) -> Term:
     """1 if the formula holds, else 0."""
-    return z3.If(formula, z3.IntVal(1), z3.IntVal(0))
+    return choice(formula, _ONE, _ZERO)
 
 
 def total(parts: Sequence[Term]) -> Term:

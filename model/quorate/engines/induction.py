@@ -9,7 +9,8 @@ value mentions; this allows more steps, so it is sound. Defined functions stay u
 is given the instances of theorems about them, unless a lemma is `written_out`.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import compress, dropwhile
 from typing import Any
 
 import z3
@@ -31,11 +32,11 @@ def sufficient(
     offered: Sequence[Lemma], claim: Always, remaining_seconds: Remaining
 ) -> tuple[Lemma, ...]:
     """As `Sufficiency` says."""
-    for stage in sorted({lemma.stage for lemma in offered}):
-        lemmas = tuple(lemma for lemma in offered if lemma.stage <= stage)
-        if _implied(claim, lemmas, remaining_seconds):
-            return lemmas
-    return ()
+    stages = sorted({lemma.stage for lemma in offered})
+    by_stage = ([lemma for lemma in offered if lemma.stage == stage] for stage in stages)
+    enough = compress(stages, _implied(claim, by_stage, remaining_seconds))
+    last = next(enough, None)
+    return () if last is None else tuple(lemma for lemma in offered if lemma.stage <= last)
 
 
 def inductive(
@@ -84,7 +85,7 @@ def prove(
 ) -> Proved | Unknown:
     """Proved with an inductive invariant that implies the property, or Unknown with the reason.
     `known` is what `inductive` made of the system's lemmas."""
-    if _implied(claim, known, remaining_seconds):
+    if any(_implied(claim, [known], remaining_seconds)):
         return Proved(tuple(known), ENGINE)
     goal = Lemma(claim.name, claim.formula, max((x.stage for x in system.lemmas), default=0))
     # Of the lemmas that were dropped, only those of the last stage may lean on the property.
@@ -100,19 +101,21 @@ def prove(
 
 
 def _implied(
-    claim: Always,
-    known: Sequence[Lemma],
-    remaining_seconds: Remaining,
-) -> bool:
-    """Whether the lemmas imply the property, with defined functions left uninterpreted."""
-    solver = _solver(remaining_seconds())
-    solver.add(all_of(lemma.formula for lemma in known))
+    claim: Always, stages: Iterable[Sequence[Lemma]], remaining_seconds: Remaining
+) -> Iterator[bool]:
+    """For each stage, whether the lemmas so far imply the property, with defined functions left
+    uninterpreted."""
+    solver, left = _solver(remaining_seconds()), in_parts(claim.formula, _AT_ONCE)
     solver.add(all_of(instance.formula for instance in claim.instances))
-    for part in in_parts(claim.formula, _AT_ONCE):
+
+    def follows(part: Formula) -> bool:
         _limit(solver, remaining_seconds())
-        if not _contradicts(solver, negated(part)):
-            return False
-    return True
+        return _contradicts(solver, negated(part))
+
+    for lemmas in stages:
+        solver.add(all_of(lemma.formula for lemma in lemmas))
+        left = list(dropwhile(follows, left))
+        yield not left
 
 
 def _initially(

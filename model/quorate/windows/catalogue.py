@@ -16,15 +16,19 @@ from quorate.windows.membership.claims.witness_host import survives_witness_host
 
 
 def claims_about(
-    cluster: Cluster, requirements: Requirements, about: str | None = None
+    cluster: Cluster,
+    requirements: Requirements,
+    about: str | None = None,
+    original: Cluster | None = None,
 ) -> tuple[Claim, ...]:
     """Every claim that applies to `cluster`: safety first, and claims about groups last. With
-    `about`, only those about the group with this name, or those about no group if it is empty."""
+    `about`, only those about the group with this name, or those about no group if it is empty.
+    `original` is the cluster that this one is a change of."""
     if about == "":
         return catalogue.claims_about_membership(cluster, requirements)
     of_groups = (
         *claims_about_groups(cluster, about),
-        *(claims_about_sites(cluster) if requirements.times(Fault.SITE) else ()),
+        *(claims_about_sites(cluster, original) if requirements.times(Fault.SITE) else ()),
     )
     if about is not None:
         return tuple(claim for claim in of_groups if claim.about == about)
@@ -50,13 +54,13 @@ def claims_if_rules_yield(cluster: Cluster, about: Collection[str]) -> Iterator[
         yield from of_groups.if_rules_yield(cluster, about)
 
 
-def claims_about_sites(cluster: Cluster) -> Iterator[Claim]:
+def claims_about_sites(cluster: Cluster, original: Cluster | None = None) -> Iterator[Claim]:
     """What happens to each group and its data if a site is lost."""
     if cluster.sites and cluster.groups:
         # As above.
         from quorate.windows.groups.claims import site_catalogue  # noqa: PLC0415
 
-        yield from site_catalogue.claims_about_sites(cluster)
+        yield from site_catalogue.claims_about_sites(cluster, original)
 
 
 def claims_under(circumstances: Circumstances) -> Iterator[Claim]:

@@ -20,24 +20,34 @@ _SURVIVED = Proviso("no site stops the cluster", "survives-site(1)")
 """These claims say nothing about a site without which the cluster stops."""
 
 
-def claims_about_sites(cluster: Cluster) -> Iterator[Claim]:
+def claims_about_sites(cluster: Cluster, original: Cluster | None = None) -> Iterator[Claim]:
     """A claim for each group whose data has a known place, and for each group that not every node
-    can run, if the cluster can survive the loss of some site."""
+    can run, if the cluster can survive the loss of some site. A group that is limited in the
+    `original` of a changed cluster keeps its claim, so that its repair can be proved."""
     sites = sites_survived(cluster)
     if not sites:
         return
-    said = {row.name for row in cluster.storage}
+    both = filter(None, (cluster, original))
+    limited = {group.name for one in both for group in one.groups if _is_limited(one, group)}
     for bundle in bundles(cluster.groups):
         for group in bundle:
             if not group.promises.site:
                 continue
-            # The claim about data already fails if no possible owner is left.
-            covered = cluster.node_names
-            if said & (group.disks | group.data):
+            if _has_placed_data(cluster, group):
                 yield claim_of_page(cluster, group, _of_data(cluster, group, sites))
-                covered = group.possible_owners(cluster.node_names)
-            if len(cluster.can_run(group)) < len(covered):
+            if group.name in limited:
                 yield claim_of_page(cluster, group, _of_owners(cluster, sites))
+
+
+def _has_placed_data(cluster: Cluster, group: Group) -> bool:
+    return not (group.disks | group.data).isdisjoint(row.name for row in cluster.storage)
+
+
+def _is_limited(cluster: Cluster, group: Group) -> bool:
+    """Some node cannot run it. The claim about data, if there is one, covers possible owners."""
+    nodes = cluster.node_names
+    covered = group.possible_owners(nodes) if _has_placed_data(cluster, group) else nodes
+    return len(cluster.can_run(group)) < len(covered)
 
 
 def _of_owners(cluster: Cluster, sites: tuple[str, ...]) -> Page:

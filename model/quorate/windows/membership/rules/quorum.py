@@ -6,7 +6,7 @@ are the configured ones or, with dynamic quorum, those in force (rules Q10 to Q1
 """
 
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Self
 
 import z3
@@ -16,6 +16,10 @@ from quorate.counting.sets import Members, some
 from quorate.counting.votes import Votes, number
 from quorate.system import Formula, Instance, Term
 from quorate.values import dataclass
+
+_votes = lru_cache(maxsize=64)(Votes)
+"""Definitions and theorems have as many terms as there are nodes, so all models of a cluster share
+them."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -34,20 +38,15 @@ class Quorum:
 
     cluster: Cluster
     in_force: InForce | None = None
-    _shared: Votes | None = None
-    """The definitions and theorems of another `Quorum` of the same cluster. They have as many terms
-    as there are nodes, so they are made once."""
 
     def by(self, in_force: InForce | None) -> Self:
         """The same rule over other votes."""
-        return replace(self, in_force=in_force, _shared=self.votes)
+        return replace(self, in_force=in_force)
 
     @cached_property
     def votes(self) -> Votes:
-        if self._shared is not None:
-            return self._shared
         cluster, names = self.cluster, self.cluster.node_names
-        return Votes(
+        return _votes(
             names,
             weights=tuple(cluster.votes.nodes[name] for name in names),
             fail_together=tuple(cluster.nodes_in(site.name) for site in cluster.sites),
