@@ -22,6 +22,7 @@ from statistics import geometric_mean, median
 
 from audits import audits
 from clusters import MODES, cluster_file
+from commands import commands
 from groups import group_sizes, large_groups, many_groups
 from measure import QUORATE, Command, alternating, once, seconds_within, shown, table, within
 from teeth import group_teeth, teeth
@@ -93,24 +94,24 @@ def growth(folder: Path, runs: int) -> Iterator[str]:
 def by_hand(folder: Path, runs: int) -> Iterator[str]:
     """quorate, compared with the leanest script for the same question."""
     rows, ratios = [], []
-    for size in (16, 64):
+    for size in (3, 16, 64):
         for mode in MODES:
             file = cluster_file(folder, size, mode)
             script = [sys.executable, str(HERE / "by_hand.py"), str(size), mode]
             hand, ours = alternating([Command(script), _split_brain(file)], runs)
-            ratios.append(ours.wall / hand.wall)
+            ratios.append(ours.cpu / hand.cpu)
             rows.append(
                 (
                     f"{size} {mode}",
                     *shown(hand),
                     *shown(ours),
-                    f"{ours.cpu / hand.cpu:.2f}",
-                    *within(ratios[-1], 2.0),
+                    f"{ours.wall / hand.wall:.2f}",
+                    *within(ratios[-1], 1.3),
                 )
             )
-    names = ("by hand, wall s", "CPU s", "quorate, wall s", "CPU s", "ratio CPU", "ratio wall")
-    yield from table(("nodes and mode", *names, "at most 2"), rows)
-    yield f"\nGeometric mean of the ratios of wall-clock seconds: {geometric_mean(ratios):.1f}.\n"
+    names = ("by hand, wall s", "CPU s", "quorate, wall s", "CPU s", "ratio wall", "ratio CPU")
+    yield from table(("nodes and mode", *names, "at most 1.3"), rows)
+    yield f"\nGeometric mean of the ratios of CPU seconds: {geometric_mean(ratios):.2f}.\n"
     yield from _half()
 
 
@@ -181,6 +182,7 @@ PARTS: dict[str, Callable[[Path, int], Iterator[str]]] = {
     "machine": machine,
     "help": help_text,
     "five-nodes": five_nodes,
+    "commands": commands,
     "growth": growth,
     "teeth": teeth,
     "by-hand": by_hand,

@@ -26,6 +26,7 @@ OF_GROUPS = (
 TEETH = {
     ("three-nodes", "steps-have-causes"): (M.JOINS_STRANGERS,),
     ("three-nodes", "steps-take-effect"): (M.RUNS_WITHOUT_QUORUM,),
+    ("three-nodes", "steps-have-causes-if-counted"): (M.STOPS_WITHOUT_ASKING,),
     ("three-nodes", "steps-take-effect-if-counted"): (M.CRASHES_IN_PASSING,),
     ("small/fenced-web", "steps-have-causes-without-operator"): (G.STARTS_UNSUPPORTED,),
     ("small/kept-apart", "incident-comes-last(failure)"): (G.MOVES_AFTERWARDS,),

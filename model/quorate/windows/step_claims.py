@@ -64,8 +64,8 @@ _CLAIMED = (
 
 
 def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
-    """With an operator who may force quorum; the effects also where faults are counted. requires:
-    the cluster is small, has at least two nodes, and its votes are static."""
+    """With an operator who may force quorum, and where faults are counted, so that not all are
+    possible. requires: the cluster is small, has at least two nodes, and its votes are static."""
     forcing = membership.MembershipCircumstances(cluster, membership.Assumptions(force=True))
     once = membership.Assumptions(membership.Faults(crash=1, isolation=1))
     counting = membership.MembershipCircumstances(cluster, once)
@@ -81,7 +81,7 @@ def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
             sources=(_SOURCE,),
         )
         yield claim
-        if one.of_islands is step_properties.steps_take_effect:
+        if one.of_islands is not step_properties.steps_are_possible:
             yield replace(claim, name=f"{one.name}-if-counted", circumstances=counting)
 
 

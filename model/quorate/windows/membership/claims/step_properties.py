@@ -1,6 +1,6 @@
 """When islands form, grow, commit and fall apart, as claims say it: written a second time, without
 the code of the rules. Most other claims are refuted if quorum may be forced; these say what each of
-two islands does then. They are about static votes and unlimited faults."""
+two islands does then. They are about static votes."""
 
 from collections.abc import Mapping, Sequence
 from itertools import combinations
