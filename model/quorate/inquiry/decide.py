@@ -103,13 +103,8 @@ class Inquiry:
         offered = self._offered_proof(claim)
         if isinstance(offered, Proved):
             return offered
-        kept = self.remaining_seconds() / 2
-        near = self._searched(
-            claim,
-            min(deepest, NEAR),
-            (),
-            remaining_seconds=lambda: self.remaining_seconds() - kept,
-        )
+        half = self._share_of_time(1 / 2)
+        near = self._searched(claim, min(deepest, NEAR), (), remaining_seconds=half)
         if isinstance(near, Refuted | Proved):
             return self._judged(claim, near)
         return self._not_offered(claim, deepest, offered)
@@ -136,6 +131,11 @@ class Inquiry:
             proof = self._judged(never, self._asked_for_proof(never))
             return proof if isinstance(proof, Proved) else found
         return found
+
+    def _share_of_time(self, share: float) -> Callable[[], float]:
+        """Counts down this share of the seconds that remain now."""
+        kept = (1 - share) * self.remaining_seconds()
+        return lambda: self.remaining_seconds() - kept
 
     def _unreadable(self, claim: Property) -> Unknown | None:
         """What is wrong with the system or with the claim itself, None if nothing. This is checked
@@ -167,11 +167,14 @@ class Inquiry:
         return led if isinstance(led, Refuted) else None
 
     def _shortest(self, claim: Property, led: Refuted) -> Refuted:
-        """`led`, or a shorter counterexample. For a long one, no shorter one is searched."""
+        """`led`, or a shorter counterexample. For a long one, no shorter one is searched, and the
+        search gets little time, since the verdict stands."""
         fewer = len(led.trace.steps) - 1
         if fewer >= _SHALLOW:
             return led
-        match self._judged(claim, self._searched(claim, fewer, (), self.engines.searchers[:1])):
+        soon = self._share_of_time(1 / 4)
+        found = self._searched(claim, fewer, (), self.engines.searchers[:1], soon)
+        match self._judged(claim, found):
             case Refuted() as shorter:
                 return shorter
             case HoldsTo(depth=depth) if depth == fewer:
