@@ -155,9 +155,10 @@ def best(refuted: Sequence[Finding]) -> list[Finding]:
     told = [kind for section in STORY for kind in section.shows]
     every = {**twins, **real}
     # Kinds that the story mentions come first, because they have a place in it.
-    first = {kind: every[kind] for kind in sorted(every, key=lambda kind: kind not in told)}
+    first = [every[kind] for kind in every if kind in told]
     second = [twins[kind] for kind in told if kind in real and kind in twins]
-    chosen = [*first.values(), *second][:MOST]
+    others = [every[kind] for kind in every if kind not in told]
+    chosen = [*first, *second, *others][:MOST]
     return [finding for _, found in story(chosen) for finding in found]
 
 

@@ -303,12 +303,15 @@ class Cluster:
 
     @cached_property
     def _can_run(self) -> Mapping[str, tuple[str, ...]]:
-        found = {}
-        for group in self.groups:
-            owners = group.possible_owners(self.node_names)
-            whole = {node.name for node in self.nodes if group.is_whole_on(node)}
-            found[group.name] = tuple(name for name in owners if name in whole) or owners
-        return found
+        return {
+            group.name: self.runs_whole(group) or group.possible_owners(self.node_names)
+            for group in self.groups
+        }
+
+    def runs_whole(self, group: Group) -> tuple[str, ...]:
+        """The possible owners on which all of the group can be online. There may be none."""
+        whole = {node.name for node in self.nodes if group.is_whole_on(node)}
+        return tuple(name for name in group.possible_owners(self.node_names) if name in whole)
 
     def lost_with(self, site: str, group: Group) -> tuple[str, ...]:
         """The disks and other storage of the group that none of its possible owners can use after

@@ -201,6 +201,16 @@ def test_a_group_does_not_outlive_the_only_site_in_which_it_has_an_address(stora
     assert "C and D are in none of the subnets of IP X." in said
 
 
+def test_a_group_that_is_whole_on_no_node_is_not_proved_to_have_its_addresses():
+    nowhere = addressed("X", "Y")
+    (group,) = nowhere.groups
+    *others, name = group.resources
+    both = Dependency((("IP X",), ("IP Y",)))
+    resources = (*others, replace(name, depends_on=both, possible_owners=("A", "C")))
+    (claim,) = about_owners(replace(nowhere, groups=(replace(group, resources=resources),)))
+    assert isinstance(asked(claim).answer, Refuted)
+
+
 def followed(*sites: str, version: WindowsVersion, **changes: object) -> Cluster:
     """One node for each letter, named A, B and so on, in the site with that letter."""
     names = "ABCD"[: len(sites)]

@@ -39,7 +39,7 @@ def can_run_without_site(model: Groups, name: str) -> Always:
     """The group is active only on nodes that may own it, and those of them that are in the
     subnets of the addresses that it needs are not all in one site that the others have lost."""
     group, sets = claimed(model, name).group, model.state.sets
-    able = sets.of(model.cluster.can_run(group.group))
+    able = sets.of(model.cluster.runs_whole(group.group))
     left = [
         z3.Or(z3.Not(_is_lost(model, site)), meets(able, sets.of(_outside(model, site))))
         for site in sites_survived(model.cluster)

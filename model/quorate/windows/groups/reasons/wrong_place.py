@@ -177,7 +177,7 @@ def _no_owner_left(seen: Seen) -> Fact | None:
             continue
         if inside.issuperset(seen.possible):
             return seen.fact(Kind.OWNERS_LOST, (), seen.now.owner, sites=(site.name,))
-        if inside.issuperset(cluster.can_run(seen.group)):
+        if inside.issuperset(cluster.runs_whole(seen.group)):
             left = [name for name in seen.possible if name not in inside]
             return seen.fact(Kind.SUBNETS_LOST, (), *left, sites=(site.name,))
     return _wrong_owner(seen)
