@@ -12,7 +12,7 @@ from mutation.fates import Fate
 from mutation.ground import Ground, ground
 from mutation.helpers import Helper, helpers
 from mutation.limits import PATIENCE, PROOF, TRIES
-from mutation.proofs import NO_SEARCH, contradict
+from mutation.proofs import PROVING, contradict
 from mutation.sites import sites
 from quorate.inquiry.claim import Expectation
 from quorate.inquiry.decide import Inquiry
@@ -73,7 +73,7 @@ def on_site(helper: Helper, ground: Ground) -> Fate:
             return replace(unnoticed, noticed=f"no model: {type(error).__name__}")
     if _are_the_same(whole, system, ground):
         return replace(unnoticed, idle="the same steps wherever a run comes")
-    inquiry = Inquiry(system, clock.remaining, NO_SEARCH, ground.met)
+    inquiry = Inquiry(system, clock.remaining, PROVING, ground.met)
     for claim, claimed in asked:
         clock.restart()
         if not isinstance(inquiry.decide(claimed, claim.deepest), Proved):

@@ -31,7 +31,8 @@ from quorate.system import (
     System,
 )
 
-NO_SEARCH = Engines(searchers=())
+PROVING = Engines(searchers=Engines().searchers[1:])
+"""Without the bounded search, which proves nothing. Some proofs need the search of all states."""
 
 Obligations: TypeAlias = Callable[[System], Iterator[Obligation]]
 """Formulas that must be shown for a system."""
@@ -41,7 +42,7 @@ def lost_proofs(ground: Ground, mutant: Mutant) -> list[Expected]:
     """Claims that are proved of the unbroken system and no longer of the mutant. Those that are
     easy to refute come first. If there are many, only a few are returned."""
     clock = Clock(PROOF)
-    inquiry = Inquiry(mutant.system, clock.remaining, NO_SEARCH, ground.met)
+    inquiry = Inquiry(mutant.system, clock.remaining, PROVING, ground.met)
     lost = list[Expected]()
     for one in _doubtful(ground, mutant):
         clock.restart()

@@ -12,6 +12,7 @@ from mutation.helpers import MODULES, Helper, helpers
 from mutation.idle import idle
 from mutation.matching import ELSEWHERE, has_them_anyway
 from mutation.mutants import Dropped, Mutant, Part, mutants
+from mutation.proofs import PROVING
 from mutation.score import score
 from mutation.sites import ROOMS, sites, sites_of
 from mutation.teeth import teeth
@@ -27,7 +28,10 @@ from quorate.cluster import (
     ResourceKind,
     Window,
 )
-from quorate.system import Action, ActionKind, Bits, Formula, System, Variable
+from quorate.evidence.met import Met
+from quorate.inquiry.claim import Expectation
+from quorate.inquiry.decide import Inquiry
+from quorate.system import Action, ActionKind, Bits, Formula, Proved, System, Variable
 from quorate.system import Verb as AnyVerb
 from quorate.windows.groups import Verb
 from sweeping import swept
@@ -247,3 +251,17 @@ def test_nothing_that_is_the_same_differs_and_only_what_a_run_comes_to_does() ->
     count = system.variable["count"].term
     beyond = by_one(system, guard=(z3.Or(z3.ULT(count, 5), count == 6),))
     assert difference(system, system) == difference(system, beyond) == ""
+
+
+@swept
+def test_no_proof_is_missed_on_a_site_before_anything_is_broken():
+    """Otherwise every mutant would count as noticed there."""
+    met, missed = Met(), []
+    for site in sites():
+        model = site.circumstances.model()
+        inquiry = Inquiry(model.system, lambda: 600.0, PROVING, met)
+        for claim in site.claims:
+            if claim.expectation is Expectation.HOLDS:
+                verdict = inquiry.decide(claim.make_property(model), claim.deepest)
+                missed += [] if isinstance(verdict, Proved) else [(site.title, claim.name)]
+    assert missed == []
