@@ -113,7 +113,7 @@ class _Search(Unrolling):
         operator come first: they need a reason, and so exclude most. Each action is given few
         conflicts at first, and ten times as many in the next round, because the time that a SAT
         solver needs to find a run varies widely."""
-        last = at(self._chosen, self.depth - 1)
+        last = self._chosen_at(self.depth - 1)
         left = sorted(
             (n for n, action in enumerate(self.system.actions) if self._may_break(action)),
             key=lambda number: self.system.actions[number].kind is not ActionKind.OPERATOR,
@@ -228,9 +228,6 @@ class _Search(Unrolling):
         finally:
             self.solver.limit_conflicts(_ALL_CONFLICTS)
         return self._trace(model)
-
-    def _chosen_at(self, depth: int) -> Term:
-        return at(self._chosen, depth)
 
     def _numbers_of(self, kind: ActionKind) -> list[int]:
         """The actions of a kind."""

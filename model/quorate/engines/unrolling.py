@@ -182,9 +182,11 @@ class Unrolling:
         defined = self._at_depth(self._defined(application), depth)
         return bool(z3.is_true(model.eval(defined, model_completion=True)))
 
+    def _chosen_at(self, depth: int) -> Term:
+        return at(self._chosen, depth)
+
     def _action(self, depth: int, model: Any) -> Action:
-        chosen = at(self._chosen, depth)
-        return self.system.actions[int(value(model, chosen))]
+        return self.system.actions[int(value(model, self._chosen_at(depth)))]
 
     @cached_property
     def is_small(self) -> bool:
