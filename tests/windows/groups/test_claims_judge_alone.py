@@ -128,12 +128,7 @@ def test_a_judge_that_asks_a_rule_is_seen() -> None:
     ],
 )
 def test_claims_and_premises_call_nothing_that_the_rules_call(file: str) -> None:
-    shared = GROUPS.shared(of_each_shape(claims_of(file)))
-    of_steps = {claim.name for claim in claims_of(file) if "steps" in claim.name}
-    assert [one for one in shared if one.split(":")[0] not in of_steps] == []
-    if shared and file in ("hyper-v", "small/isolated-machines"):
-        pytest.xfail("claims about steps of virtual machines share Group.below with the rules")
-    assert shared == []
+    assert GROUPS.shared(of_each_shape(claims_of(file))) == []
 
 
 # What goes wrong in a function that several rules are made with.

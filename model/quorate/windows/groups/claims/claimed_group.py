@@ -195,18 +195,18 @@ class ClaimedGroup:
     def needing_no_disk(self) -> frozenset[str]:
         """The virtual machines without files on a disk or shared volume: the file names none, and
         they need none."""
+        on_disks = self.lost_without(self.of_kind(ResourceKind.DISK))
         return frozenset(
             resource.name
             for resource in self.resources
             if resource.kind is ResourceKind.VIRTUAL_MACHINE
             and not resource.writes_to
-            and resource.name not in self._on_disks
+            and resource.name not in on_disks
         )
 
-    @cached_property
-    def _on_disks(self) -> frozenset[str]:
-        """The disks, and what cannot be online without one of them."""
-        found = set(self.of_kind(ResourceKind.DISK))
+    def lost_without(self, names: Iterable[str]) -> frozenset[str]:
+        """These resources, and what needs one of them without an alternative."""
+        found = set(names)
         for resource in self.resources:
             if any(len(c) == 1 and c[0] in found for c in resource.depends_on.clauses):
                 found.add(resource.name)

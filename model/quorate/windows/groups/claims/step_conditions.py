@@ -7,7 +7,7 @@ from typing import assert_never
 
 import z3
 
-from quorate.cluster import ResourceKind, RestartAction
+from quorate.cluster import QuorumRules, ResourceKind, RestartAction
 from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset
 from quorate.system import Always, EachStep, Formula
 from quorate.system.steps import possible_whenever
@@ -23,6 +23,9 @@ from quorate.windows.groups.situation import Phase
 from quorate.windows.groups.verbs import Verb
 
 _Rules = Mapping[Verb, Formula]
+
+_NOTICED_WITHIN = 60
+"""Seconds within which a node notices that it was cut off (wsfc.md 3.1, inferred)."""
 
 
 def steps_have_causes(model: Groups, name: str) -> EachStep:
@@ -218,7 +221,8 @@ def _is_in_reach(place: ClaimedPlace, store: str) -> Formula:
 def _is_waited_for(place: ClaimedPlace) -> Formula:
     """The owner has machines online, and has yet to notice that it is isolated (rule M4)."""
     group, state, run = place.group, place.state, place.group.variables.stale_run
-    if run is None or not state.cluster.isolates_for_long:
+    isolates = state.cluster.version.rules is QuorumRules.SITE_AWARE
+    if run is None or not isolates or state.cluster.resiliency_period < _NOTICED_WITHIN:
         return z3.BoolVal(False)
     active = gathered([meets(nodes, group.owner & state.unaware) for nodes in group.stale_activity])
     return meets(active & ~run.starting.term, _machines(group))
@@ -272,5 +276,6 @@ def _locked(group: ClaimedGroup) -> Members:
     configurations = group.of_kind(ResourceKind.VIRTUAL_MACHINE_CONFIGURATION)
     for machine in group.group.of_kind(ResourceKind.VIRTUAL_MACHINE):
         if set(machine.writes_to) & set(group.cluster.volumes):
-            locked |= {machine.name, *configurations & group.group.below(machine.name)}
+            own = (one for one in configurations if machine.name in group.lost_without([one]))
+            locked |= {machine.name, *own}
     return group.sets.of(locked if group.variables.assumptions.reservation else ())
