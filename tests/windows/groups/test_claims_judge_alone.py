@@ -124,7 +124,8 @@ def test_a_judge_that_asks_a_rule_is_seen() -> None:
     [
         *("web-pair", "failback-at-night", "small/possible-owners", "small/kept-apart"),
         *more(["print-server", "hyper-v", "sql-two-subnets", "small/isolated-machines"]),
-        *more(["file-server"]),
+        "small/owners-by-site",
+        *more(["file-server", "small/stretched-storage"]),
     ],
 )
 def test_claims_and_premises_call_nothing_that_the_rules_call(file: str) -> None:

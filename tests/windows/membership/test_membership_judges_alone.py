@@ -22,6 +22,7 @@ from quorate.windows.membership.rules.forming import Forming
 from quorate.windows.membership.rules.quorum import Quorum
 from quorate.windows.membership.rules.regroup import Regroup
 from quorate.windows.membership.state import MembershipState
+from quorate.windows.step_claims import claims_about_steps_of_islands
 from sweeping import more
 
 (FOLDER,) = map(Path, quorate.windows.membership.__path__)
@@ -87,6 +88,13 @@ def test_a_judge_that_asks_a_rule_is_seen() -> None:
 @pytest.mark.parametrize("of", SMALL, ids=lambda of: of.name)
 def test_claims_and_premises_call_nothing_that_the_rules_call(of: Cluster) -> None:
     assert MEMBERSHIP.shared(claims_about_membership(of, PROMISED)) == []
+
+
+@pytest.mark.parametrize(
+    "of", [cluster(3, VOTERS), *more([cluster(2, DISK), cluster(2, SHARE)])], ids=lambda of: of.name
+)
+def test_claims_about_steps_call_nothing_that_the_rules_call(of: Cluster) -> None:
+    assert MEMBERSHIP.shared(claims_about_steps_of_islands(of)) == []
 
 
 def test_votes_that_are_not_the_configured_ones_are_refused() -> None:

@@ -274,6 +274,11 @@ class ClaimedGroup:
         given_up = self.failed & self.that(lambda r: r.restart is RestartAction.NONE)
         return self._reaching_down(self.driven & self.local(self.owner) & ~given_up)
 
+    def is_whole_on(self, node: Members) -> Formula:
+        """All of the group can be online on `node`, except for addresses of other subnets."""
+        online = self._reaching_down(self.local(node))
+        return z3.And(some(online), empty(~online & ~self.addresses))
+
     def _reaching_down(self, fine: Members) -> Members:
         """The resources in `fine` that have everything that they need in the same set."""
         can = dict[str, Formula]()

@@ -11,6 +11,7 @@ import z3
 from quorate.cluster import Cluster, DynamicVotes, Group, StaticVotes
 from quorate.counting.sets import disjoint, empty, has, meets, some, subset
 from quorate.system import Always, Formula, Sometimes
+from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.claims.claimed_place import claimed
 from quorate.windows.groups.model import Groups
 
@@ -39,7 +40,7 @@ def can_run_without_site(model: Groups, name: str) -> Always:
     """The group is active only on nodes that may own it, and those of them that are in the
     subnets of the addresses that it needs are not all in one site that the others have lost."""
     group, sets = claimed(model, name).group, model.state.sets
-    able = sets.of(model.cluster.runs_whole(group.group))
+    able = group.possible & gathered([group.is_whole_on(sets.of([node])) for node in sets.names])
     left = [
         z3.Or(z3.Not(_is_lost(model, site)), meets(able, sets.of(_outside(model, site))))
         for site in sites_survived(model.cluster)
