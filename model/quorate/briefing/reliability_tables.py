@@ -309,9 +309,9 @@ def rests_on(
     if max(len(_shares_by_way(estimate)), len(_changes_by_way(changed, estimate))) > 1:
         yield (
             "With dynamic quorum, it matters in which order things fail. 'All at once': all of "
-            "them fail before any votes change. 'One after another': shared risks and sites fail "
-            "first, together; then nodes and paths fail, each after the cluster has settled. "
-            "Repairs in between are not modelled."
+            "them fail before any votes change. 'One after another': shared risks, sites, links "
+            f"and the witness{_with_its_node(cluster)} fail first, together; then single nodes and "
+            "paths fail, each after the cluster has settled. Repairs in between are not modelled."
         )
     yield "If Windows may decide either way, the worse is assumed."
     if not estimate.is_exact:
@@ -330,3 +330,11 @@ def rests_on(
 def _usual(of: Failing, exposure: Exposure) -> str:
     """The availability that is assumed for parts of this kind."""
     return f"{exposure.available(of, '')}"
+
+
+def _with_its_node(cluster: Cluster) -> str:
+    """The node that hosts the witness does not count among those that fail one after another."""
+    witness = cluster.witness
+    if witness is None or witness.on_node is None:
+        return ""
+    return f" with its node {written(witness.on_node)}"

@@ -6,10 +6,20 @@ from collections.abc import Iterator, Sequence
 from itertools import product
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from test_outlook import clusters, published
 
-from quorate.cluster import Cluster, Exposure, Failing
+from quorate.cluster import (
+    Cluster,
+    Exposure,
+    Failing,
+    Node,
+    NodeAndFileShareMajority,
+    Site,
+    WindowsVersion,
+    Witness,
+    WitnessKind,
+)
 from quorate.reliability import Component, Losses, Situations, Wiring, ways_of_losing
 from quorate.windows.membership.aftermath import Aftermath, Fate
 from quorate.windows.membership.incidents import (
@@ -57,7 +67,18 @@ def _links(cluster: Cluster) -> Iterator[Alike]:
                 yield SitesApart(*link.sites), [Component(Failing.LINK, link.name)]
 
 
+SHARE_ON_A_NODE = Cluster(
+    "a site and the host of the witness are both shared, so they count as failing at once",
+    (Node("A", site="1"), Node("B", site="2"), Node("C"), Node("D")),
+    NodeAndFileShareMajority(),
+    Witness("W", WitnessKind.FILE_SHARE, ("A",), on_node="A"),
+    sites=(Site("1"), Site("2")),
+    version=WindowsVersion.WINDOWS_2022,
+)
+
+
 @examples(30)
+@example(SHARE_ON_A_NODE)
 @given(clusters())
 def test_it_goes_on_where_every_run_does(cluster):
     after, wiring = Aftermath(cluster), Wiring(cluster, NOTHING)
@@ -77,7 +98,8 @@ def test_it_goes_on_where_every_run_does(cluster):
         if pairs and fate is not Fate.NOTHING_LEFT:
             goes_on = all(map(at_once.goes_on, pairs))
             assert goes_on == (fate is Fate.RUNS_ON), (first, second)
-        fate = after.in_turn(first, second)
+        are_shared = not any(map(wiring.fails_alone, (*ones, *others)))
+        fate = fate if are_shared else after.in_turn(first, second)
         if pairs and isinstance(second, OneNode) and fate is not Fate.NOTHING_LEFT:
             # Where there is one way only, it holds of both.
             in_turn = Situations(wiring, ways[-1])
