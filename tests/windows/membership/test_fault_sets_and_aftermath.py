@@ -99,12 +99,13 @@ def test_it_goes_on_where_every_run_does(cluster):
             goes_on = all(map(at_once.goes_on, pairs))
             assert goes_on == (fate is Fate.RUNS_ON), (first, second)
         are_shared = not any(map(wiring.fails_alone, (*ones, *others)))
-        fate = fate if are_shared else after.in_turn(first, second)
+        together, fate = fate, after.in_turn(first, second)
         if pairs and isinstance(second, OneNode) and fate is not Fate.NOTHING_LEFT:
             # Where there is one way only, it holds of both.
             in_turn = Situations(wiring, ways[-1])
             goes_on = all(map(in_turn.goes_on, pairs))
-            assert goes_on == (fate is Fate.RUNS_ON), (first, "then", second)
+            fates = {fate, together} if are_shared else {fate}
+            assert goes_on == (fates == {Fate.RUNS_ON}), (first, "then", second)
 
 
 @pytest.mark.parametrize("table", ["CLUSTERS", "POOLS"])
