@@ -10,6 +10,7 @@ from quorate.windows.groups.claims.site_properties import (
     a_site_is_lost,
     can_run_without_site,
     data_in_reach,
+    dispensable_sites,
     sites_survived,
     what_is_lost,
 )
@@ -24,7 +25,8 @@ def claims_about_sites(cluster: Cluster, original: Cluster | None = None) -> Ite
     """A claim for each group whose data has a known place, and for each group that not every node
     can run, if the cluster can survive the loss of some site. A group that is limited in the
     `original` of a changed cluster keeps its claim, so that its repair can be proved."""
-    sites = sites_survived(cluster)
+    inhabited = sites_survived(cluster)
+    sites = inhabited or dispensable_sites(cluster)
     if not sites:
         return
     both = filter(None, (cluster, original))
@@ -35,7 +37,7 @@ def claims_about_sites(cluster: Cluster, original: Cluster | None = None) -> Ite
                 continue
             if _has_placed_data(cluster, group):
                 yield claim_of_page(cluster, group, _of_data(cluster, group, sites))
-            if group.name in limited:
+            if inhabited and group.name in limited:
                 yield claim_of_page(cluster, group, _of_owners(cluster, sites))
 
 

@@ -1,7 +1,7 @@
 """Properties of a group and its data after a whole site is lost.
 
 Every function takes the model and the name of a group. In a run, the loss of a site is the loss of
-all its nodes. The file says which data was there.
+all its nodes, so one without nodes may be lost in any state. The file says which data was there.
 """
 
 from typing import assert_never
@@ -23,7 +23,7 @@ def data_in_reach(model: Groups, name: str) -> Always:
     group, cluster = claimed(model, name).group, model.cluster
     kept = [
         z3.Or(z3.Not(_is_lost(model, site)), z3.BoolVal(not cluster.lost_with(site, group.group)))
-        for site in sites_survived(cluster)
+        for site in dispensable_sites(cluster)
     ]
     reached = [
         z3.Or(
@@ -52,19 +52,27 @@ def can_run_without_site(model: Groups, name: str) -> Always:
 def a_site_is_lost(model: Groups, name: str) -> Sometimes:
     """The premise."""
     del name
-    lost = [_is_lost(model, site) for site in sites_survived(model.cluster)]
+    sites = sites_survived(model.cluster) or dispensable_sites(model.cluster)
+    lost = [_is_lost(model, site) for site in sites]
     return Sometimes("all nodes of a site are lost, and others go on", z3.Or(*lost))
 
 
 def sites_survived(cluster: Cluster) -> tuple[str, ...]:
     """The sites with nodes whose loss the cluster can survive: in some run, the other nodes have a
     majority."""
+    inhabited = {node.site for node in cluster.nodes}
+    return tuple(site for site in dispensable_sites(cluster) if site in inhabited)
+
+
+def dispensable_sites(cluster: Cluster) -> tuple[str, ...]:
+    """All sites whose loss the cluster can survive. That of the witness may have no nodes, and
+    still have data."""
     return tuple(site.name for site in cluster.sites if _is_survived(cluster, site.name))
 
 
 def _is_survived(cluster: Cluster, site: str) -> bool:
     left = [node.name for node in cluster.nodes if node.site != site]
-    if not 0 < len(left) < len(cluster.nodes):
+    if not left:
         return False
     match cluster.vote_changes:
         case StaticVotes():
@@ -106,7 +114,7 @@ def _may_be_most(cluster: Cluster, site: str, left: list[str], rule: DynamicVote
 
 def what_is_lost(cluster: Cluster, group: Group) -> str:
     """Half a sentence for each site whose loss also loses data; empty if there is none."""
-    found = {site: cluster.lost_with(site, group) for site in sites_survived(cluster)}
+    found = {site: cluster.lost_with(site, group) for site in dispensable_sites(cluster)}
     said = [
         f"if {site} fails, it loses {' and '.join(lost)}" for site, lost in found.items() if lost
     ]

@@ -164,7 +164,7 @@ def _out_of_reach(seen: Seen) -> Fact | None:
     for site in cluster.sites:
         inside = frozenset(cluster.nodes_in(site.name))
         lost = cluster.lost_with(site.name, seen.group)
-        if lost and inside and not inside & seen.end.members and seen.end.members:
+        if lost and not inside & seen.end.members and seen.end.members:
             return seen.fact(Kind.DATA_LOST, lost, seen.now.owner, sites=(site.name,))
     return None
 
@@ -173,7 +173,7 @@ def _no_owner_left(seen: Seen) -> Fact | None:
     cluster = seen.account.cluster
     for site in cluster.sites:
         inside = frozenset(cluster.nodes_in(site.name))
-        if not seen.end.members or inside & seen.end.members:
+        if not inside or not seen.end.members or inside & seen.end.members:
             continue
         if inside.issuperset(seen.possible):
             return seen.fact(Kind.OWNERS_LOST, (), seen.now.owner, sites=(site.name,))
