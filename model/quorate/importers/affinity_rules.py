@@ -90,4 +90,4 @@ def bound_with(names: Collection[str], groups: Sequence[Table]) -> tuple[str, ..
 
 def _kept_apart_by(row: Table) -> Iterator[tuple[str, str]]:
     for key in ("anti_affinity", "apart_by_rule"):
-        yield from ((key, name) for name in row.get(key) or ())
+        yield from ((key, name.casefold()) for name in row.get(key) or ())

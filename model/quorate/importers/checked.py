@@ -131,11 +131,11 @@ def _texts(values: list[object], key: Key, where: KeyPath) -> tuple[str, ...]:
     seen = set[str]()
     for index, value in enumerate(values):
         text = _text(value, key, (*where, index))
-        if text in seen and not key.repeats:
+        if text.casefold() in seen and not key.repeats:
             reason = f"the name {shortened(text)} is given twice; names must differ"
             raise RefusedKeyError((*where, index), reason)
         texts.append(text)
-        seen.add(text)
+        seen.add(text.casefold())
     return tuple(texts)
 
 

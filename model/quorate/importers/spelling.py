@@ -55,6 +55,8 @@ def respelled(values: Table) -> Table:
     )
     if groups:
         result["groups"] = tuple(_group(group, nodes, things) for group in groups)
+        for key in ("anti_affinity", "apart_by_rule"):
+            result["groups"] = _spelled_alike(result["groups"], key)
     if values["group_sets"]:
         sets = _Spelling.of(row["name"] for row in values["group_sets"])
         named = _Spelling.of(group["name"] for group in groups)
@@ -88,6 +90,12 @@ class _Spelling:
     def dependency(self, text: str | None) -> str | None:
         """The names are those in square brackets."""
         return None if text is None else _NAMED.sub(lambda m: f"[{self.one(m[1])}]", text)
+
+
+def _spelled_alike(rows: Sequence[Table], key: str) -> tuple[Table, ...]:
+    """Names that are declared nowhere get the spelling of their first use."""
+    first = _Spelling.of(reversed([name for row in rows for name in row[key] or ()]))
+    return tuple({**row, key: first.several(row[key])} for row in rows)
 
 
 def _group(group: Table, nodes: _Spelling, things: _Spelling) -> Table:
