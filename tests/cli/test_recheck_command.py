@@ -160,6 +160,26 @@ def test_a_file_that_is_missing_is_not_confirmed(copied):
     assert f"{file.name}: this file is missing" in run.stdout
 
 
+def test_a_certificate_that_was_struck_off_the_list_is_missed(copied):
+    next(copied.rglob("survives-crash*.json")).unlink()
+    list_contents(copied)
+    run = quorate("recheck", copied)
+    assert run.returncode == 1
+    assert "the certificate that this file belongs to is missing" in run.stdout
+
+
+def test_a_changed_manifest_is_not_called_confirmed(copied):
+    path = next(copied.rglob("survives-crash*.json"))
+    path.write_bytes(path.read_bytes().replace(b"survives-crash(1)", b"survives-crash(3)", 1))
+    found = results(quorate("recheck", copied, "--json"))
+    assert {claim for (claim, _), confirmed in found.items() if confirmed} == {CLAIMS[1]}
+
+
+def test_it_says_that_titles_were_not_checked_unless_they_were(certificates):
+    assert "add --against" in quorate("recheck", certificates).stdout
+    assert "add --against" not in quorate("recheck", certificates, "--against", SHARE).stdout
+
+
 def test_a_folder_without_certificates_is_refused(tmp_path):
     assert "no certificate" in refused(quorate("recheck", tmp_path))
 

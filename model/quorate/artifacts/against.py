@@ -1,8 +1,10 @@
 """Checks whether a certificate belongs to a claim that given files make today."""
 
+import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from functools import cached_property
+from itertools import zip_longest
 from pathlib import Path
 
 from quorate.asking.lacking import Lacking
@@ -93,10 +95,9 @@ class Claims:
             return f"nobody claims {said.claim!r} here"
         if not about:
             return f"nobody claims this of {said.name!r} here"
-        now, then = _circumstances(about[0]), json_text(said.circumstances)
-        lines = zip(then.splitlines(), now.splitlines(), strict=False)
-        where = next((f": {a.strip()} then, {b.strip()} now" for a, b in lines if a != b), "")
-        return f"it was proved under other circumstances than those of today{where}"
+        then, now = map(json.loads, (json_text(said.circumstances), _circumstances(about[0])))
+        where = _difference(then, now)
+        return f"it was proved under other circumstances than those of today: {where}"
 
     def _model(self, circumstances: Circumstances) -> tuple[Model, Bound]:
         """Keeps only the last model: certificates about the same system come one after another."""
@@ -105,6 +106,20 @@ class Claims:
             model = circumstances.model()
             self._built[circumstances] = (model, Bound(model.system))
         return self._built[circumstances]
+
+
+def _difference(then: object, now: object, key: str = "") -> str:
+    """The first place in which two JSON values differ."""
+    inside: dict[str, tuple[object, object]] = {}
+    if isinstance(then, dict) and isinstance(now, dict):
+        inside = {f"{key}.{name}": (then.get(name), now.get(name)) for name in then | now}
+    elif isinstance(then, list) and isinstance(now, list):
+        inside = {f"{key}[{place}]": pair for place, pair in enumerate(zip_longest(then, now))}
+    for place, (one, other) in inside.items():
+        if one != other:
+            return _difference(one, other, place)
+    was, is_ = ("absent" if one is None else json.dumps(one) for one in (then, now))
+    return f"{key.lstrip('.')} was {was} and is {is_}"
 
 
 def _claims_in(file: Path) -> Iterable[Claim]:

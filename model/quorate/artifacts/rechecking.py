@@ -9,7 +9,7 @@ from typing import Any
 
 from quorate.drawing.grammar import number_of
 from quorate.errors import EvidenceError, InputError
-from quorate.evidence.contents import audit
+from quorate.evidence.contents import Wrong, audit
 from quorate.evidence.manifest import Listed, Manifest
 from quorate.evidence.obligation import SAT, UNSAT
 from quorate.evidence.rebuild import Folder
@@ -20,6 +20,13 @@ from quorate.inquiry.workers import NoResult, done
 from quorate.values import dataclass
 
 UNKNOWN = "unknown"
+
+_CHANGED = "one of its files was changed after the proof"
+
+UNBOUND = (
+    "Each is confirmed for the formulas that it contains. To confirm that these are what its title "
+    "says about your cluster, add --against FILE."
+)
 
 
 @dataclass(frozen=True)
@@ -65,15 +72,20 @@ def rechecked(directory: Path, against: Sequence[Path], limits: Limits) -> list[
     if not directory.is_dir():
         raise InputError("this is not a folder; name the folder of certificates", str(directory))
     found = audit(directory)
-    if not found.manifests and not found.wrong:
+    if not found.listed and not found.wrong:
         raise InputError("this folder contains no certificate of quorate", str(directory))
     files = tuple(against)
     _claims(files)
     checked = _checked(found.manifests, files, limits)
+    changed = {wrong.path for wrong in found.wrong}
+    checked = [
+        replace(one, objections=one.objections or (_CHANGED,)) if one.files & changed else one
+        for one in checked
+    ]
     answers = _answers(checked, limits)
     misplaced = [
         Result(wrong.path.parent, "", wrong.path.name, "", 0, {}, (wrong.what,))
-        for wrong in found.wrong
+        for wrong in found.wrong or _unused(found.listed, checked)
     ]
     return [
         *misplaced,
@@ -95,7 +107,7 @@ def summary(results: Sequence[Result]) -> str:
     asked = [result for result in results if result.solver]
     used = " and ".join(dict.fromkeys(result.solver for result in asked))
     count = len({(result.folder, result.claim) for result in asked})
-    return f"{count} certificates, asked of {used}"
+    return f"{number_of(count, 'certificate')}, asked of {used}" if count else "nothing was asked"
 
 
 @dataclass(frozen=True)
@@ -118,6 +130,18 @@ class _Checked:
     owed: tuple[Listed, ...]
     objections: tuple[str, ...]
     also: tuple[str, ...] = ()
+    files: frozenset[Path] = frozenset()
+    """Empty if its manifest cannot be read."""
+
+
+def _unused(listed: Sequence[Path], checked: Sequence[_Checked]) -> Iterator[Wrong]:
+    """For each folder, one of the files that a certificate left behind when it was struck off."""
+    used = {path for one in checked for path in one.files}
+    told = {one.folder for one in checked if one.objections}
+    for path in listed:
+        if path not in used and path.parent not in told:
+            told.add(path.parent)
+            yield Wrong(path, "the certificate that this file belongs to is missing")
 
 
 def _checked(
@@ -152,7 +176,9 @@ def _one(folder: Folder, name: str, against: tuple[Path, ...]) -> _Checked:
     objections = [*folder.objections(manifest), *_strange(manifest, against)]
     said = manifest.statement
     wrong = tuple(dict.fromkeys(objections))
-    return _Checked(folder.path, said.name, said.claim, manifest.owed, wrong, said.also)
+    names = (name, manifest.system, *(one.file for one in manifest.owed))
+    files = frozenset(folder.path / one for one in names)
+    return _Checked(folder.path, said.name, said.claim, manifest.owed, wrong, said.also, files)
 
 
 def _strange(manifest: Manifest, against: tuple[Path, ...]) -> Iterator[str]:

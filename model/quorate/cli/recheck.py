@@ -36,7 +36,7 @@ def recheck(  # noqa: PLR0917 - click passes each option by its name
     obligation is then decided from its file in a fresh z3, and in cvc5 if that is installed. No
     engine of quorate takes part.
     """
-    from quorate.artifacts.rechecking import code, rechecked, summary  # noqa: PLC0415
+    from quorate.artifacts.rechecking import UNBOUND, code, rechecked, summary  # noqa: PLC0415
     from quorate.inquiry.run import Limits  # noqa: PLC0415
 
     limits = Limits(seconds, jobs) if jobs else Limits(seconds)
@@ -50,5 +50,7 @@ def recheck(  # noqa: PLR0917 - click passes each option by its name
                 for line in result.lines():
                     click.echo(line)
         if not quiet:
+            if not files and any(result.is_confirmed for result in found):
+                click.echo(UNBOUND)
             click.echo(summary(found))
     raise SystemExit(code(found))

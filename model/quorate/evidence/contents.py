@@ -63,11 +63,12 @@ class Wrong:
 
 @dataclass(frozen=True)
 class Audit:
-    """The certificates below a folder, by the paths of their manifests, and what is wrong with the
-    files there."""
+    """The certificates below a folder, by the paths of their manifests, what is wrong with the
+    files there, and all that are `listed`."""
 
     manifests: tuple[Path, ...]
     wrong: tuple[Wrong, ...]
+    listed: tuple[Path, ...] = ()
 
 
 def audit(folder: Path) -> Audit:
@@ -91,6 +92,7 @@ def audit(folder: Path) -> Audit:
     return Audit(
         tuple(named(path) for one in found for path in one.manifests),
         tuple(Wrong(named(one.path), one.what) for one in wrong),
+        tuple(named(path) for one in found for path in one.listed),
     )
 
 
@@ -121,7 +123,7 @@ def _audited(root: Path, folder: Path) -> Audit:
         if path.is_file() and path not in listed and not _is_nobodys(path, root)
     )
     there = tuple(path for path in listed if is_manifest(path.name) and path.is_file())
-    return Audit(there, tuple(wrong))
+    return Audit(there, tuple(wrong), tuple(listed))
 
 
 def _what_is_wrong(path: Path, digest: str) -> str | None:

@@ -107,8 +107,10 @@ def manifest_of(text: str) -> Manifest:
         raise EvidenceError(f"it has the format {data.get('format')!r}; prove the claim again")
     try:
         manifest = _manifest(data)
-    except (KeyError, TypeError, ValueError, AttributeError) as error:
-        raise EvidenceError(f"it lacks or distorts {error}; prove the claim again") from error
+    except KeyError as error:
+        raise EvidenceError(f"it lacks {error}; prove the claim again") from error
+    except (TypeError, ValueError, AttributeError) as error:
+        raise EvidenceError("one of its entries is damaged; prove the claim again") from error
     names = [manifest.system, *(one.file for one in manifest.owed)]
     if not all(PurePath(name).name == name for name in names):
         raise EvidenceError("it names files of another folder")
