@@ -5,8 +5,8 @@ from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 
-from quorate.artifacts.files import remove, write
-from quorate.artifacts.pictures import Pictures
+from quorate.artifacts.files import write
+from quorate.artifacts.pictures import Pictures, remove_picture
 from quorate.artifacts.story import best, story
 from quorate.artifacts.writer import Written
 from quorate.drawing.grammar import number_of
@@ -63,7 +63,7 @@ def write_gallery(
     write(gallery.path / RUNS, runs(drawn, pictures))
     for name in set(before) - kept:
         for suffix in (".svg", ".dot"):
-            remove(gallery.path / f"{name}{suffix}")
+            remove_picture(gallery.path / f"{name}{suffix}")
 
 
 def _text(page: Path) -> str:

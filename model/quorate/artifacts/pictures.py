@@ -1,6 +1,8 @@
 """Draws findings into files."""
 
+import re
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
@@ -14,6 +16,9 @@ from quorate.telling.attempts import Failed, attempted
 from quorate.telling.folding import Folded
 from quorate.telling.labels import Called
 from quorate.values import dataclass
+
+_OURS = re.compile(rb'<svg role="img" lang="en" xml:lang="en"|\n\tgraph \[bgcolor=white ')
+"""How `drawing` begins every picture, and every source."""
 
 
 @dataclass(frozen=True)
@@ -73,12 +78,12 @@ class Pictures:
         path = self.folder / f"{name}.svg"
         source = attempted(picture)
         if isinstance(source, Failed):
-            remove(path)
+            remove_picture(path)
             return Failed(f"{path.name} is not drawn: {source.why}")
         write(path.with_suffix(".dot"), source)
         drawn = attempted(lambda: self.render(source))
         if isinstance(drawn, Failed):
-            remove(path)
+            remove_picture(path)
             return Failed(f"{path.name} is not drawn: {drawn.why}")
         write(path, drawn)
         return path
@@ -90,7 +95,14 @@ class Pictures:
         names.append(f"acyclic--{slug(claim.about)}" if claim.name == "acyclic" else name)
         for one in names:
             for suffix in (".dot", ".svg"):
-                remove(self.folder / f"{one}{suffix}")
+                remove_picture(self.folder / f"{one}{suffix}")
+
+
+def remove_picture(path: Path) -> None:
+    """Removes a picture or its source, unless somebody else made the file."""
+    with suppress(OSError):
+        if _OURS.search(path.read_bytes()):
+            remove(path)
 
 
 def _picture(finding: Finding) -> str:
