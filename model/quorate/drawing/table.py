@@ -2,6 +2,7 @@
 
 import unicodedata
 from collections.abc import Mapping, Sequence
+from textwrap import fill
 from typing import TYPE_CHECKING, Literal, TypeAlias
 
 from quorate.drawing.names import written
@@ -100,15 +101,20 @@ def rich_table(rows: Sequence[Row], width: int) -> "Table":
     left_out = _shared(rows) | (set() if width >= WIDE else {"engine", "seconds"})
     table = Table(box=SIMPLE_HEAD, pad_edge=False)
     kept = [name for name in HEADER if name not in left_out]
-    for name, columns in _widths(rows, kept, width).items():
+    widths = _widths(rows, kept, width)
+    for name, columns in widths.items():
         justify: Literal["left", "right"] = "right" if name == "seconds" else "left"
         table.add_column(name, justify=justify, overflow="fold", width=columns)
     for row in rows:
+        # Rich would break a long name anywhere, not at a hyphen.
         # Text instead of str, so that square brackets in a name are not markup.
         style = STYLES[row.as_expected]
         table.add_row(
             *(
-                Text(text, style=style if name in {"verdict", "as expected"} else "")
+                Text(
+                    fill(text, widths[name]),
+                    style=style if name in {"verdict", "as expected"} else "",
+                )
                 for name, text in zip(HEADER, row.texts, strict=True)
                 if name not in left_out
             )

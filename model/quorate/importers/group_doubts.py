@@ -182,7 +182,8 @@ def _crowded_classes(cluster: Cluster) -> Iterator[Remark]:
     for names, so in (
         (
             too_many,
-            "are used by more groups than there are nodes, so one of the groups is always offline",
+            "are used by more groups than there are nodes, so one of the groups is always offline "
+            "(drains and failures of their resources are not checked)",
         ),
         (crowded, "leave no spare node, so a group stays offline while a node is down"),
     ):

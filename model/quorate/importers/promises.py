@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import assert_never
 
-from quorate.cluster import Attribute, Cluster, Fault, Item
+from quorate.cluster import MOST_FAULTS, Attribute, Cluster, Fault, Item
 from quorate.importers.checked import Table
 from quorate.importers.notes import NoteKind, Remark
 
@@ -23,6 +23,7 @@ def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
     most = (
         (Attribute.CRASH, nodes, "nodes"),
         (Attribute.ISOLATION, nodes if nodes > 1 else 0, "nodes that others could do without"),
+        (Attribute.PARTITION, MOST_FAULTS if nodes > 1 else 0, "ways to split it"),
         (Attribute.WITNESS, int(cluster.witness is not None), "witnesses"),
         (Attribute.SITE, len(cluster.sites), "sites"),
     )

@@ -94,9 +94,7 @@ def availability_pages(cluster: Cluster, group: Group, bundle: Sequence[Group]) 
     places = group.possible_owners(cluster.may_belong)
     promised = group.promises if group.auto_start else _by_hand(group.promises)
     rivals = [other for other in bundle if other != group and other.avoids(group)]
-    # A rival that can also be elsewhere leaves a node free.
-    confined = [r for r in rivals if {*r.possible_owners(cluster.may_belong)} <= {*places}]
-    crowded = cluster.enforced_anti_affinity and len(confined) >= len(places)
+    crowded = _is_crowded(cluster, group, bundle)
     crashes = min(promised.crash, len(cluster.may_belong))
     if crashes:
         after = AFTER_CRASH if crashes == 1 else _after_crashes(crashes)
@@ -111,6 +109,14 @@ def availability_pages(cluster: Cluster, group: Group, bundle: Sequence[Group]) 
         apart = NEVER_TOGETHER if cluster.enforced_anti_affinity else APART_IN_CRASH
         apart = replace(apart, mirrors=_other_side(group, bundle))
         yield replace(apart, expectation=Expectation.HOLDS) if promised.apart else apart
+
+
+def _is_crowded(cluster: Cluster, group: Group, bundle: Sequence[Group]) -> bool:
+    """Its rivals may take all its nodes. One that can also be elsewhere leaves a node free."""
+    places = {*group.possible_owners(cluster.may_belong)}
+    rivals = (other for other in bundle if other != group and other.avoids(group))
+    confined = [r for r in rivals if {*r.possible_owners(cluster.may_belong)} <= places]
+    return cluster.enforced_anti_affinity and len(confined) >= len(places)
 
 
 def _other_side(group: Group, bundle: Sequence[Group]) -> str:
@@ -174,7 +180,8 @@ def _on_condition(page: Page, crashes: int, what: tuple[str, ...]) -> Page:
 
 
 def completes(cluster: Cluster, group: Group, bundle: Sequence[Group]) -> Page:
-    """Names every exception that can apply to the group."""
+    """Names every exception that can apply to the group. Those that can keep it down while all
+    nodes work also stand beside the verdict."""
     confined = any(resource.subnet is not None for resource in group.resources)
     never = [r.name for r in group.resources if r.restart is RestartAction.NONE]
     excuses = ["every node that may own it is lost or paused", "its owner is paused"]
@@ -191,11 +198,15 @@ def completes(cluster: Cluster, group: Group, bundle: Sequence[Group]) -> Page:
     if never:
         is_, them = agreeing(never, "is", "are"), agreeing(never, "it", "them")
         what += f" (except {few(never)}, which {is_} never restarted, and what depends on {them})"
+    aside = [f"{few(never)} (never restarted) may stay failed"] if never else []
+    aside += ["it may wait for a free node"] if _is_crowded(cluster, group, bundle) else []
+    aside += [] if group.auto_start else ["it may wait to be started by hand"]
     *others, last = excuses
     return replace(
         pages.COMPLETES,
         sentence=f"once nothing fails any more and the operator does nothing, {what}, unless "
         f"{', '.join(others)} or {last}",
+        provided=Proviso(enumerated(aside)) if aside else None,
     )
 
 

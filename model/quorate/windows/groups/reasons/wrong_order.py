@@ -104,6 +104,10 @@ def _not_online(seen: Seen) -> Fact | None:
         return seen.fact(Kind.NEVER_ONLINE, missing & seen.now.driven or missing, owner)
     if owner in seen.end.paused and seen.now.phase is Phase.SERVING:
         return seen.fact(Kind.STAYS_DRAINED, (), owner)
+    lost = set(seen.account.cluster.volumes) - seen.end.volumes
+    for resource in seen.group.resources:
+        if gone := tuple(name for name in resource.writes_to if name in lost):
+            return seen.fact(Kind.NO_FILES, (resource.name,), owner, needs=gone)
     return None
 
 

@@ -107,7 +107,7 @@ def _faults(account: Account) -> str:
         event = moment.event
         if event is None or event.verb not in FAULTS:
             continue
-        if event.verb is Verb.CRASH:
+        if event.verb is Verb.CRASH and not event.reboot:
             crashed |= event.nodes
             continue
         said += _crashed(account, crashed)
@@ -146,7 +146,7 @@ def _befell(account: Account, event: Event, before: Situation, after: Situation)
             off = " and switched it off" if before.witness_up and not after.witness_up else ""
             return f"the operator stopped {nodes}{off}"
         case Verb.CRASH:
-            return f"{nodes} crashed"
+            return f"{nodes} {'rebooted' if event.reboot else 'crashed'}"
         case (
             Verb.RESTART
             | Verb.HEAL
