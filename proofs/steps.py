@@ -3,17 +3,24 @@
 Each cluster has something that the others lack. `make mutants` asks the same of more clusters.
 """
 
+from collections.abc import Iterator
 from pathlib import Path
 
-from quorate.cluster import Cluster
+from quorate.cluster import Cluster, Fault, Requirements
 from quorate.importers import read_cluster
 from quorate.inquiry.claim import Claim
 from quorate.windows import groups, membership
-from quorate.windows.step_claims import claims_about_steps_of_groups, claims_about_steps_of_islands
+from quorate.windows.membership.claims.survival import survivability
+from quorate.windows.step_claims import (
+    claims_about_limits,
+    claims_about_steps_of_groups,
+    claims_about_steps_of_islands,
+)
 
 M, G = membership.Deviation, groups.Deviation
 
-OF_ISLANDS = ("three-nodes", "two-nodes-disk", "two-nodes-share")
+OF_ISLANDS = ("three-nodes", "two-nodes-disk", "two-nodes-share", "two-nodes-cloud")
+OF_LIMITS = ("small/three-nodes-share-2019",)
 OF_GROUPS = (
     "small/fenced-web",
     "small/home-at-night",
@@ -23,7 +30,13 @@ OF_GROUPS = (
     "small/two-subnets",
 )
 
+PROMISED = Requirements(crash=2, isolation=0, witness=0, in_order=((Fault.WITNESS, Fault.CRASH),))
+
 TEETH = {
+    ("two-nodes-cloud", "steps-have-causes-without-force"): (M.COMMITS_WITHOUT_MAJORITY,),
+    ("two-nodes-cloud", "steps-are-possible-without-force"): (M.FIRST_NEVER_CRASHES,),
+    ("two-nodes-cloud", "steps-take-effect-without-force"): (M.CRASHES_IN_PASSING,),
+    ("two-nodes-cloud", "versions-are-ordered"): (M.FORCED_OUTRANKS_NOBODY,),
     ("three-nodes", "steps-have-causes"): (M.JOINS_STRANGERS,),
     ("three-nodes", "steps-take-effect"): (M.RUNS_WITHOUT_QUORUM,),
     ("three-nodes", "steps-have-causes-if-counted"): (M.STOPS_WITHOUT_ASKING,),
@@ -40,6 +53,13 @@ def cluster_of(file: str) -> Cluster:
     return read_cluster(Path(__file__).parent / "clusters" / f"{file}.toml").cluster
 
 
+def of_limits(cluster: Cluster) -> Iterator[Claim]:
+    for promise in survivability(cluster, PROMISED):
+        kept, allowed = claims_about_limits(promise)
+        yield kept.with_teeth(M.CRASHES_NOT_COUNTED)
+        yield allowed.with_teeth(M.FIRST_NEVER_CRASHES)
+
+
 def bitten(file: str, claim: Claim) -> Claim:
     return claim.with_teeth(*TEETH.get((file, claim.name.removesuffix("-if-noticed-at-once")), ()))
 
@@ -52,4 +72,4 @@ CLAIMS = tuple(
     )
     for file in files
     for claim in claims_about(cluster_of(file))
-)
+) + tuple(claim for file in OF_LIMITS for claim in of_limits(cluster_of(file)))

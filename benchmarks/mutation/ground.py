@@ -1,17 +1,19 @@
 """What is known about a system before it is broken."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache, cached_property
 from typing import assert_never
 
 import z3
 
-from mutation.limits import PATIENCE
+from mutation.limits import PATIENCE, PROOF
 from mutation.mutants import Mutant, Part, mutants
 from mutation.sites import Site, sites
 from mutation.vocabulary import vocabulary
+from quorate.counting.marks import marks_of
 from quorate.counting.sets import empty, some
+from quorate.counting.votes import total
 from quorate.engines.induction import inductive
 from quorate.evidence.met import Met
 from quorate.inquiry.claim import Claim, Expectation
@@ -21,6 +23,9 @@ from quorate.system import Formula, Lemma, Property, Proved, Refuted, System, Tr
 from quorate.windows.groups.model import Groups
 from quorate.windows.groups.situation import Phase
 from quorate.windows.membership import Membership
+from quorate.windows.membership.claims.claimed_step import claimed_step
+from quorate.windows.membership.claims.history_properties import versions_are_ordered
+from quorate.windows.membership.claims.vote_properties import votes_are_settled
 from quorate.windows.membership.state import MembershipState
 from quorate.windows.membership.verbs import Verb
 
@@ -35,6 +40,7 @@ class Expected:
     proof: tuple[Lemma, ...]
     refutation: Trace | None
     premise: Trace | None
+    seconds: float = 0.0
 
 
 @dataclass(frozen=True)
@@ -65,8 +71,12 @@ class Ground:
         found = []
         for claim in self.site.claims:
             clock.restart()
-            found.append(self._expected(inquiry, claim))
+            found.append(replace(self._expected(inquiry, claim), seconds=clock.elapsed()))
         return found
+
+    def seconds_for(self, claim: Claim) -> float:
+        """The time for a proof about a mutant. One that is merely slow must not count as lost."""
+        return PROOF + 4 * next(one.seconds for one in self.expected if one.claim is claim)
 
     def _expected(self, inquiry: Inquiry, claim: Claim) -> Expected:
         asked = claim.make_property(self.model)
@@ -114,6 +124,7 @@ def _more_lemmas(model: Membership | Groups) -> Iterator[Lemma]:
             yield Lemma("nobody is kept from forming", empty(model.state.prevented), 9)
             yield from _of_faults_in_order(model.state)
             yield from _of_the_witness(model.state)
+            yield from _of_dynamic_quorum(model)
         case Groups():
             for group in model.state.groups:
                 if group.moves_live:
@@ -131,6 +142,23 @@ def _of_faults_in_order(state: MembershipState) -> Iterator[Lemma]:
     first, last = (some(state.spent.counters[verb].term) for verb in state.assumptions.in_order)
     yield Lemma("the last fault comes after the first", z3.Implies(last, first), 9)
     yield Lemma("the witness is held until the last fault", z3.Or(last, some(state.holder)), 9)
+
+
+def _of_dynamic_quorum(model: Membership) -> Iterator[Lemma]:
+    state = model.state
+    if state.changing is None:
+        return
+    yield Lemma("versions are ordered", versions_are_ordered(model).formula, 9)
+    if state.spent is None:
+        return
+    counters, settled = state.spent.counters, votes_are_settled(claimed_step(model))
+    failed = [some(one.term) for verb, one in counters.items() if verb is not Verb.PLANNED_STOP]
+    yield Lemma("only a fault unsettles the votes", z3.Or(settled, *failed), 9)
+    if Verb.PLANNED_STOP in counters:
+        stops, nodes = counters[Verb.PLANNED_STOP].term, len(state.names)
+        yield Lemma("stops are counted from the lowest bit", empty(stops & (stops + 1)), 9)
+        both = total([*marks_of(stops), *marks_of(state.running)])
+        yield Lemma("each stop takes a node", both <= nodes, 9)
 
 
 def _of_the_witness(state: MembershipState) -> Iterator[Lemma]:

@@ -75,6 +75,7 @@ def on_site(helper: Helper, ground: Ground) -> Fate:
         return replace(unnoticed, idle="the same steps wherever a run comes")
     inquiry = Inquiry(system, clock.remaining, PROVING, ground.met)
     for claim, claimed in asked:
+        clock.seconds = ground.seconds_for(claim)
         clock.restart()
         if not isinstance(inquiry.decide(claimed, claim.deepest), Proved):
             return replace(unnoticed, noticed=f"no proof of {claim.name}")

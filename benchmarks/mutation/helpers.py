@@ -41,11 +41,15 @@ _OF_GROUPS = (
     "rules.volumes",
 )
 _OF_MEMBERSHIP = (
+    "rules.adjusting",
     "rules.cuts",
     "rules.disturbance",
     "rules.forming",
+    "rules.leaving",
     "rules.quorum",
+    "rules.ranks",
     "rules.regroup",
+    "rules.replicas",
     "rules.running",
     "state",
 )

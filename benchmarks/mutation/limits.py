@@ -3,7 +3,7 @@
 PATIENCE = 20.0
 """Seconds for a question whose answer a mutant must not change."""
 PROOF = 8.0
-"""Seconds for a proof. Each takes far less than one if nothing is broken."""
+"""Seconds for a proof, on top of a multiple of what it takes if nothing is broken."""
 TEETHING = 8.0
 """Seconds for a tooth to bite. Slower ones are not tried."""
 SEARCH = 3.0

@@ -45,6 +45,7 @@ def lost_proofs(ground: Ground, mutant: Mutant) -> list[Expected]:
     inquiry = Inquiry(mutant.system, clock.remaining, PROVING, ground.met)
     lost = list[Expected]()
     for one in _doubtful(ground, mutant):
+        clock.seconds = ground.seconds_for(one.claim)
         clock.restart()
         if not isinstance(inquiry.decide(one.property, one.claim.deepest), Proved):
             lost.append(one)

@@ -12,7 +12,11 @@ from quorate.windows.catalogue import claims_about
 from quorate.windows.groups import GroupsCircumstances
 from quorate.windows.groups.claims.catalogue import noticed_at_once
 from quorate.windows.membership import MembershipCircumstances
-from quorate.windows.step_claims import claims_about_steps_of_groups, claims_about_steps_of_islands
+from quorate.windows.step_claims import (
+    claims_about_limits,
+    claims_about_steps_of_groups,
+    claims_about_steps_of_islands,
+)
 
 ROOMS: dict[str, type] = {"membership": MembershipCircumstances, "groups": GroupsCircumstances}
 """The models that are broken, with their names in the score, and the circumstances of their
@@ -57,7 +61,7 @@ def sites_of(room: str, title: str, cluster: Cluster, requirements: Requirements
             systems.setdefault(claim.circumstances, []).append(claim)
     for number, (circumstances, claims) in enumerate(systems.items(), 1):
         if isinstance(circumstances, ROOMS[room]):
-            yield Site(room, f"{title} {number}", tuple(claims))
+            yield Site(room, f"{title} {number}", (*claims, *claims_about_limits(claims[0])))
 
 
 def _membership_sites() -> Iterator[Site]:

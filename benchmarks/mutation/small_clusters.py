@@ -46,7 +46,20 @@ def for_membership() -> dict[str, Imported]:
             cluster=on_disk,
             requirements=Requirements(isolation=2, in_order=((Fault.CRASH, Fault.PARTITION),)),
         ),
+        **_with_dynamic_quorum(),
     }
+
+
+def _with_dynamic_quorum() -> dict[str, Imported]:
+    files = (
+        "small/three-nodes-2012-r2",
+        "two-nodes-cloud",
+        "small/three-nodes-disk-2012",
+        "small/three-nodes-share-2019",
+    )
+    # It does not survive the loss of the site that keeps both its votes.
+    halves = replace(_read("small/two-sites-2012-r2"), requirements=Requirements(site=0))
+    return {**{file: _read(file) for file in files}, "small/two-sites-2012-r2": halves}
 
 
 def for_groups() -> dict[str, Cluster]:

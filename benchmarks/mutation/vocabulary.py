@@ -30,6 +30,9 @@ def _of_membership(state: MembershipState) -> Vocabulary:
         **_all_called("island", state.island_variables),
         **_all_called("forced", state.forced_marks.variables if state.forced_marks else ()),
     }
+    if state.ranks is not None:
+        words |= _all_called("stored", state.ranks.stored) | _all_called("newer", state.ranks.newer)
+        words |= _all_called("counted", (v for one in state.ranks.counted for v in one.variables))
     return Vocabulary(
         lambda _, name: words.get(name, name),
         summed_up=_all_called("witness", state.witness.variables if state.witness else ()),

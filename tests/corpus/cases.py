@@ -24,7 +24,12 @@ from quorate.cluster import (
 )
 from quorate.system import Always, EachStep, System
 from quorate.windows.membership.assumptions import Assumptions, CommittedBy, Faults
-from quorate.windows.membership.claims import event_properties, forced_properties, properties
+from quorate.windows.membership.claims import (
+    event_properties,
+    forced_properties,
+    limit_properties,
+    properties,
+)
 from quorate.windows.membership.deviations import Deviation
 from quorate.windows.membership.model import Membership
 
@@ -279,6 +284,22 @@ BROKEN = (
         cluster(2),
         event_properties.faults_take_effect,
         1,
+    ),
+    broken(
+        D.CRASHES_NOT_COUNTED,
+        "a crash for free",
+        cluster(2),
+        limit_properties.faults_keep_limits,
+        1,
+        run(faults=only(crash=1)),
+    ),
+    broken(
+        D.FIRST_NEVER_CRASHES,
+        "A cannot crash",
+        cluster(2),
+        limit_properties.limits_allow_the_rest,
+        0,
+        run(faults=only(crash=1)),
     ),
     # The disk is away at a change of both, comes back, and is taken.
     broken(

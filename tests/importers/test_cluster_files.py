@@ -44,6 +44,8 @@ DOUBTS = {
     "small/start-order": [],
     "small/stretched-storage": ["groups[0].resources[0].possible_owners"],
     "small/three-nodes-2012-r2": ["quorum.mode"],
+    "small/three-nodes-disk-2012": ["quorum.mode"],
+    "small/three-nodes-share-2019": [],
     "small/two-sites-2012-r2": ["quorum.mode"],
     "small/two-sites-2019": [],
     "small/two-subnets": [],

@@ -21,7 +21,12 @@ from quorate.windows.groups.claims.pages import Page
 from quorate.windows.groups.incidents import Crashes, OneDrain, OneFailure
 from quorate.windows.groups.model import Groups
 from quorate.windows.groups.situation import Phase
-from quorate.windows.membership.claims import premises, step_properties
+from quorate.windows.membership.claims import (
+    history_properties,
+    limit_properties,
+    premises,
+    step_properties,
+)
 
 _SOURCE = "the rules of docs/wsfc.md, as docs/semantics.md and docs/groups.md read them"
 
@@ -65,7 +70,7 @@ _CLAIMED = (
 
 def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
     """With an operator who may force quorum, and where faults are counted, so that not all are
-    possible. requires: the cluster is small, has at least two nodes, and its votes are static."""
+    possible. requires: the cluster is small, has at least two nodes, and hosts no witness."""
     forcing = membership.MembershipCircumstances(cluster, membership.Assumptions(force=True))
     once = membership.Assumptions(membership.Faults(crash=1, isolation=1))
     counting = membership.MembershipCircumstances(cluster, once)
@@ -83,6 +88,52 @@ def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
         yield claim
         if one.of_islands is not step_properties.steps_are_possible:
             yield replace(claim, name=f"{one.name}-if-counted", circumstances=counting)
+        if cluster.votes_change:
+            # Without force, the model keeps one old version instead of that of each node.
+            plain = membership.MembershipCircumstances(cluster)
+            yield replace(claim, name=f"{one.name}-without-force", circumstances=plain)
+    if cluster.votes_change:
+        yield Claim(
+            "versions-are-ordered",
+            "of two versions of the configuration one is newer, and equal ones have equal votes",
+            "the claims about steps take this for granted",
+            "versions are in no order, or by one of them the votes are unclear or none",
+            forcing,
+            history_properties.versions_are_ordered,
+            premises.an_outdated_node_is_up,
+            sources=(_SOURCE,),
+        )
+
+
+def claims_about_limits(promise: Claim) -> Iterator[Claim]:
+    """That the faults in the model of a claim are those that it assumes; nothing if it limits none.
+    requires: the cluster is small."""
+    circumstances = promise.circumstances
+    if not isinstance(circumstances, membership.MembershipCircumstances):
+        return
+    if not any(circumstances.assumptions.budgets.values()):
+        return
+    kept = Claim(
+        f"faults-keep-limits({promise.name})",
+        "faults happen no more often than the claim assumes, in its order, and to whom it says",
+        "a fault beyond the limits would refute a promise that is kept",
+        "the last fault is beyond the limits, or is not counted",
+        circumstances,
+        limit_properties.faults_keep_limits,
+        promise.make_premise,
+        path=promise.path,
+        deepest=promise.deepest,
+        sources=(_SOURCE,),
+    )
+    yield kept
+    yield replace(
+        kept,
+        name=f"limits-allow-the-rest({promise.name})",
+        sentence="every fault that is within the limits of the claim can happen",
+        why="a model that lacks a fault would prove a promise that is not kept",
+        violation="a fault cannot happen although it is within the limits",
+        make_property=limit_properties.limits_allow_the_rest,
+    )
 
 
 def claims_about_steps_of_groups(cluster: Cluster) -> Iterator[Claim]:

@@ -45,6 +45,8 @@ BITES = {
     D.LEAVES_WITNESS: (cluster(2, DISK), run()),
     D.FORCED_FOR_EVER: (cluster(2), run(force=True)),
     D.CRASHES_IN_PASSING: (cluster(2), run()),
+    D.CRASHES_NOT_COUNTED: (cluster(2), run(faults=only(crash=1))),
+    D.FIRST_NEVER_CRASHES: (cluster(2), run()),
     D.WITNESS_NOT_WRITTEN: (cluster(2, DISK), run()),
     D.FORMS_AS_NEWEST: (cluster(2, SHARE), run()),
     D.FORCED_OUTRANKS_NOBODY: (cluster(2), run(force=True)),

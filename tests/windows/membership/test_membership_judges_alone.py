@@ -91,7 +91,9 @@ def test_claims_and_premises_call_nothing_that_the_rules_call(of: Cluster) -> No
 
 
 @pytest.mark.parametrize(
-    "of", [cluster(3, VOTERS), *more([cluster(2, DISK), cluster(2, SHARE)])], ids=lambda of: of.name
+    "of",
+    [cluster(3, VOTERS), *more([cluster(2, DISK), cluster(2, SHARE), halved(witness=True)])],
+    ids=lambda of: of.name,
 )
 def test_claims_about_steps_call_nothing_that_the_rules_call(of: Cluster) -> None:
     assert MEMBERSHIP.shared(claims_about_steps_of_islands(of)) == []

@@ -69,6 +69,10 @@ def _twin(model: Membership, deviation: Deviation) -> Membership:
             return _rewritten(model, _forced_for_ever)
         case Deviation.CRASHES_IN_PASSING:
             return _rewritten(model, _crashes_in_passing)
+        case Deviation.CRASHES_NOT_COUNTED:
+            return _rewritten(model, _crashes_not_counted)
+        case Deviation.FIRST_NEVER_CRASHES:
+            return _rewritten(model, _first_never_crashes)
         case Deviation.WITNESS_NOT_WRITTEN:
             return _rewritten(model, _witness_not_written)
         case Deviation.FORMS_AS_NEWEST:
@@ -219,6 +223,18 @@ def _stops_without_asking(model: Membership, system: System) -> System:
 
 def _crashes_in_passing(model: Membership, system: System) -> System:
     return without_updates(system, model.state.up_variable.name, verbs=[Verb.CRASH])
+
+
+def _crashes_not_counted(model: Membership, system: System) -> System:
+    spent = model.state.spent
+    if spent is None or Verb.CRASH not in spent.counters:
+        raise ValueError("nothing limits crashes")
+    return without_updates(system, spent.counters[Verb.CRASH].name, verbs=[Verb.CRASH])
+
+
+def _first_never_crashes(model: Membership, system: System) -> System:
+    node, others = model.state.node.term, model.state.sets.of(model.state.names[1:])
+    return instead(system, (some(node), meets(node, others)), verbs=[Verb.CRASH])
 
 
 def _witness_not_written(model: Membership, system: System) -> System:

@@ -29,6 +29,8 @@ class Deviation(enum.Enum):
     LEAVES_WITNESS = "no node takes a witness that is free"
     FORCED_FOR_EVER = "an island that was started with forced quorum never needs a majority again"
     CRASHES_IN_PASSING = "a node that crashes is up again at once"
+    CRASHES_NOT_COUNTED = "a crash does not count towards the limit on crashes"
+    FIRST_NEVER_CRASHES = "the first node cannot crash"
     WITNESS_NOT_WRITTEN = "a node that takes the witness does not write to it"
     FORMS_AS_NEWEST = "nodes that form a cluster take their own configuration for the newest"
     FORCED_OUTRANKS_NOBODY = "a forced start does not overrule the configuration of other nodes"

@@ -27,6 +27,26 @@ from quorate.windows.membership.model import Membership
 from quorate.windows.membership.state import MembershipState
 
 
+@dataclass(frozen=True, eq=False)
+class ClaimedVotes:
+    """The nodes that vote by some configuration, and whether the witness does."""
+
+    voters: Members
+    witness: Formula
+
+    @classmethod
+    def of(cls, ballot: Ballot) -> "ClaimedVotes":
+        witness = z3.BoolVal(False) if ballot.witness is None else ballot.witness.term
+        return cls(ballot.voters.term, witness)
+
+    def equal(self, other: "ClaimedVotes") -> Formula:
+        return z3.And(self.voters == other.voters, self.witness == other.witness)
+
+    def unless(self, condition: Formula, other: "ClaimedVotes") -> "ClaimedVotes":
+        voters = z3.If(condition, other.voters, self.voters)
+        return ClaimedVotes(voters, z3.If(condition, other.witness, self.witness))
+
+
 @dataclass(frozen=True)
 class ClaimedCluster:
     """A cluster with the state variables `state`, as claims see it."""
@@ -69,7 +89,7 @@ class ClaimedCluster:
         witness counts only if `members` hold it (rules Q1, Q2)."""
         changing = self.state.changing
         if changing is not None:
-            return self._majority_of(changing.ballot, members, holds)
+            return self.majority_of(ClaimedVotes.of(changing.ballot), members, holds)
         return self._majority_as_configured(members, holds)
 
     def _majority_as_configured(self, members: Members, holds: Formula) -> Formula:
@@ -89,16 +109,16 @@ class ClaimedCluster:
         configured = self._majority_as_configured(island, holds)
         if ranks is None:
             return configured
-        counted = self._majority_of(ranks.counted[place], island, holds)
+        counted = self.majority_of(ClaimedVotes.of(ranks.counted[place]), island, holds)
         return z3.If(ranks.by_configured.term, configured, counted)
 
-    def _majority_of(self, ballot: Ballot, members: Members, holds: Formula) -> Formula:
-        """The same with the votes in force by some configuration (rules Q10, Q11)."""
-        voters, witness = ballot.voters.term, ballot.witness
+    def majority_of(self, votes: ClaimedVotes, members: Members, holds: Formula) -> Formula:
+        """More than half of the votes in force by some configuration (rules Q10, Q11)."""
+        voters, witness = votes.voters, votes.witness
         theirs, every = [self.votes.votes(members & voters)], [self.votes.votes(voters)]
-        if witness is not None:
-            theirs.append(number(z3.And(holds, witness.term)))
-            every.append(number(witness.term))
+        if self.cluster.witness is not None:
+            theirs.append(number(z3.And(holds, witness)))
+            every.append(number(witness))
         return 2 * total(theirs) > total(every)
 
     def holds(self, members: Members) -> Formula:

@@ -1,18 +1,28 @@
 """When islands form, grow, commit and fall apart, as claims say it: written a second time, without
 the code of the rules. Most other claims are refuted if quorum may be forced; these say what each of
-two islands does then. They are about static votes."""
+two islands does then."""
 
 from collections.abc import Mapping, Sequence
 from itertools import combinations
 
 import z3
 
-from quorate.cluster import WitnessKind
 from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset, union
 from quorate.system import Always, EachStep, Formula, each_step
 from quorate.system.steps import possible_whenever
-from quorate.windows.membership.claims.claimed_cluster import ClaimedCluster, claimed
+from quorate.windows.membership.claims.claimed_step import ClaimedStep, claimed_step
 from quorate.windows.membership.claims.event_properties import faults_take_effect
+from quorate.windows.membership.claims.history_properties import (
+    has_votes_to_form,
+    history_after,
+    ordered,
+)
+from quorate.windows.membership.claims.vote_properties import (
+    hands_over,
+    is_due,
+    may_adjust,
+    those_who_stay,
+)
 from quorate.windows.membership.model import Membership
 from quorate.windows.membership.state import MembershipState
 from quorate.windows.membership.verbs import Verb
@@ -32,28 +42,50 @@ _MAY_READ = (
 
 def steps_have_causes(model: Membership) -> EachStep:
     """A step happens only under its condition."""
-    rules = {**_conditions(model), Verb.PLANNED_STOP: _can_be_spared(claimed(model))}
-    return each_step("steps-have-causes", model.system, rules, lacking=model.lacking)
+    cluster = claimed_step(model)
+    rules = _conditions(cluster)
+    return _each_step("steps-have-causes", model, [rules, _arbitrations(cluster)])
 
 
-def _can_be_spared(cluster: ClaimedCluster) -> Formula:
+def _arbitrations(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
+    """If a member of the holder's island still reaches the witness, somebody wins it (wsfc.md
+    1.6)."""
+    state = cluster.state
+    reaching = cluster.after(state.sets.where(state.witness_up, state.up & state.paths))
+    is_won = z3.Implies(meets(cluster.island_of(state.holder), reaching), some(cluster.winner))
+    return {verb: is_won for verb in _MAY_READ if verb is not Verb.TAKE_WITNESS}
+
+
+def _each_step(name: str, model: Membership, said: Sequence[Mapping[Verb, Formula]]) -> EachStep:
+    """Each step satisfies all that is said of its verb."""
+    granted = z3.And(*ordered(claimed_step(model)))
+    rules = {
+        verb: z3.Implies(granted, z3.And(*(one[verb] for one in said if verb in one)))
+        for verb in Verb
+    }
+    return each_step(name, model.system, rules, lacking=model.lacking)
+
+
+def _can_be_spared(cluster: ClaimedStep) -> Formula:
     """The rest of its island is a majority without the chosen node, with the witness if no other
     island holds it, and is not behind the tag of a share (rule Q9)."""
-    state, node = cluster.state, cluster.state.node.term
-    island = _with(state, state.islands, node)
-    rest = island & ~node
-    holds = z3.And(state.witness_up, meets(rest, state.paths), subset(state.holder, island))
-    knows = z3.Or(state.witness is None or _has_disk(state), meets(rest, state.current))
-    return z3.And(cluster.majority(rest, holds), knows)
+    state, (rest, holds) = cluster.state, those_who_stay(cluster)
+    knows = z3.Or(state.witness is None or cluster.has_disk, meets(rest, state.current))
+    if state.changing is None:
+        return z3.And(some(rest), cluster.majority(rest, holds), knows)
+    return z3.And(
+        some(rest),
+        hands_over(cluster),
+        cluster.majority_of(cluster.chosen_votes, rest, holds),
+        z3.Or(knows, is_due(cluster, rest, holds)),
+    )
 
 
-def _conditions(model: Membership) -> Mapping[Verb, Formula]:
-    cluster = claimed(model)
-    state, node, side = model.state, model.state.node.term, model.state.side.term
-    is_chosen = [state.island.term == place for place in range(len(state.islands))]
-    island = union([*map(state.sets.where, is_chosen, state.islands)])
-    is_forced = z3.Or(*map(z3.And, is_chosen, state.forced))
+def _conditions(cluster: ClaimedStep) -> dict[Verb, Formula]:
+    state, island = cluster.state, cluster.chosen_island
+    node, side, is_forced = state.node.term, state.side.term, meets(island, cluster.forced_nodes)
     return {
+        Verb.PLANNED_STOP: _can_be_spared(cluster),
         Verb.FORM: _may_form(cluster),
         Verb.JOIN: z3.And(
             meets(node, _listening(cluster)),
@@ -63,29 +95,49 @@ def _conditions(model: Membership) -> Mapping[Verb, Formula]:
         Verb.COMMIT: z3.And(
             some(side),
             subset(side, island),
-            z3.Or(is_forced, cluster.majority(side, cluster.holds(side))),
+            z3.Or(is_forced, cluster.majority_in_island(side, cluster.holds(side))),
         ),
-        Verb.CATCH_UP: z3.And(
-            disjoint(node, state.current),
-            meets(_with(state, state.islands, node), state.current),
-        ),
+        Verb.CATCH_UP: meets(cluster.island_of(node), _ahead_of_the_node(state)),
         Verb.TAKE_WITNESS: meets(node, cluster.may_take_witness),
+        Verb.GIVE_WAY: _meets_the_forced_side(cluster),
+        **({} if state.changing is None else {Verb.ADJUST_VOTES: may_adjust(cluster)}),
         **_faults_without_witness(cluster),
     }
 
 
+def _ahead_of_the_node(state: MembershipState) -> Members:
+    """The nodes that are known to have a newer configuration than the chosen one."""
+    if state.ranks is None:
+        return state.sets.where(disjoint(state.node.term, state.current), state.current)
+    return state.sets.picked(state.node.term, [newer.term for newer in state.ranks.newer])
+
+
+def _meets_the_forced_side(cluster: ClaimedStep) -> Formula:
+    """The chosen island lacks the forced configuration, and a member reaches a running node that
+    has it (rule Q18)."""
+    state, island = cluster.state, cluster.chosen_island
+    seen = state.sets.picked(island, state.reach)
+    known = state.authoritative
+    return z3.And(disjoint(island, known), meets(seen, state.running & known))
+
+
 def steps_are_possible(model: Membership) -> Always:
     """A step can happen whenever its condition holds. So can the crash of any node that does not
-    hold the witness, which stays where it is if its island has a majority with it."""
-    state, cluster, rules = model.state, claimed(model), dict(_conditions(model))
+    hold the witness, which stays where it is if its island has a majority with it, and
+    the planned stop of such a node if it can be spared."""
+    state, cluster = model.state, claimed_step(model)
+    rules = _conditions(cluster)
     if state.witness is not None:
-        rest = _with(state, state.islands, state.holder) & ~state.node.term
-        rules[Verb.CRASH] = z3.And(
+        rest = cluster.island_of(state.holder) & ~state.node.term
+        stays = z3.And(
             meets(state.node.term, state.up & ~state.holder),
             some(state.holder),
-            cluster.majority(rest, z3.BoolVal(True)),
             state.winner.term == state.holder,
         )
+        rules[Verb.CRASH] = z3.And(stays, cluster.majority_in_island(rest, z3.BoolVal(True)))
+        rules[Verb.PLANNED_STOP] = z3.And(stays, rules[Verb.PLANNED_STOP])
+    granted = z3.And(*ordered(cluster))
+    rules = {verb: z3.And(granted, rule) for verb, rule in rules.items()}
     conditions = each_step("steps-are-possible", model.system, rules, lacking=model.lacking)
     return possible_whenever(conditions.name, model.system, conditions.formulas)
 
@@ -94,55 +146,53 @@ def steps_take_effect(model: Membership) -> EachStep:
     """Nodes that form a cluster share the newest configuration that they have or read (rule Q5).
     After a partition, exactly those parts run that may (rules Q7, Q16), and one that wins the
     witness reads it. Faults and repairs do what `faults-take-effect` says."""
-    cluster, state = claimed(model), model.state
+    cluster, state = claimed_step(model), model.state
     side, current = state.side.term, state.current_variable
-    reads_disk = z3.And(_has_disk(state), some(_winner(state)), state.witness_current)
-    knows = z3.Or(meets(side, current.term), reads_disk)
     rules = {
-        Verb.FORM: current.next == current.term | state.sets.where(knows, side),
-        Verb.PARTITION: _falls_apart(cluster) if state.witness is None else _is_read(state),
+        Verb.FORM: current.next == current.term | state.sets.where(cluster.forms_current, side),
+        Verb.PARTITION: _falls_apart(cluster) if state.witness is None else _is_read(cluster),
     }
-    parts = [faults_take_effect(model)]
-    for said in (rules, _forcing(cluster), _overruling(state, knows)):
-        parts.append(each_step("steps-take-effect", model.system, said, lacking=model.lacking))
-    formulas = {
-        name: z3.And(*(part.formulas[name] for part in parts if name in part.formulas))
-        for name in model.system.action
-    }
-    return EachStep("steps-take-effect", formulas)
+    said = (rules, _forcing(cluster), _overruling(cluster), history_after(cluster))
+    own, faults = _each_step("steps-take-effect", model, said), faults_take_effect(model).formulas
+    return EachStep(own.name, {name: z3.And(faults[name], own.formulas[name]) for name in faults})
 
 
-def _forcing(cluster: ClaimedCluster) -> Mapping[Verb, Formula]:
+def _forcing(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
     """An island that is started by force without a majority is marked so. No cut stops any of
     its members then, and parts without a majority keep the mark (rule Q16)."""
     state, node = cluster.state, cluster.state.node.term
     if state.forced_marks is None:
         return {}
     after = [variable.next for variable in state.island_variables]
-    forced = union([*map(state.sets.where, state.forced, state.islands)])
-    marked = union([*map(state.sets.where, (v.next for v in state.forced_marks.variables), after)])
+    forced, marked = cluster.forced_nodes, cluster.after(cluster.forced_nodes)
     cuts = (Verb.PARTITION, Verb.ISOLATION, Verb.LINK_FAILURE)
-    holder = state.sets.nothing if state.witness is None else state.witness.holder.next
-    weak = [z3.Not(cluster.majority(island, meets(holder, island))) for island in after]
-    still_forced = forced & union([*map(state.sets.where, weak, after)])
-    goes_on = z3.And(subset(forced, union(after)), subset(still_forced, marked))
+    ends = [cluster.after(cluster.ends_force(place)) for place in range(len(after))]
+    weak = union([*map(state.sets.where, map(z3.Not, ends), after)])
+    goes_on = z3.And(subset(forced, union(after)), subset(forced & weak, marked))
+    prevented, island = state.forced_marks.prevented, cluster.chosen_island
     return dict.fromkeys(cuts, goes_on) | {
-        Verb.FORCE: disjoint(node, marked) == cluster.majority(node, z3.BoolVal(False))
+        Verb.FORCE: meets(node, marked) == meets(node, weak),
+        Verb.JOIN: z3.And(goes_on, prevented.next == prevented.term & ~node),
+        Verb.TAKE_WITNESS: goes_on,
+        Verb.RESTART: prevented.next == prevented.term & ~state.side.term,
+        Verb.GIVE_WAY: z3.And(
+            union(after) == state.running & ~island, prevented.next == prevented.term | island
+        ),
     }
 
 
-def _overruling(state: MembershipState, forms_current: Formula) -> Mapping[Verb, Formula]:
+def _overruling(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
     """The configuration of a forced start passes to the nodes that form a cluster with it or join
     one that has it, and to an island that reads it from the witness (rule Q15)."""
+    state = cluster.state
     if state.forced_marks is None:
         return {}
     node, side, known = state.node.term, state.side.term, state.forced_marks.authoritative
-    after = [variable.next for variable in state.island_variables]
-    is_given = meets(_with(state, after, node) & ~node, known.term)
-    has_it = z3.Or(meets(side, known.term), forms_current)
-    readers = _with(state, after, state.current_variable.next & ~state.current)
+    is_given = meets(cluster.next_island_of(node) & ~node, known.term)
+    has_it = z3.Or(meets(side, known.term), cluster.forms_current)
+    readers = cluster.next_island_of(state.current_variable.next & ~state.current)
     holder = state.sets.nothing if state.witness is None else state.witness.holder.next
-    at_most = known.term | _with(state, after, holder)
+    at_most = known.term | cluster.next_island_of(holder)
     spreads = z3.And(subset(known.term | readers, known.next), subset(known.next, at_most))
     return dict.fromkeys(_MAY_READ, spreads) | {
         Verb.FORCE: known.next == node,
@@ -151,11 +201,11 @@ def _overruling(state: MembershipState, forms_current: Formula) -> Mapping[Verb,
     }
 
 
-def _may_form(cluster: ClaimedCluster) -> Formula:
+def _may_form(cluster: ClaimedStep) -> Formula:
     """Listening nodes reach each other but no island, take a free witness if they reach it, are not
     behind its tag, and have a majority (rules Q1, Q5, Q6, Q17)."""
     state = cluster.state
-    side, winner = state.side.term, _winner(state)
+    side, winner = state.side.term, cluster.winner
     marks = state.forced_marks
     prevented = state.sets.nothing if marks is None else marks.prevented.term
     sees = [
@@ -169,13 +219,13 @@ def _may_form(cluster: ClaimedCluster) -> Formula:
         subset(side, _listening(cluster) & ~prevented),
         *sees,
         z3.If(may_win, meets(winner, side & state.paths), empty(winner)),
-        z3.Or(_has_disk(state), z3.Not(is_behind)),
-        cluster.majority(side, may_win),
+        z3.Or(cluster.has_disk, z3.Not(is_behind)),
+        has_votes_to_form(cluster, may_win),
         _has_room(state),
     )
 
 
-def _faults_without_witness(cluster: ClaimedCluster) -> Mapping[Verb, Formula]:
+def _faults_without_witness(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
     """Any node can crash. Any partition can happen that hits one island at most, and leaves no more
     islands than the model has room for (docs/semantics.md, "One island at a time")."""
     state, side = cluster.state, cluster.state.side.term
@@ -193,7 +243,7 @@ def _faults_without_witness(cluster: ClaimedCluster) -> Mapping[Verb, Formula]:
     }
 
 
-def _falls_apart(cluster: ClaimedCluster) -> Formula:
+def _falls_apart(cluster: ClaimedStep) -> Formula:
     state, side = cluster.state, cluster.state.side.term
     after = [variable.next for variable in state.island_variables]
     said = []
@@ -204,39 +254,26 @@ def _falls_apart(cluster: ClaimedCluster) -> Formula:
     return z3.And(*said)
 
 
-def _is_read(state: MembershipState) -> Formula:
+def _is_read(cluster: ClaimedStep) -> Formula:
     """If a partition hits the island of the next holder, that has the newest configuration
     afterwards, if the disk had it, or the tag named it and a member of its part had it."""
+    state = cluster.state
     assert state.witness is not None
     holder, current = state.witness.holder.next, state.current_variable
-    part = _with(state, [variable.next for variable in state.island_variables], holder)
-    is_given = z3.And(state.witness_current, z3.Or(_has_disk(state), meets(part, current.term)))
+    part = cluster.next_island_of(holder)
+    is_given = z3.And(state.witness_current, z3.Or(cluster.has_disk, meets(part, current.term)))
     hit = state.side.term | (state.holder & ~state.witness.paths.next)
-    reads = z3.And(is_given, meets(_with(state, state.islands, holder), hit))
+    reads = z3.And(is_given, meets(cluster.island_of(holder), hit))
     return current.next == current.term | state.sets.where(reads, holder)
 
 
-def _goes_on(cluster: ClaimedCluster, part: Members, forced: Formula) -> Formula:
-    return z3.And(some(part), z3.Or(forced, cluster.majority(part, z3.BoolVal(False))))
+def _goes_on(cluster: ClaimedStep, part: Members, forced: Formula) -> Formula:
+    return z3.And(some(part), z3.Or(forced, cluster.majority_in_island(part, z3.BoolVal(False))))
 
 
-def _with(state: MembershipState, islands: Sequence[Members], node: Members) -> Members:
-    """The one of `islands` that has the node."""
-    return union([state.sets.where(meets(island, node), island) for island in islands])
-
-
-def _listening(cluster: ClaimedCluster) -> Members:
+def _listening(cluster: ClaimedStep) -> Members:
     return cluster.state.up & cluster.may_belong & ~cluster.state.running
 
 
 def _has_room(state: MembershipState) -> Formula:
     return z3.Or(*map(empty, state.islands))
-
-
-def _has_disk(state: MembershipState) -> bool:
-    witness = state.cluster.witness
-    return witness is not None and witness.kind is WitnessKind.DISK
-
-
-def _winner(state: MembershipState) -> Members:
-    return state.sets.nothing if state.witness is None else state.winner.term

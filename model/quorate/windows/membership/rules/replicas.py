@@ -28,8 +28,8 @@ from quorate.windows.membership.state import MembershipState
 
 
 def votes_of(state: MembershipState, island: Members) -> InForce | None:
-    """The votes that a running island counts: those of its newest version. Only force lets an
-    island run without the latest one."""
+    """The votes that a running island counts: those of the newest version that it has had. Only
+    force lets an island run without the latest one."""
     if state.ranks is None:
         return state.in_force
     return counted_in(state.ranks, state.islands, island)

@@ -1,0 +1,87 @@
+"""What claims about steps say about the choices of a step, and about the state after it."""
+
+from functools import cached_property
+
+import z3
+
+from quorate.cluster import WitnessKind
+from quorate.counting.sets import Members, meets, some, union
+from quorate.system import Formula, Term
+from quorate.system.replacing import replaced
+from quorate.values import dataclass
+from quorate.windows.membership.claims.claimed_cluster import ClaimedCluster, ClaimedVotes, claimed
+from quorate.windows.membership.model import Membership
+
+
+@dataclass(frozen=True)
+class ClaimedStep(ClaimedCluster):
+    """A cluster that is about to take a step."""
+
+    @cached_property
+    def may_vote(self) -> tuple[str, ...]:
+        return tuple(node.name for node in self.cluster.nodes if node.votes)
+
+    @property
+    def has_disk(self) -> bool:
+        return self.cluster.witness is not None and self.cluster.witness.kind is WitnessKind.DISK
+
+    @cached_property
+    def forced_nodes(self) -> Members:
+        return union([*map(self.state.sets.where, self.state.forced, self.state.islands)])
+
+    def island_of(self, node: Members) -> Members:
+        return union([self.state.sets.where(meets(one, node), one) for one in self.state.islands])
+
+    def next_island_of(self, node: Members) -> Members:
+        after = [variable.next for variable in self.state.island_variables]
+        return union([self.state.sets.where(meets(one, node), one) for one in after])
+
+    @cached_property
+    def chosen_island(self) -> Members:
+        state = self.state
+        is_chosen = [state.island.term == place for place in range(len(state.islands))]
+        return union([*map(state.sets.where, is_chosen, state.islands)])
+
+    @property
+    def winner(self) -> Members:
+        return self.state.sets.nothing if self.state.witness is None else self.state.winner.term
+
+    @cached_property
+    def forms_current(self) -> Formula:
+        """The chosen nodes have the latest configuration, or read it from the disk (rule Q5)."""
+        reads = z3.And(self.has_disk, some(self.winner), self.state.witness_current)
+        return z3.Or(meets(self.state.side.term, self.state.current), reads)
+
+    @property
+    def chosen_votes(self) -> ClaimedVotes:
+        """requires: quorum is dynamic."""
+        assert self.state.changing is not None
+        return ClaimedVotes.of(self.state.changing.chosen)
+
+    def counted_by(self, members: Members) -> ClaimedVotes:
+        """The votes that the island of `members` counts. requires: quorum is dynamic."""
+        state = self.state
+        assert state.changing is not None
+        votes = ClaimedVotes.of(state.changing.ballot)
+        if state.ranks is not None:
+            for island, ballot in zip(state.islands, state.ranks.counted, strict=True):
+                votes = votes.unless(meets(island, members), ClaimedVotes.of(ballot))
+        return votes
+
+    def majority_in_island(self, members: Members, holds: Formula) -> Formula:
+        """These members of an island are a majority of the votes that it counts."""
+        if self.state.changing is None:
+            return self.majority(members, holds)
+        return self.majority_of(self.counted_by(members), members, holds)
+
+    def after(self, term: Term) -> Term:
+        """The same term in the state after the step."""
+        return replaced(term, [(one.term, one.next) for one in self.state.variables])
+
+    def votes_after(self, votes: ClaimedVotes) -> ClaimedVotes:
+        return ClaimedVotes(self.after(votes.voters), self.after(votes.witness))
+
+
+def claimed_step(model: Membership) -> ClaimedStep:
+    """Raises what `claimed` raises."""
+    return ClaimedStep(claimed(model).state)
