@@ -10,7 +10,7 @@ from quorate.values import dataclass
 from quorate.windows.groups.reasons.account import Account
 from quorate.windows.groups.reasons.caveats import caveats
 from quorate.windows.groups.reasons.entries import Entry, entries
-from quorate.windows.groups.reasons.facts import Fact, Kind
+from quorate.windows.groups.reasons.facts import Fact
 from quorate.windows.groups.reasons.hindrances import hindrances
 from quorate.windows.groups.reasons.resting import chosen, resting
 from quorate.windows.groups.reasons.seen import Seen
@@ -163,10 +163,7 @@ class Telling:
         if start is None:
             return
         if self.account.stands_still:
-            # That claim does not let the group wait for the next period.
-            waits = self.wrong is not None and self.wrong.kind is Kind.LEFT_FAILED
-            how_long = "in this restart period" if waits else "any more"
-            yield f"From here on, nothing changes {how_long}."
+            yield "From here on, nothing changes any more."
         elif start + 1 == steps:
             yield f"From here on, step {steps} repeats for ever."
         else:
