@@ -16,6 +16,7 @@ from quorate.cluster import (
     Storage,
     WindowsVersion,
 )
+from quorate.cluster.needs import data_lost_with
 
 NODES = (*(Node(n, site="X") for n in "AB"), *(Node(n, site="Y") for n in "CD"), Node("E"))
 ALL = tuple("ABCDE")
@@ -35,7 +36,7 @@ def lost(site: str, *storage: Storage, owners: tuple[str, ...] | None = None) ->
         storage=storage,
         version=WindowsVersion.WINDOWS_2008,
     )
-    return of.lost_with(site, group)
+    return data_lost_with(of, site, group)
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from runs import names, recorded
 
+from quorate.cluster.needs import data_lost_with
 from quorate.windows.groups.reasons.account import Account as GroupAccount
 from quorate.windows.groups.reasons.facts import Kind as OfGroup
 from quorate.windows.membership.reasons.account import Account as ClusterAccount
@@ -254,7 +255,7 @@ def is_so_there(kind: OfGroup, s: Seen) -> bool:  # noqa: PLR0915 - a table, kin
         case OfGroup.DATA_LOST:
             (site,) = s.of("sites")
             gone = not set(cluster.nodes_in(site)) & s.members
-            return gone and set(things) == set(cluster.lost_with(site, config))
+            return gone and set(things) == set(data_lost_with(cluster, site, config))
         case OfGroup.OWNERS_LOST:
             (site,) = s.of("sites")
             inside = set(cluster.nodes_in(site))
@@ -267,6 +268,9 @@ def is_so_there(kind: OfGroup, s: Seen) -> bool:  # noqa: PLR0915 - a table, kin
             waits = {n for one in cluster.start_conditions(config.name) for n in one.groups}
             starts = all(states[thing] == "online pending" for thing in things)
             return starts and all(late) and set(s.of("groups")) <= waits
+        case OfGroup.RETRIED:
+            never = {r.name for r in config.resources if r.restart.value == "none"}
+            return all(states[thing] == "failed" and thing not in never for thing in things)
         case OfGroup.LIST:
             return nodes == list(config.node_list(cluster.node_names))
         case OfGroup.WINDOW:

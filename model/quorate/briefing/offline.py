@@ -5,7 +5,8 @@ import enum
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from quorate.cluster import Cluster, Group
+from quorate.cluster import Cluster
+from quorate.cluster.needs import Needs, needs_of
 from quorate.values import dataclass
 from quorate.windows.membership.aftermath import Aftermath
 from quorate.windows.membership.incidents import (
@@ -50,12 +51,12 @@ def offline_groups(aftermath: Aftermath, happened: Iterable[Sequence[Incident]])
         for incidents in happened
         for lost in aftermath.lost(*incidents)
     }
-    known: dict[_Needs, frozenset[_Lack]] = {}
+    known: dict[Needs, frozenset[_Lack]] = {}
     found: dict[frozenset[_Lack], list[str]] = {}
     for group in cluster.groups:
-        needs = _Needs.of(cluster, group)
+        needs = needs_of(cluster, group)
         if needs not in known:
-            known[needs] = frozenset(needs.lacking(left, kinds) for left in cases)
+            known[needs] = frozenset(_lacking(needs, left, kinds) for left in cases)
         found.setdefault(known[needs], []).append(group.name)
     certain = found.pop(frozenset({_Lack.CERTAIN}), [])
     perhaps = {name for lacks, names in found.items() if lacks - {_Lack.NONE} for name in names}
@@ -79,30 +80,17 @@ class _Left:
     sites: frozenset[str]
 
 
-@dataclass(frozen=True)
-class _Needs:
-    """What a group needs: a node of each set in `nodes`, and a site of each set in `copies`."""
-
-    nodes: tuple[tuple[str, ...], ...]
-    copies: tuple[tuple[str, ...], ...]
-
-    @classmethod
-    def of(cls, cluster: Cluster, group: Group) -> "_Needs":
-        data = [row for row in cluster.storage if row.name in group.disks | group.data]
-        paths = (row.reached_by for row in data if row.name in cluster.volumes)
-        return cls((cluster.can_run(group), *paths), tuple(row.sites for row in data if row.sites))
-
-    def lacking(self, left: _Left, kinds: Mapping[str, int]) -> _Lack:
-        if any(left.sites.isdisjoint(copies) for copies in self.copies):
+def _lacking(needs: Needs, left: _Left, kinds: Mapping[str, int]) -> _Lack:
+    if any(left.sites.isdisjoint(copies) for copies in needs.copies):
+        return _Lack.CERTAIN
+    many, lack = Counter(kinds.values()), _Lack.NONE
+    for names in needs.nodes:
+        needed = Counter(kinds[name] for name in names)
+        if all(left.lost[kind] == many[kind] for kind in needed):
             return _Lack.CERTAIN
-        many, lack = Counter(kinds.values()), _Lack.NONE
-        for names in self.nodes:
-            needed = Counter(kinds[name] for name in names)
-            if all(left.lost[kind] == many[kind] for kind in needed):
-                return _Lack.CERTAIN
-            if all(left.lost[kind] >= count for kind, count in needed.items()):
-                lack = _Lack.PERHAPS
-        return lack
+        if all(left.lost[kind] >= count for kind, count in needed.items()):
+            lack = _Lack.PERHAPS
+    return lack
 
 
 def _running_sites(cluster: Cluster, kinds: Mapping[str, int], lost: Lost) -> frozenset[str | None]:

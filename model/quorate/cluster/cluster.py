@@ -200,6 +200,14 @@ class Cluster:
         sets = sets_among(self.group_sets, [group.name for group in groups])
         return replace(self, groups=groups, storage=storage, group_sets=sets)
 
+    def with_witness(self, witness: Witness) -> "Cluster":
+        """The cluster with its witness in another place. If that leaves a site empty, the site is
+        dropped, and data that had a copy there is outside all sites."""
+        sites = tuple(s for s in self.sites if s.name == witness.site or self.nodes_in(s.name))
+        kept = {site.name for site in sites}
+        storage = tuple(r if {*r.sites} <= kept else replace(r, sites=()) for r in self.storage)
+        return replace(self, witness=witness, sites=sites, storage=storage)
+
     def start_conditions(self, group: str) -> tuple[StartCondition, ...]:
         """What has to be online before the group with this name starts."""
         return start_conditions(self.group_sets, group)
@@ -218,6 +226,11 @@ class Cluster:
             more = {other.name for name in found for other in self._bundle_of[name]}
             waiting += sorted(more - chosen)
         return self.groups_named(chosen)
+
+    def rivals(self, group: Group) -> tuple[Group, ...]:
+        """The groups that this one avoids (rule G6)."""
+        bundle = self._bundle_of[group.name]
+        return tuple(other for other in bundle if other.name != group.name and other.avoids(group))
 
     @cached_property
     def _bundle_of(self) -> Mapping[str, tuple[Group, ...]]:
@@ -304,28 +317,27 @@ class Cluster:
     @cached_property
     def _can_run(self) -> Mapping[str, tuple[str, ...]]:
         return {
-            group.name: self.runs_whole(group) or group.possible_owners(self.node_names)
+            group.name: self.runs_whole(group) or group.possible_owners(self.may_belong)
             for group in self.groups
         }
 
     def runs_whole(self, group: Group) -> tuple[str, ...]:
-        """The possible owners on which all of the group can be online. There may be none."""
+        """The possible owners that can be members, on which all of the group can be online, and
+        that may own the disks of other groups that it uses. There may be none."""
         whole = {node.name for node in self.nodes if group.is_whole_on(node)}
-        return tuple(name for name in group.possible_owners(self.node_names) if name in whole)
+        owners = self.beside_its_disks(group, group.possible_owners(self.may_belong))
+        return tuple(name for name in owners if name in whole)
 
-    def lost_with(self, site: str, group: Group) -> tuple[str, ...]:
-        """The disks and other storage of the group that none of its possible owners can use after
-        the site has failed. A shared volume is lost if no node at all can use it. Storage that
-        `storage` does not mention is lost with no site."""
-        left = [node.name for node in self.nodes if node.site != site]
-        limits = [r.possible_owners for r in group.resources if r.possible_owners is not None]
-        owners = [name for name in left if all(name in limit for limit in limits)]
-        return tuple(
-            row.name
-            for row in self.storage
-            if row.name in group.disks | group.data
-            and (not owners or row.is_lost_with(site, left if row.name in self.volumes else owners))
-        )
+    def keepers(self, group: Group) -> tuple[Group, ...]:
+        """The other groups with a disk that this one keeps data on."""
+        borrowed = group.data.difference(group.disks, self.volumes)
+        return tuple(other for other in self.groups if borrowed & other.disks) if borrowed else ()
+
+    def beside_its_disks(self, group: Group, nodes: tuple[str, ...]) -> tuple[str, ...]:
+        """Those of the nodes that may own all `keepers` of the group."""
+        for keeper in self.keepers(group):
+            nodes = keeper.possible_owners(nodes)
+        return nodes
 
     def nodes_in(self, site: str) -> tuple[str, ...]:
         return tuple(node.name for node in self.nodes if node.site == site)

@@ -61,7 +61,8 @@ class Claim:
     lead there, so that no search is needed. `teeth` are rules to break; the claim must be refuted
     with each. `deepest` limits the search for counterexamples, in steps. `shown_along` names the
     actions of a known counterexample that would take long to find. `in_the_end` marks claims about
-    infinite runs, which assume fairness.
+    infinite runs, which assume fairness, and `static` those about the configuration alone, which
+    assume nothing about runs.
 
     To explain a run only once: a run that refutes a claim in `shown_by`, under the same
     circumstances, also refutes this one. `mirrors` names what another claim with this name is
@@ -91,6 +92,7 @@ class Claim:
     assuming: str = ""
     provided: Proviso | None = None
     in_the_end: bool = False
+    static: bool = False
     implies: tuple[str, ...] = ()
     refused: Callable[["Claim"], str] | None = None
 

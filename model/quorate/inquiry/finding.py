@@ -73,7 +73,8 @@ class Question:
     @property
     def assumptions(self) -> tuple[str, ...]:
         """All assumptions in words, including a broken rule."""
-        said = tuple(self.claim.circumstances.sentences())
+        static = self.claim.static and self.asked is not Asked.PREMISE
+        said = () if static else tuple(self.claim.circumstances.sentences())
         if self.claim.in_the_end and self.asked is not Asked.PREMISE:
             said = (*said, FAIR)
         if self.claim.given and self.claim.given not in said:

@@ -131,7 +131,7 @@ class Wiring:
 
     def bits(self, of: Failing, names: Iterable[str]) -> int:
         """The names as a set of bits."""
-        return sum(self._bits[of, name] for name in names)
+        return sum(self._bits[of, name] for name in set(names))
 
     @cached_property
     def members(self) -> int:

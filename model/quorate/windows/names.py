@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable
 from functools import cached_property
 
 from quorate.cluster import Cluster
+from quorate.drawing.grammar import capital
 from quorate.drawing.names import LONGEST, escaped, quoted, shortened
 from quorate.drawing.ordered_names import OrderedNames
 from quorate.values import dataclass
@@ -36,6 +37,15 @@ class ClusterNames:
             return ""
         name = escaped(self.cluster.witness.name)
         return quoted(shortened(name, lambda text: len(text) <= LONGEST))
+
+    def sentence(self, words: str) -> str:
+        """The words with a full stop, and with a capital letter unless they begin with a name."""
+        is_name = words.startswith(tuple(f"{form}{end}" for form in self._forms() for end in " ,'"))
+        return f"{words if is_name else capital(words)}."
+
+    def _forms(self) -> Iterable[str]:
+        """The names that a sentence may begin with."""
+        return (*map(self.node, self.cluster.node_names), *filter(None, [self.witness]))
 
     def ordered(self, members: Collection[str]) -> list[str]:
         return self._nodes.ordered(members)

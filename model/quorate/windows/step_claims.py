@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from quorate.cluster import Cluster
-from quorate.inquiry.claim import Claim
+from quorate.inquiry.claim import Claim, Proviso
 from quorate.system import Property, Sometimes
 from quorate.windows import groups, membership
 from quorate.windows.groups.assumptions import Detection
@@ -67,6 +67,8 @@ _CLAIMED = (
     ),
 )
 
+_ORDERED = Proviso("versions of the configuration are ordered", "versions-are-ordered")
+
 
 def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
     """With an operator who may force quorum, and where faults are counted, so that not all are
@@ -85,7 +87,7 @@ def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
             premises.two_sides_are_up,
             sources=(_SOURCE,),
         )
-        yield claim
+        yield replace(claim, provided=_ORDERED) if cluster.votes_change else claim
         if one.of_islands is not step_properties.steps_are_possible:
             yield replace(claim, name=f"{one.name}-if-counted", circumstances=counting)
         if cluster.votes_change:
@@ -94,7 +96,7 @@ def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
             yield replace(claim, name=f"{one.name}-without-force", circumstances=plain)
     if cluster.votes_change:
         yield Claim(
-            "versions-are-ordered",
+            _ORDERED.said_by,
             "of two versions of the configuration one is newer, and equal ones have equal votes",
             "the claims about steps take this for granted",
             "versions are in no order, or by one of them the votes are unclear or none",

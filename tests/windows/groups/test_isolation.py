@@ -125,7 +125,7 @@ def test_a_group_whose_machine_is_offline_is_taken_over_at_once(kind, name):
     assert len(finding.answer.trace) == 4
     account = finding.account()
     assert account is not None
-    assert "End: Beside is active on " in str(account.text())
+    assert "End: beside is active on " in str(account.text())
 
 
 def claims(group: str) -> dict[str, Claim]:

@@ -65,10 +65,8 @@ def _witness_outside(cluster: Cluster) -> Cluster:
 
 def _witness_apart(cluster: Cluster) -> Cluster:
     """The witness outside all sites. A site that is empty then is removed."""
-    witness = cluster.witness
-    sites = tuple(site for site in cluster.sites if cluster.nodes_in(site.name))
-    apart = replace(witness, site=None) if witness is not None else None
-    return replace(cluster, witness=apart, sites=sites)
+    assert cluster.witness is not None
+    return cluster.with_witness(replace(cluster.witness, site=None))
 
 
 def _each_votes(cluster: Cluster) -> Cluster:

@@ -210,7 +210,7 @@ class Ways:
         return (1 << len(self.variables.names)) - 1
 
     def bits(self, names: Sequence[str]) -> int:
-        return sum(1 << self.variables.names.index(name) for name in names)
+        return sum(1 << self.variables.names.index(name) for name in set(names))
 
     def _standing(self, site: str) -> int:
         return self.bits([node.name for node in self.cluster.nodes if node.site == site])

@@ -52,8 +52,8 @@ def pages_about(cluster: Cluster, group: Group, bundle: tuple[Group, ...]) -> It
         yield start_pages.starts_in_turn(cluster, group)
     yield replace(pages.RESTARTS, path=paths.failures(group))
     yield pages.PAUSED if len(places) > _TWO else _PAUSED_OWNER
-    yield availability_pages.completes(cluster, group, bundle)
-    yield from availability_pages.availability_pages(cluster, group, bundle)
+    yield availability_pages.completes(cluster, group)
+    yield from availability_pages.availability_pages(cluster, group)
     if _goes_back(cluster, group, bundle):
         yield pages.FAILBACK_HAPPENS
         yield from (pages.FAILBACK_POLICY, pages.RETURNS)

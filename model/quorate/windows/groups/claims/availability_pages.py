@@ -87,14 +87,13 @@ APART_IN_CRASH = replace(
 )
 
 
-def availability_pages(cluster: Cluster, group: Group, bundle: Sequence[Group]) -> Iterator[Page]:
+def availability_pages(cluster: Cluster, group: Group) -> Iterator[Page]:
     """The claims that say something about the group. If enforced anti-affinity leaves it no node
     even while all nodes work, there are none about failures and drains. If it does not start
     automatically, somebody has to bring it back, so only staying apart is claimed."""
     places = group.possible_owners(cluster.may_belong)
     promised = group.promises if group.auto_start else _by_hand(group.promises)
-    rivals = [other for other in bundle if other != group and other.avoids(group)]
-    crowded = _is_crowded(cluster, group, bundle)
+    crowded = _is_crowded(cluster, group)
     crashes = min(promised.crash, len(cluster.may_belong))
     if crashes:
         after = AFTER_CRASH if crashes == 1 else _after_crashes(crashes)
@@ -105,27 +104,38 @@ def availability_pages(cluster: Cluster, group: Group, bundle: Sequence[Group]) 
         yield _not_left_failed(cluster, group)
     if promised.drain and len(cluster.may_belong) > 1 and not crowded:
         yield DRAINED
-    if rivals and promised.apart is not False:
+    if cluster.rivals(group) and promised.apart is not False:
         apart = NEVER_TOGETHER if cluster.enforced_anti_affinity else APART_IN_CRASH
-        apart = replace(apart, mirrors=_other_side(group, bundle))
+        apart = replace(apart, mirrors=_other_side(cluster, group))
         yield replace(apart, expectation=Expectation.HOLDS) if promised.apart else apart
 
 
-def _is_crowded(cluster: Cluster, group: Group, bundle: Sequence[Group]) -> bool:
+def _is_crowded(cluster: Cluster, group: Group) -> bool:
     """Its rivals may take all its nodes. One that can also be elsewhere leaves a node free."""
-    places = {*group.possible_owners(cluster.may_belong)}
-    rivals = (other for other in bundle if other != group and other.avoids(group))
-    confined = [r for r in rivals if {*r.possible_owners(cluster.may_belong)} <= places]
-    return cluster.enforced_anti_affinity and len(confined) >= len(places)
+    if not cluster.enforced_anti_affinity:
+        return False
+    nodes = cluster.may_belong
+    places = group.possible_owners(nodes)
+    confined = [one for one in cluster.rivals(group) if {*one.possible_owners(nodes)} <= {*places}]
+    return _can_all_be_taken(places, confined)
 
 
-def _other_side(group: Group, bundle: Sequence[Group]) -> str:
+def _can_all_be_taken(nodes: tuple[str, ...], groups: Sequence[Group]) -> bool:
+    """Whether each of the nodes can own another one of the groups."""
+    if len(groups) < len(nodes):
+        return False
+    import networkx  # noqa: PLC0415 - slow to import, and few clusters are so full
+
+    may_own = [(node, group) for group in groups for node in group.possible_owners(nodes)]
+    return len(networkx.max_weight_matching(networkx.Graph(may_own))) == len(nodes)
+
+
+def _other_side(cluster: Cluster, group: Group) -> str:
     """An earlier group for which staying apart means the same: the two avoid each other and no
     other group. Empty if there is none."""
-    match [other for other in bundle if other != group and other.avoids(group)]:
-        case [other] if bundle.index(other) < bundle.index(group):
-            alone = all(not one.avoids(other) for one in bundle if one not in (group, other))
-            return other.name if alone else ""
+    match cluster.rivals(group):
+        case [other] if cluster.groups_named([other.name, group.name])[0] is other:
+            return other.name if len(cluster.rivals(other)) == 1 else ""
         case _:
             return ""
 
@@ -179,7 +189,7 @@ def _on_condition(page: Page, crashes: int, what: tuple[str, ...]) -> Page:
     return replace(page, sentence=f"{page.sentence}, if {condition.sentence}", provided=condition)
 
 
-def completes(cluster: Cluster, group: Group, bundle: Sequence[Group]) -> Page:
+def completes(cluster: Cluster, group: Group) -> Page:
     """Names every exception that can apply to the group. Those that can keep it down while all
     nodes work also stand beside the verdict."""
     confined = any(resource.subnet is not None for resource in group.resources)
@@ -187,7 +197,7 @@ def completes(cluster: Cluster, group: Group, bundle: Sequence[Group]) -> Page:
     excuses = ["every node that may own it is lost or paused", "its owner is paused"]
     if _needs_volumes(cluster, group):
         excuses.append("a shared volume with its data is lost")
-    if cluster.enforced_anti_affinity and any(group.avoids(o) for o in bundle if o != group):
+    if cluster.enforced_anti_affinity and cluster.rivals(group):
         excuses.append("the groups that it avoids leave no node for it")
     if not group.auto_start:
         excuses.append("it waits to be started by hand")
@@ -199,7 +209,7 @@ def completes(cluster: Cluster, group: Group, bundle: Sequence[Group]) -> Page:
         is_, them = agreeing(never, "is", "are"), agreeing(never, "it", "them")
         what += f" (except {few(never)}, which {is_} never restarted, and what depends on {them})"
     aside = [f"{few(never)} (never restarted) may stay failed"] if never else []
-    aside += ["it may wait for a free node"] if _is_crowded(cluster, group, bundle) else []
+    aside += ["it may wait for a free node"] if _is_crowded(cluster, group) else []
     aside += [] if group.auto_start else ["it may wait to be started by hand"]
     *others, last = excuses
     return replace(

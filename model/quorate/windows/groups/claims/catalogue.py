@@ -227,6 +227,7 @@ class _Together:
             assuming=page.assuming,
             provided=page.provided,
             in_the_end=page.in_the_end,
+            static=page.static,
         )
 
     @cached_property

@@ -80,6 +80,7 @@ class Page:
     assuming: str = ""
     provided: Proviso | None = None
     in_the_end: bool = False
+    static: bool = False
 
 
 def changes_address(cluster: Cluster, group: Group) -> bool:
@@ -111,6 +112,7 @@ ACYCLIC = Page(
     path=(Verb.OUTAGE, Verb.FORM, Verb.START),
     deepest=3,
     shown=Violation.CIRCLE,
+    static=True,
 )
 ONLINE = Page(
     "online-needs-dependencies",

@@ -20,6 +20,9 @@ from quorate.windows.groups.violations import Violation
 _SURVIVED = Proviso("no site stops the cluster", "survives-site(1)")
 """These claims say nothing about a site without which the cluster stops."""
 
+_TO_MOVE = 12
+"""Steps in which groups can get to the nodes on which the loss of a site does harm."""
+
 
 def claims_about_sites(cluster: Cluster, original: Cluster | None = None) -> Iterator[Claim]:
     """A claim for each group whose data has a known place, and for each group that not every node
@@ -38,7 +41,7 @@ def claims_about_sites(cluster: Cluster, original: Cluster | None = None) -> Ite
             if _has_placed_data(cluster, group):
                 yield claim_of_page(cluster, group, _of_data(cluster, group, sites))
             if inhabited and group.name in limited:
-                yield claim_of_page(cluster, group, _of_owners(cluster, sites))
+                yield claim_of_page(cluster, group, _of_owners(cluster, group, sites))
 
 
 def _has_placed_data(cluster: Cluster, group: Group) -> bool:
@@ -46,18 +49,28 @@ def _has_placed_data(cluster: Cluster, group: Group) -> bool:
 
 
 def _is_limited(cluster: Cluster, group: Group) -> bool:
-    """Some node cannot run it. The claim about data, if there is one, covers possible owners."""
-    nodes = cluster.node_names
+    """Some node cannot run it, or other groups have a say. The claim about data, if there is one,
+    covers possible owners."""
+    nodes = cluster.may_belong
     covered = group.possible_owners(nodes) if _has_placed_data(cluster, group) else nodes
-    return len(cluster.can_run(group)) < len(covered)
+    return len(cluster.runs_whole(group)) < len(covered) or any(_of_others(cluster, group))
 
 
-def _of_owners(cluster: Cluster, sites: tuple[str, ...]) -> Page:
+def _of_others(cluster: Cluster, group: Group) -> Iterator[str]:
+    """What the group needs of other groups to start on another node."""
+    if cluster.enforced_anti_affinity and cluster.rivals(group):
+        yield "the groups that it avoids leave it such a node"
+    if cluster.start_conditions(group.name):
+        yield "the groups that it starts after have a node and their data"
+
+
+def _of_owners(cluster: Cluster, group: Group, sites: tuple[str, ...]) -> Page:
+    besides = "".join(f", and {words}" for words in _of_others(cluster, group))
     return Page(
         "can-run-without-site",
         "{group} is active only on nodes that may own it, and if any one site is lost while the "
         "cluster keeps running, one of these nodes is left on which it has the IP addresses that "
-        "it needs",
+        f"it needs{besides}",
         "if all nodes that can run it were in the lost site, the group stays offline although the "
         "cluster runs",
         "a site is lost, and no node is left that can run {group}",
@@ -65,7 +78,7 @@ def _of_owners(cluster: Cluster, sites: tuple[str, ...]) -> Page:
         a_site_is_lost,
         "G5: a group runs on its possible owners only (wsfc.md 5.2), an address in its subnet (8)",
         path=_until_a_site_is_lost(cluster, sites),
-        deepest=_crashes(cluster, sites)[-1] + 2,
+        deepest=_crashes(cluster, sites)[-1] + (_TO_MOVE if besides else 2),
         provided=_SURVIVED,
         shown=Violation.NO_OWNER_LEFT,
     )

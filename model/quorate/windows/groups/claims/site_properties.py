@@ -4,15 +4,18 @@ Every function takes the model and the name of a group. In a run, the loss of a 
 all its nodes, so one without nodes may be lost in any state. The file says which data was there.
 """
 
+from itertools import combinations
 from typing import assert_never
 
 import z3
 
 from quorate.cluster import Cluster, DynamicVotes, Group, StaticVotes
-from quorate.counting.sets import disjoint, empty, has, meets, some, subset
+from quorate.cluster.needs import data_lost_with
+from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset, union
 from quorate.system import Always, Formula, Sometimes
 from quorate.windows.groups.bits import gathered
-from quorate.windows.groups.claims.claimed_place import claimed
+from quorate.windows.groups.claims.claimed_members import may_belong
+from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
 from quorate.windows.groups.model import Groups
 
 
@@ -20,9 +23,10 @@ def data_in_reach(model: Groups, name: str) -> Always:
     """The disks of the group are active only on nodes with a path to them. If all nodes of a site
     are lost and others continue, all data of the group has a copy in another site that a possible
     owner can reach."""
-    group, cluster = claimed(model, name).group, model.cluster
+    place = claimed(model, name)
+    group, cluster = place.group, model.cluster
     kept = [
-        z3.Or(z3.Not(_is_lost(model, site)), z3.BoolVal(not cluster.lost_with(site, group.group)))
+        z3.Or(z3.Not(_is_lost(model, site)), _keeps_data(place, site))
         for site in dispensable_sites(cluster)
     ]
     reached = [
@@ -37,16 +41,69 @@ def data_in_reach(model: Groups, name: str) -> Always:
 
 
 def can_run_without_site(model: Groups, name: str) -> Always:
-    """The group is active only on nodes that may own it, and those of them that are in the
-    subnets of the addresses that it needs are not all in one site that the others have lost."""
-    group, sets = claimed(model, name).group, model.state.sets
-    able = group.possible & gathered([group.is_whole_on(sets.of([node])) for node in sets.names])
+    """The group is active only on nodes that may own it. If all nodes of a site are lost and others
+    continue, a node is left on which all of it can be online. If it was in that site, the groups
+    that it starts after can run as well, and enforced anti-affinity leaves it such a node."""
+    place = claimed(model, name)
+    group = place.group
     left = [
-        z3.Or(z3.Not(_is_lost(model, site)), meets(able, sets.of(_outside(model, site))))
+        z3.Or(z3.Not(_is_lost(model, site)), _can_run(place, site))
         for site in sites_survived(model.cluster)
     ]
     owned = z3.Or(empty(group.active), subset(group.owner, group.possible))
     return Always("can-run-without-site", z3.And(*left, owned))
+
+
+def _can_run(place: ClaimedPlace, site: str) -> Formula:
+    sets, able = place.state.sets, _able(place, site)
+    rivals = place.rivals if place.is_kept_apart else ()
+    taken = union([sets.nothing, *(sets.where(some(one.active), one.owner) for one in rivals)])
+    starts = z3.And(some(able & ~taken), _has_providers(place, site, {}))
+    return z3.And(some(able), z3.Or(subset(place.group.owner, _outside(place, site)), starts))
+
+
+def _has_providers(place: ClaimedPlace, site: str, known: dict[str, Formula]) -> Formula:
+    """Enough of the groups that it starts after can run. `known` says of groups whether they can,
+    because many ways may lead to the same one."""
+    found = []
+    for groups, wanted in place.started_before:
+        for one in groups:
+            if one.key not in known:
+                its = place.of(one)
+                alone = some(_able(its, site)), _keeps_data(its, site)
+                known[one.key] = z3.And(*alone, _has_providers(its, site, known))
+        enough = combinations([known[one.key] for one in groups], wanted)
+        found.append(z3.Or(*(z3.And(*those) for those in enough)))
+    return z3.And(*found)
+
+
+def _keeps_data(place: ClaimedPlace, site: str) -> Formula:
+    state, resources = place.state, place.group.resources
+    used = {name for resource in resources for name in (resource.name, *resource.writes_to)}
+    owners = _owners(place, site)
+    found = [some(owners)]
+    for row in state.cluster.storage:
+        if row.name in used:
+            users = _outside(place, site) if row.name in state.cluster.volumes else owners
+            found += [z3.BoolVal(row.sites != (site,)), meets(users, state.sets.of(row.reached_by))]
+    return z3.And(*found)
+
+
+def _able(place: ClaimedPlace, site: str) -> Members:
+    """The `_owners` that are in the subnets of the addresses that the group needs."""
+    sets = place.state.sets
+    whole = gathered([place.group.is_whole_on(sets.of([node])) for node in sets.names])
+    return _owners(place, site) & whole
+
+
+def _owners(place: ClaimedPlace, site: str) -> Members:
+    """The nodes outside the site that may own the group and every disk with its data."""
+    used = {name for resource in place.group.resources for name in resource.writes_to}
+    owners = _outside(place, site) & place.group.possible
+    for other in place.groups:
+        if other is not place.group and not used.isdisjoint(other.names):
+            owners &= other.possible
+    return owners
 
 
 def a_site_is_lost(model: Groups, name: str) -> Sometimes:
@@ -114,15 +171,17 @@ def _may_be_most(cluster: Cluster, site: str, left: list[str], rule: DynamicVote
 
 def what_is_lost(cluster: Cluster, group: Group) -> str:
     """Half a sentence for each site whose loss also loses data; empty if there is none."""
-    found = {site: cluster.lost_with(site, group) for site in dispensable_sites(cluster)}
+    found = {site: data_lost_with(cluster, site, group) for site in dispensable_sites(cluster)}
     said = [
         f"if {site} fails, it loses {' and '.join(lost)}" for site, lost in found.items() if lost
     ]
     return "; ".join(said)
 
 
-def _outside(model: Groups, site: str) -> list[str]:
-    return [node.name for node in model.cluster.nodes if node.site != site]
+def _outside(place: ClaimedPlace, site: str) -> Members:
+    """The nodes of other sites that can be members."""
+    state = place.state
+    return may_belong(state) & state.sets.of(n.name for n in state.cluster.nodes if n.site != site)
 
 
 def _is_lost(model: Groups, site: str) -> Formula:

@@ -56,6 +56,8 @@ class Kind(enum.Enum):
     NO_PATH = "the things are active on the node, and only the others have a path to them"
     DATA_LOST = "with the site the things are out of reach"
     OWNERS_LOST = "with the site all nodes are lost that may own the group"
+    PROVIDERS_LOST = "without the site the groups cannot run that the group starts after"
+    NODES_TAKEN = "without the site only the others can run the group, and it avoids their groups"
     SUBNETS_LOST = "without the site the nodes are left, on which the group lacks an address"
     OUT_OF_TURN = "the things start on the node, and the other groups, which come first, do not run"
 
@@ -73,6 +75,9 @@ class Kind(enum.Enum):
     AVOIDS = "the group avoids the other groups"
     ALLOWED = "at most so many failovers of the group may begin in one period"
     TOLERATED = "the thing is restarted in place so many times in one period"
+    RETRIED = "the things are tried again on the node in each restart period"
+    MAY_BELONG = "only the nodes reach the quorum disk, which members need"
+    KEPT_BY = "the things are disks of another group, which only the nodes may own"
     UNAWARE = "the nodes are no members and have not noticed"
     ISOLATED = "the nodes are isolated and keep their machines"
     OWNS = "the node owns the group since this step"

@@ -3,6 +3,8 @@
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import assert_never
 
+from quorate.cluster import RestartAction
+from quorate.cluster.needs import left_without
 from quorate.inquiry.seam import Because
 from quorate.windows.groups.reasons.facts import Fact, Kind
 from quorate.windows.groups.reasons.seen import Seen
@@ -36,24 +38,24 @@ def resting(seen: Seen, wrong: Fact) -> Iterator[Fact]:
         case Kind.NO_PATH:
             yield _of(seen, Kind.PATHS, things=wrong.things, nodes=wrong.others)
         case Kind.DATA_LOST:
-            yield from _where_it_stood(seen, wrong)
+            yield from (*_where_it_stood(seen, wrong), *_who_may_belong(seen))
         case Kind.OWNERS_LOST:
-            yield _of(seen, Kind.OWNERS, nodes=seen.possible)
+            yield from (_of(seen, Kind.OWNERS, nodes=seen.possible), *_who_may_belong(seen))
         case Kind.SUBNETS_LOST:
-            yield from _out_of_subnets(seen, wrong)
+            yield from (*_out_of_subnets(seen, wrong), *_who_may_belong(seen))
+        case Kind.NODES_TAKEN:
+            yield _of(seen, Kind.AVOIDS, groups=wrong.groups)
         case Kind.BESIDE:
             yield _of(seen, Kind.AVOIDS, groups=wrong.groups)
             free = [n for n in seen.free(seen.end, seen.now.owner) if not _taken(seen, wrong, n)]
             if free:
                 yield _of(seen, Kind.FREE, nodes=tuple(free))
         case Kind.LEFT_FAILED:
-            yield from _tolerated(seen, wrong)
-            yield _of(seen, Kind.ALLOWED, count=wrong.count, most=wrong.most)
+            yield from _left_failed(seen, wrong)
         case Kind.FAILED_TOO_SELDOM | Kind.TRIED_TOO_OFTEN:
             yield _of(seen, Kind.TOLERATED, things=wrong.things, most=wrong.most)
         case Kind.PAUSED_STARTS | Kind.PAUSED_SENT:
-            since = _since(seen, lambda at: wrong.nodes[0] in seen.account.situation(at).paused)
-            yield _of(seen, Kind.IS_PAUSED, nodes=wrong.nodes, step=since)
+            yield _paused(seen, wrong)
         case Kind.WRONG_SUBNET:
             yield _of(seen, Kind.SUBNET, things=wrong.things, nodes=wrong.nodes)
         case (
@@ -83,6 +85,10 @@ def resting(seen: Seen, wrong: Fact) -> Iterator[Fact]:
             | Kind.SAVED_LOST
             | Kind.STALE_FORGOTTEN
             | Kind.OUT_OF_TURN
+            | Kind.PROVIDERS_LOST
+            | Kind.MAY_BELONG
+            | Kind.KEPT_BY
+            | Kind.RETRIED
             | Kind.LIST
             | Kind.WINDOW
             | Kind.PREFERS
@@ -224,6 +230,24 @@ def _tolerated(seen: Seen, wrong: Fact) -> Iterator[Fact]:
             yield _of(seen, Kind.TOLERATED, things=(resource.name,), most=most)
 
 
+def _paused(seen: Seen, wrong: Fact) -> Fact:
+    since = _since(seen, lambda at: wrong.nodes[0] in seen.account.situation(at).paused)
+    return _of(seen, Kind.IS_PAUSED, nodes=wrong.nodes, step=since)
+
+
+def _left_failed(seen: Seen, wrong: Fact) -> Iterator[Fact]:
+    """Why it is not restarted, and why the group does not move. A paused node starts nothing, so
+    restarts do not matter there."""
+    allowed = _of(seen, Kind.ALLOWED, count=wrong.count, most=wrong.most)
+    if seen.now.owner in seen.end.paused:
+        yield from (_paused(seen, wrong), allowed)
+        return
+    yield from (*_tolerated(seen, wrong), allowed)
+    restarted = (r.name for r in seen.group.resources if r.restart is not RestartAction.NONE)
+    if retried := tuple(name for name in restarted if name in wrong.things):
+        yield _of(seen, Kind.RETRIED, things=retried, nodes=wrong.nodes)
+
+
 def _out_of_subnets(seen: Seen, wrong: Fact) -> Iterator[Fact]:
     """For each address, the nodes that are left and not in its subnet."""
     left = [node for node in seen.account.cluster.nodes if node.name in wrong.nodes]
@@ -234,14 +258,27 @@ def _out_of_subnets(seen: Seen, wrong: Fact) -> Iterator[Fact]:
 
 
 def _where_it_stood(seen: Seen, wrong: Fact) -> Iterator[Fact]:
-    (site,) = wrong.sites
-    for row in seen.account.cluster.storage:
+    (site,), cluster = wrong.sites, seen.account.cluster
+    for row in cluster.storage:
         if row.name not in wrong.things:
             continue
         if row.sites and set(row.sites) <= {site}:
             yield _of(seen, Kind.COPIES, things=(row.name,), sites=(site,))
-        else:
+        elif len(row.reached_by) < len(cluster.nodes):
             yield _of(seen, Kind.PATHS, things=(row.name,), nodes=row.reached_by)
+    if {*seen.possible}.isdisjoint(left_without(cluster, site)):
+        yield _of(seen, Kind.OWNERS, nodes=seen.possible)
+    for keeper in cluster.keepers(seen.group):
+        owners = keeper.possible_owners(cluster.node_names)
+        disks = tuple(name for name in wrong.things if name in keeper.disks)
+        if disks and owners != cluster.node_names:
+            yield _of(seen, Kind.KEPT_BY, things=disks, groups=(keeper.name,), nodes=owners)
+
+
+def _who_may_belong(seen: Seen) -> Iterator[Fact]:
+    cluster = seen.account.cluster
+    if len(cluster.may_belong) < len(cluster.nodes):
+        yield _of(seen, Kind.MAY_BELONG, nodes=cluster.may_belong)
 
 
 def _taken(seen: Seen, wrong: Fact, node: str) -> bool:

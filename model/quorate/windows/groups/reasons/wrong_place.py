@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from quorate.cluster import ResourceKind
+from quorate.cluster.needs import awaited_in_vain, data_lost_with, left_without
 from quorate.windows.groups.reasons.facts import Fact, Kind
 from quorate.windows.groups.reasons.seen import NAMING, Seen
 from quorate.windows.groups.verbs import Verb
@@ -161,26 +162,50 @@ def _out_of_reach(seen: Seen) -> Fact | None:
     for row in cluster.storage:
         if row.name in seen.now.active and owner not in row.reached_by:
             return seen.fact(Kind.NO_PATH, (row.name,), owner, others=row.reached_by)
-    for site in cluster.sites:
-        inside = frozenset(cluster.nodes_in(site.name))
-        lost = cluster.lost_with(site.name, seen.group)
-        if lost and not inside & seen.end.members and seen.end.members:
-            return seen.fact(Kind.DATA_LOST, lost, seen.now.owner, sites=(site.name,))
+    for site in _lost_sites(seen):
+        if lost := data_lost_with(cluster, site, seen.group):
+            return seen.fact(Kind.DATA_LOST, lost, owner, sites=(site,))
     return None
 
 
+def _lost_sites(seen: Seen) -> Iterator[str]:
+    cluster, members = seen.account.cluster, seen.end.members
+    names = (site.name for site in cluster.sites)
+    return (site for site in names if members and members.isdisjoint(cluster.nodes_in(site)))
+
+
 def _no_owner_left(seen: Seen) -> Fact | None:
-    cluster = seen.account.cluster
-    for site in cluster.sites:
-        inside = frozenset(cluster.nodes_in(site.name))
-        if not inside or not seen.end.members or inside & seen.end.members:
-            continue
-        if inside.issuperset(seen.possible):
-            return seen.fact(Kind.OWNERS_LOST, (), seen.now.owner, sites=(site.name,))
-        if inside.issuperset(cluster.runs_whole(seen.group)):
-            left = [name for name in seen.possible if name not in inside]
-            return seen.fact(Kind.SUBNETS_LOST, (), *left, sites=(site.name,))
-    return _wrong_owner(seen)
+    inhabited = filter(seen.account.cluster.nodes_in, _lost_sites(seen))
+    lacks = (_no_node(seen, site) or _no_start(seen, site) for site in inhabited)
+    return next(filter(None, lacks), None) or _wrong_owner(seen)
+
+
+def _no_node(seen: Seen, site: str) -> Fact | None:
+    cluster, group, owner = seen.account.cluster, seen.group, seen.now.owner
+    owners = group.possible_owners(left_without(cluster, site))
+    if not owners:
+        return seen.fact(Kind.OWNERS_LOST, (), owner, sites=(site,))
+    left = cluster.beside_its_disks(group, owners)
+    if not left:
+        return seen.fact(Kind.DATA_LOST, data_lost_with(cluster, site, group), owner, sites=(site,))
+    if {*left}.isdisjoint(cluster.runs_whole(group)):
+        return seen.fact(Kind.SUBNETS_LOST, (), *left, sites=(site,))
+    return None
+
+
+def _no_start(seen: Seen, site: str) -> Fact | None:
+    cluster, owner = seen.account.cluster, seen.now.owner
+    left = left_without(cluster, site)
+    if owner in left:
+        return None
+    if awaited := awaited_in_vain(cluster, site, seen.group):
+        return seen.fact(Kind.PROVIDERS_LOST, (), owner, groups=awaited, sites=(site,))
+    able = tuple(node for node in cluster.runs_whole(seen.group) if node in left)
+    rivals = map(seen.end.group, _rivals(seen)) if cluster.enforced_anti_affinity else ()
+    there = {rival.name: rival.owner for rival in rivals if rival.active and rival.owner in able}
+    if {*able} <= {*there.values()}:
+        return seen.fact(Kind.NODES_TAKEN, (), owner, others=able, groups=(*there,), sites=(site,))
+    return None
 
 
 _LOOKS = {

@@ -49,6 +49,8 @@ def fact_in_words(names: GroupNames, now: GroupSituation, fact: Fact) -> str:
             | Kind.DATA_LOST
             | Kind.OWNERS_LOST
             | Kind.SUBNETS_LOST
+            | Kind.PROVIDERS_LOST
+            | Kind.NODES_TAKEN
         ):
             return place_in_words.in_words(words)
         case (
@@ -82,6 +84,9 @@ def fact_in_words(names: GroupNames, now: GroupSituation, fact: Fact) -> str:
             | Kind.SUBNET
             | Kind.PATHS
             | Kind.COPIES
+            | Kind.RETRIED
+            | Kind.MAY_BELONG
+            | Kind.KEPT_BY
             | Kind.AVOIDS
             | Kind.ALLOWED
             | Kind.TOLERATED

@@ -1,6 +1,6 @@
 """How sentences write the names of groups, resources and volumes."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cached_property
 
 from quorate.drawing.names import LISTED, LONGEST, distinct_forms, enumerated, quoted
@@ -25,6 +25,9 @@ class GroupNames(ClusterNames):
         """Resources and volumes, which never share a name."""
         resources = (name for group in self.cluster.groups for name in group.resource_names)
         return (*resources, *self.cluster.volumes)
+
+    def _forms(self) -> Iterable[str]:
+        return (*super()._forms(), *self._groups.values(), *self._things.values())
 
     def group(self, name: str) -> str:
         return self._groups[name]

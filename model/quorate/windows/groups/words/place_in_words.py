@@ -41,16 +41,25 @@ def in_words(w: FactWords) -> str:
             return f"{w.things} {w.is_} still active on {w.nodes}, but {w.others} owns {w.group}"
         case Kind.NO_PATH:
             return f"{w.things} {w.is_} active on {w.nodes}, which has no path to it"
-        case Kind.DATA_LOST:
-            (site,) = fact.sites
-            lost = f"{w.group} can reach no copy of {w.things}"
-            return f"Without the site {w.names.site(site)}, {lost}"
-        case Kind.OWNERS_LOST:
-            (site,) = fact.sites
-            return f"Without the site {w.names.site(site)}, no node is left that may own {w.group}"
-        case Kind.SUBNETS_LOST:
-            (site,) = fact.sites
-            lacks = f"{w.group} lacks an IP address that it needs on every node that may own it"
-            return f"Without the site {w.names.site(site)}, {lacks}"
         case _:
-            raise ValueError(f"{fact.kind.value!r} is told elsewhere")
+            lack = _lack(w)
+            (site,) = fact.sites
+            return f"Without the site {w.names.site(site)}, {lack}"
+
+
+def _lack(w: FactWords) -> str:
+    """What the group lacks without a site."""
+    groups = w.names.groups_listed(w.fact.groups)
+    match w.fact.kind:
+        case Kind.DATA_LOST:
+            return f"{w.group} can reach no copy of {w.things}"
+        case Kind.OWNERS_LOST:
+            return f"no node is left that may own {w.group}"
+        case Kind.SUBNETS_LOST:
+            return f"{w.group} lacks an IP address that it needs on every node that may own it"
+        case Kind.PROVIDERS_LOST:
+            return f"{w.group} cannot start: it waits for {groups}, which cannot run"
+        case Kind.NODES_TAKEN:
+            return f"{w.group} could run only on {w.others}, beside {groups}"
+        case other:
+            raise ValueError(f"{other.value!r} is told elsewhere")

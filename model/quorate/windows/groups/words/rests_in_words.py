@@ -31,6 +31,15 @@ def rests_in_words(names: GroupNames, fact: Fact) -> str:
             return f"{things} {depends} on no disk, {free}"
         case Kind.OWNERS:
             return f"only {nodes} may own {group}"
+        case Kind.MAY_BELONG:
+            return f"only {nodes} can reach the quorum disk, so no other node can be a member"
+        case Kind.KEPT_BY:
+            return f"only {nodes} may own {names.groups_listed(fact.groups)}, which has {things}"
+        case Kind.RETRIED:
+            return (
+                f"the cluster tries {things} again in each restart period; that is left out here, "
+                f"because it does not help if {nodes} is at fault"
+            )
         case Kind.SUBNET:
             return f"{nodes} {are} in none of the subnets of {things}"
         case Kind.PATHS:
@@ -60,7 +69,7 @@ def rests_in_words(names: GroupNames, fact: Fact) -> str:
         case Kind.PLANNED:
             return f"the operator sent {group} to {others} in step {fact.step}"
         case Kind.IS_PAUSED:
-            return f"{since}, {nodes} {are} paused"
+            return f"{since}, {nodes} {are} paused, so nothing should start there"
         case Kind.FREE:
             return f"{nodes} could take {group}"
         case _:

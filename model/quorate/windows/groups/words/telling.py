@@ -4,7 +4,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
 
-from quorate.drawing.grammar import capital
 from quorate.drawing.names import written
 from quorate.values import dataclass
 from quorate.windows.groups.reasons.account import Account
@@ -105,7 +104,7 @@ class Telling:
         """What is wrong, as a sentence. If the run does not show it, what is true of every run that
         violates the claim."""
         said = self._said(self.wrong) if self.wrong else written(self.account.frame.violation)
-        return capital(said) + "."
+        return self.names.sentence(said)
 
     @cached_property
     def wrong(self) -> Fact | None:
@@ -126,7 +125,7 @@ class Telling:
     def reasons(self) -> list[str]:
         """Why the claim was broken, and what keeps it so. If it is not known what breaks it,
         describes the last situation."""
-        said = [capital(self._said(fact)) + "." for fact in self.rests_on]
+        said = [self.names.sentence(self._said(fact)) for fact in self.rests_on]
         if self.wrong is None:
             said += self._end()
         kept = [hindrance_in_words(self.names, found) for found in hindrances(self.account)]

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import assert_never
 
-from quorate.drawing.grammar import agreeing, capital
+from quorate.drawing.grammar import agreeing
 from quorate.windows.membership.deviations import Deviation
 from quorate.windows.membership.reasons.account import Account
 from quorate.windows.membership.reasons.conclude import Conclusion, Idle
@@ -113,7 +113,7 @@ def _stopped(account: Account, conclusion: Conclusion, wrong: Fact) -> Iterator[
     """Which nodes are down, which stopped when, and why the witness did not help."""
     if wrong.kind is Kind.STOPPED_BY_PLAN:
         for part in conclusion.stopped:
-            yield f"{capital(_with(account, part))}."
+            yield account.names.sentence(_with(account, part))
     for entry in explain(account)[:-1]:
         for part in entry.parts:
             if part.stops and part.members & account.end.up:

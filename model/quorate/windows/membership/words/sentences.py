@@ -1,6 +1,5 @@
 """All sentences of an account: the start, the steps and the end."""
 
-from quorate.drawing.grammar import capital
 from quorate.drawing.names import written
 from quorate.windows.membership.reasons.account import Account
 from quorate.windows.membership.reasons.conclude import Conclusion
@@ -33,4 +32,4 @@ def violation(account: Account, conclusion: Conclusion) -> str:
     violates the claim."""
     wrong = violated(account, conclusion)
     said = fact_in_words(account, wrong) if wrong is not None else written(account.frame.violation)
-    return capital(said) + "."
+    return account.names.sentence(said)
