@@ -213,9 +213,7 @@ def test_json_has_the_place_of_a_note_as_data(tmp_path):
     run = quorate("check", file, "--json", "--claim", "force-ends")
     [document] = json.loads(run.stdout)
     [note] = document["notes"]
-    assert note.pop("text").startswith(
-        "the cluster should survive 1, but there are only 0 witnesses"
-    )
+    assert note.pop("text").startswith("this fault cannot happen")
     assert note == {
         "kind": "doubtful",
         "supplement": [],

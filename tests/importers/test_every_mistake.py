@@ -100,7 +100,7 @@ def test_every_mistake_is_told_once_and_nothing_else(made):
         ('x = { a = "b",\nc = "d" }', "a table in braces stands in one line"),
         ("failover threshold = 2", "write failover_threshold = 2"),
         ("x = 1\nx = 2", "the key 'x' is given twice"),
-        ("x = { a = 1, a = 2 }", "a key is given twice in this line"),
+        ("x = { a = 1, a = 2 }", "the key 'a' is given twice in this line"),
         ("[quorum", "write [quorum]"),
         ("[groups\n", "write [[groups]]"),
         ("[quorum]\na = 1\n[quorum]", "the table [quorum] occurs twice"),

@@ -83,7 +83,7 @@ DOUBTFUL = [
     (
         "a site failure without sites",
         named("ABC") + mode("node-majority") + "[survives]\nsite = 1\n",
-        {"survives.site": "there are only 0 sites"},
+        {"survives.site": "fault cannot happen"},
     ),
     (
         "a share under several sites",

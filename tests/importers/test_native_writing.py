@@ -53,9 +53,11 @@ from quorate.importers import (
     NoteKind,
     Touches,
     Unmodelled,
+    document,
     native_text,
     parse_native,
     read_cluster,
+    read_document,
 )
 from quorate.importers.origin import Origin
 from quorate.importers.writing.toml_text import toml_text
@@ -254,7 +256,15 @@ def left_at_their_defaults(*values: Any) -> set[str]:
 def test_whatever_a_cluster_can_say_is_said_by_the_one_that_sets_everything():
     """A new field fails here until it is set above, and then fails above until it is written and
     read."""
-    assert left_at_their_defaults(EVERYTHING, NAMELESS, PROMISED_SO) == set()
+    assert left_at_their_defaults(EVERYTHING, NAMELESS, PROMISED_SO, INSISTED) == set()
+
+
+INSISTED = Requirements(isolation_is_written=True)
+
+
+@pytest.mark.parametrize("promised", [INSISTED, Requirements(crash=2)])
+def test_writing_neither_makes_nor_loses_a_promise_about_isolation(promised):
+    assert read_document(document(NAMELESS, promised), "f").requirements == promised
 
 
 def test_tables_stand_under_headers_and_comments_below_them():

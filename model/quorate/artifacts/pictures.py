@@ -1,14 +1,13 @@
 """Draws findings into files."""
 
-import re
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
 from quorate.artifacts.files import remove, write
 from quorate.artifacts.renderer import Render
 from quorate.cluster import CycleError
+from quorate.drawing.signature import is_own
 from quorate.explaining.because import account_of
 from quorate.inquiry.finding import Asked, Finding
 from quorate.inquiry.naming import slug
@@ -16,9 +15,6 @@ from quorate.telling.attempts import Failed, attempted
 from quorate.telling.folding import Folded
 from quorate.telling.labels import Called
 from quorate.values import dataclass
-
-_OURS = re.compile(rb'<svg role="img" lang="en" xml:lang="en"|\n\tgraph \[bgcolor=white ')
-"""How `drawing` begins every picture, and every source."""
 
 
 @dataclass(frozen=True)
@@ -100,9 +96,15 @@ class Pictures:
 
 def remove_picture(path: Path) -> None:
     """Removes a picture or its source, unless somebody else made the file."""
-    with suppress(OSError):
-        if _OURS.search(path.read_bytes()):
-            remove(path)
+    if path.is_file() and not _is_foreign(path):
+        remove(path)
+
+
+def _is_foreign(path: Path) -> bool:
+    try:
+        return path.is_file() and not is_own(path.read_bytes())
+    except OSError:
+        return True
 
 
 def _picture(finding: Finding) -> str:

@@ -16,6 +16,7 @@ from quorate.windows.catalogue import claims_about
 from quorate.windows.membership.claims.catalogue import asked_by_name
 
 _MANY = re.compile(r"(?P<name>\S+) of (all )?\d+ groups")
+_LEFT_OPEN = re.compile(r"\d+ claims( of (\d+ groups|(?P<group>.+)))?")
 
 
 @dataclass(frozen=True)
@@ -43,11 +44,18 @@ class Choice:
         )
         if self.names and not self.about:
             claims = (*claims, *asked_by_name(self.cluster))
-        for name in map(_bare, self.names):
+        names = [one for name in self.names for one in self._left_open(name, claims) or [name]]
+        for name in map(_bare, names):
             if not any(name in _called(claim) for claim in claims):
                 known = dict.fromkeys(claim.name for claim in claims)
                 raise InputError(f"there is no claim {name!r} here; use one of {', '.join(known)}")
-        return [claim for claim in claims if is_called(claim, self.names)]
+        return [claim for claim in claims if is_called(claim, names)]
+
+    def _left_open(self, name: str, claims: Sequence[Claim]) -> Sequence[str]:
+        """The titles behind a row of the table for several claims that are not asked."""
+        row = _LEFT_OPEN.fullmatch(name.strip())
+        meant = (c for c in claims if row is not None and row["group"] in {None, c.about})
+        return [claim.title for claim in meant if self._lacking.of(claim) is not None]
 
     def questions(self) -> Sequence[Question]:
         """The questions that are asked."""

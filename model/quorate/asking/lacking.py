@@ -73,9 +73,9 @@ class Lacking:
             return False
         name = in_any_reading(claim.name)
         # The setting affects a claim whatever its number of faults.
-        named = not one.claims or not {name, name.partition("(")[0]}.isdisjoint(one.claims)
+        named = name.partition("(")[0] in one.claims
         about = not one.about or not self._looked_at_for(claim.about).isdisjoint(one.about)
-        return named and about and self._is_of(one.touches, claim)
+        return about and (named if one.claims else self._is_of(one.touches, claim))
 
     def _looked_at_for(self, group: str) -> frozenset[str]:
         """The group, and those that it starts after: whether they start decides whether it does."""

@@ -40,6 +40,9 @@ class Requirements:
     True promises this, False does not ask, and None asks although nothing is promised. If any fault
     should be survived, so should each risk in `exposure` that is not accepted.
 
+    Some common designs never survive an isolation as it is claimed. That counts against them only
+    if `isolation_is_written` in the file, or the number is not the default.
+
     The constructor raises `RefusedError` for a number outside 0 to `MOST_FAULTS`, and for an empty
     entry in `in_order`.
     """
@@ -52,6 +55,7 @@ class Requirements:
     in_order: tuple[tuple[Fault, ...], ...] = ()
     any_two: bool | None = None
     exposure: Exposure = Exposure()
+    isolation_is_written: bool = False
 
     def __post_init__(self) -> None:
         for fault in COUNTED:
@@ -76,6 +80,11 @@ class Requirements:
         """How many faults of one of the kinds in `COUNTED` are promised."""
         number: int = getattr(self, fault.value)
         return number
+
+    @property
+    def insists_on_isolation(self) -> bool:
+        """Somebody has chosen the number of isolations."""
+        return self.isolation_is_written or self.isolation != Requirements.isolation
 
     @property
     def promises_something(self) -> bool:

@@ -92,6 +92,7 @@ def _named_version(cluster: Cluster) -> str | None:
 def _survives(requirements: Requirements) -> dict[str, Any]:
     promised: dict[str, Any] = {kind.value: requirements.times(kind) for kind in COUNTED} | {
         "in_order": [{"faults": [f.value for f in row]} for row in requirements.in_order],
+        "isolation": requirements.isolation if requirements.insists_on_isolation else None,
         "any_two": requirements.any_two,
     }
     return {name: value for name, value in promised.items() if value not in (None, [])}

@@ -228,7 +228,9 @@ KEYS = (
         "isolation",
         Requirements().isolation,
         "nodes",
-        "Nodes that are cut off from all others, one after another.",
+        "Nodes that are cut off from all others, one after another. With two nodes and a disk or "
+        "cloud witness, or under Disk Only, the node that is cut off may be the one that goes on; "
+        "that fails the check only if you write this key.",
     ),
     _survives(
         "partition", Requirements().partition, "splits", "Splits of the network into any two parts."

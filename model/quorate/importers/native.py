@@ -149,7 +149,7 @@ def _imported(document: Table, origin: Origin) -> Imported:
     values, open_rules = without_open_rules(values, origin)
     name = values["name"] or pathlib.PurePath(origin.source).stem or "cluster"
     cluster = _cluster(values, name)
-    requirements = _requirements(values["survives"] or {})
+    requirements = _requirements(values["survives"] or {}, document.get("survives", {}))
     exposed = exposure(values)
     check_exposure(exposed, cluster)
     if exposed.risks:
@@ -173,10 +173,11 @@ def _imported(document: Table, origin: Origin) -> Imported:
     return Imported(cluster, requirements, all_notes, origin, not_modelled, exposure=exposed)
 
 
-def _requirements(values: Table) -> Requirements:
+def _requirements(values: Table, written: Table) -> Requirements:
     in_order = values.pop("in_order", None) or ()
     rows = tuple(tuple(Fault(name) for name in row["faults"]) for row in in_order)
-    return Requirements(**values, in_order=rows)
+    repeated = written.get("isolation") == Requirements.isolation
+    return Requirements(**values, in_order=rows, isolation_is_written=repeated)
 
 
 def _cluster(values: Table, name: str) -> Cluster:

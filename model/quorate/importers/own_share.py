@@ -42,7 +42,12 @@ def server_of(path: str) -> str:
     on_share = SHARE.match(path)
     if on_share is None:
         return ""
-    return address_of(path) or on_share[1].casefold().partition(".")[0]
+    return address_of(path) or host(on_share[1])
+
+
+def host(name: str) -> str:
+    """The name or address of a computer, in the form that `server_of` returns."""
+    return address(name) or name.strip().casefold().partition(".")[0]
 
 
 def address(text: str) -> str | None:
@@ -71,15 +76,19 @@ def path_in(name: str) -> str:
 
 
 def node_of(path: str, nodes: Iterable[str]) -> str | None:
-    """The node that is the server of the share; None if none is."""
-    server = server_of(path)
-    return next((name for name in nodes if server and name.casefold() == server), None)
+    """The node that is the server of the share; None if none is. Domains count only to tell nodes
+    of one name apart, because a computer may be known in several."""
+    on_share, server = SHARE.match(path), server_of(path)
+    if on_share is None:
+        return None
+    named = [name for name in nodes if host(name) == server]
+    return min(named, key=lambda name: name.casefold() != on_share[1].casefold(), default=None)
 
 
 def stands_on(path: str, own: Iterable[str]) -> bool:
     """Whether the server of the share is one of these names, which belong to what the cluster
     runs."""
-    return server_of(path) in {name.casefold() for name in own if name}
+    return server_of(path) in {*filter(None, map(host, own))}
 
 
 def left_open(path: str, place: Place) -> Iterator[Unmodelled]:

@@ -22,7 +22,7 @@ def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
     nodes = len(cluster.nodes)
     most = (
         (Attribute.CRASH, nodes, "nodes"),
-        (Attribute.ISOLATION, nodes if nodes > 1 else 0, "nodes that others could do without"),
+        (Attribute.ISOLATION, nodes if nodes > 1 else 0, "nodes"),
         (Attribute.PARTITION, MOST_FAULTS if nodes > 1 else 0, "ways to split it"),
         (Attribute.WITNESS, int(cluster.witness is not None), "witnesses"),
         (Attribute.SITE, len(cluster.sites), "sites"),
@@ -33,7 +33,9 @@ def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
                 NoteKind.DOUBTFUL,
                 (Attribute.REQUIREMENTS, kind),
                 f"the cluster should survive {promised[kind.value]}, but there are only {number} "
-                f"{what}; " + (f"{number} are checked" if number else "nothing is checked"),
+                f"{what}; {number} are checked"
+                if number
+                else "this fault cannot happen to the cluster; nothing is checked",
             )
     for index, row in enumerate(promised.get("in_order", ())):
         lacking = [name for name in row["faults"] if not _can_happen(Fault(name), cluster)]

@@ -20,6 +20,8 @@ def respelled(values: Table) -> Table:
     quorum = values["quorum"]
     result["quorum"] = {**quorum, "lower_priority": nodes.one(quorum["lower_priority"])}
     result["nodes"] = tuple({**row, "site": sites.one(row["site"])} for row in values["nodes"])
+    result["nodes"] = _spelled_alike(result["nodes"], "subnets")
+    subnets = _Spelling.of(name for row in result["nodes"] for name in row["subnets"] or ())
     witness = values["witness"]
     if witness:
         reached_by = nodes.several(witness["reached_by"])
@@ -54,7 +56,7 @@ def respelled(values: Table) -> Table:
         for row in values["risks"] or ()
     )
     if groups:
-        result["groups"] = tuple(_group(group, nodes, things) for group in groups)
+        result["groups"] = tuple(_group(group, nodes, things, subnets) for group in groups)
         for key in ("anti_affinity", "apart_by_rule"):
             result["groups"] = _spelled_alike(result["groups"], key)
     if values["group_sets"]:
@@ -98,19 +100,20 @@ def _spelled_alike(rows: Sequence[Table], key: str) -> tuple[Table, ...]:
     return tuple({**row, key: first.several(row[key])} for row in rows)
 
 
-def _group(group: Table, nodes: _Spelling, things: _Spelling) -> Table:
+def _group(group: Table, nodes: _Spelling, things: _Spelling, subnets: _Spelling) -> Table:
     return {
         **group,
         "preferred_owners": nodes.several(group["preferred_owners"]),
         "automatic_failover_set": nodes.several(group["automatic_failover_set"]),
-        "resources": tuple(_resource(row, nodes, things) for row in group["resources"]),
+        "resources": tuple(_resource(row, nodes, things, subnets) for row in group["resources"]),
     }
 
 
-def _resource(row: Table, nodes: _Spelling, things: _Spelling) -> Table:
+def _resource(row: Table, nodes: _Spelling, things: _Spelling, subnets: _Spelling) -> Table:
     return {
         **row,
         "possible_owners": nodes.several(row["possible_owners"]),
+        "subnet": subnets.one(row["subnet"]),
         "writes_to": things.several(row["writes_to"]),
         "depends_on": things.dependency(row["depends_on"]),
     }

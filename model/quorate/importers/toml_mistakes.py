@@ -4,7 +4,9 @@
 """
 
 import re
+import tomllib
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 
 from quorate.importers.key import Shape
 from quorate.importers.keys import KEYS
@@ -75,7 +77,9 @@ def _given_twice(stop: Stop) -> Mistake | None:
             return Mistake(f"there may be several of these; write [[{name}]] above each of them")
         return Mistake(f"the table [{name}] occurs twice; write all of its keys below the first")
     if entry is None or "Duplicate" in stop.problem:
-        return Mistake("a key is given twice in this line; keep one of them")
+        named = _QUOTED.search(stop.problem)
+        key = f"the key {named[0]}" if named else "a key"
+        return Mistake(f"{key} is given twice in this line; keep one of them")
     alone = not set(_QUOTED.sub("", entry["value"])) & set("[]{}")
     name = entry["key"].strip()
     return Mistake(f"the key {name!r} is given twice; keep one of them", "" if alone else None)
@@ -92,6 +96,19 @@ def _open_quote(stop: Stop) -> Mistake | None:
     if quote not in {'"', "'"} or value.count(quote) != 1:
         return Mistake("a text lacks its closing quote; add it")
     return _written("the closing quote is missing", f"{entry['key']}= {value}{quote}")
+
+
+def _open_quote_inside(stop: Stop) -> Mistake | None:
+    """In a list or a table, a text without its closing quote takes the next opening one."""
+    line = stop.line.partition("#")[0]
+    if line.count('"') % 2 == 0 or set(line) & set("'\\") or not set(line) & set("[{"):
+        return None
+    for end in re.finditer(r"[ \t]*[,\]}]", line):
+        meant = f'{line[: end.start()]}"{line[end.start() :]}'
+        with suppress(tomllib.TOMLDecodeError):
+            tomllib.loads(meant if _ENTRY.match(meant) else f"rows = [{meant}]")
+            return _written("a closing quote is missing", meant)
+    return None
 
 
 def _no_equals_sign(stop: Stop) -> Mistake | None:
@@ -197,6 +214,7 @@ _RECOGNISED: tuple[Callable[[Stop], Mistake | None], ...] = (
     _bare_dependency,
     _curly_quotes,
     _backslash,
+    _open_quote_inside,
     _open_quote,
     _no_equals_sign,
     _no_bracket,

@@ -7,8 +7,10 @@ only by kind; `asking.lacking` finds out which ones they are.
 
 from collections.abc import Iterator, Sequence
 from dataclasses import field
+from typing import assert_never
 
 from quorate.cluster import Cluster
+from quorate.cluster.nearest import nearest
 from quorate.errors import Place
 from quorate.importers.checked import Table
 from quorate.importers.notes import Note, NoteKind
@@ -16,6 +18,7 @@ from quorate.importers.origin import Origin
 from quorate.importers.refused_key import RefusedKeyError
 from quorate.importers.touches import Touches
 from quorate.values import dataclass
+from quorate.windows.claim_names import OF_GROUPS, OF_MEMBERSHIP, SURVIVES, is_of_membership
 
 
 @dataclass(frozen=True)
@@ -43,7 +46,8 @@ class Unmodelled:
     @property
     def leaves_survival_open(self) -> bool:
         """Whether nobody can say what the cluster survives."""
-        return self.touches is not Touches.GROUPS and not self.claims
+        named = any(name.startswith(SURVIVES) for name in self.claims)
+        return self.touches is not Touches.GROUPS and (named or not self.claims)
 
     @property
     def note(self) -> Note:
@@ -67,7 +71,7 @@ class Unmodelled:
 
 def unmodelled(rows: Sequence[Table], cluster: Cluster, origin: Origin) -> Iterator[Unmodelled]:
     """The settings in the checked rows of a document. Raises `RefusedKeyError` for an unknown
-    group."""
+    group or claim, and for keys that exclude each other: such a row would affect nothing."""
     groups = {group.name.casefold(): group.name for group in cluster.groups}
     places = origin.places([("unmodelled", index) for index in range(len(rows))])
     for index, (row, place) in enumerate(zip(rows, places, strict=True)):
@@ -79,11 +83,47 @@ def unmodelled(rows: Sequence[Table], cluster: Cluster, origin: Origin) -> Itera
                     f"{name!r} is not a group of this cluster; name one, or remove the key to mean "
                     "all groups",
                 )
+        touches = Touches(row["touches"])
+        if about and touches in {Touches.MEMBERSHIP, Touches.SURVIVAL}:
+            raise RefusedKeyError(
+                ("unmodelled", index, "about"),
+                f"claims about {touches.value} are about no group; remove this key",
+            )
         yield Unmodelled(
             row["setting"],
-            Touches(row["touches"]),
+            touches,
             row["why"],
             tuple(groups[name.casefold()] for name in about),
-            row["claims"] or (),
+            tuple(_claims(row["claims"] or (), Touches.GROUPS if about else touches, index)),
             place,
         )
+
+
+def _claims(names: Sequence[str], touches: Touches, row: int) -> Iterator[str]:
+    """The names without arguments, since a setting affects a claim whatever these are."""
+    for number, written in enumerate(names):
+        name = written.casefold().partition("(")[0].strip()
+        if _is_among(name, touches):
+            yield name
+            continue
+        if _is_among(name, Touches.VOTES):
+            wrong = f"{written!r} is no claim about {touches.value}; give it a row of its own"
+        elif meant := nearest(name, (*OF_MEMBERSHIP, *OF_GROUPS)):
+            wrong = f"there is no claim {written!r}; did you mean {meant!r}?"
+        else:
+            wrong = f"there is no claim {written!r}; use a name that quorate check prints"
+        raise RefusedKeyError(("unmodelled", row, "claims", number), wrong)
+
+
+def _is_among(name: str, touches: Touches) -> bool:
+    match touches:
+        case Touches.VOTES:
+            return is_of_membership(name) or name in OF_GROUPS
+        case Touches.MEMBERSHIP:
+            return is_of_membership(name)
+        case Touches.SURVIVAL:
+            return is_of_membership(name) and name.startswith(SURVIVES)
+        case Touches.GROUPS:
+            return name in OF_GROUPS
+        case _:
+            assert_never(touches)

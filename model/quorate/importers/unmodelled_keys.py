@@ -46,7 +46,7 @@ UNMODELLED_KEYS = (
     Key(
         "unmodelled[].claims",
         Shape.TEXTS,
-        "Only claims with these names.",
+        "Only claims with these names, whatever their number of faults.",
         'claims = ["next-owner"]',
         otherwise="all claims",
         least=1,

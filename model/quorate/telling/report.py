@@ -112,7 +112,9 @@ def summary(findings: Sequence[Finding]) -> str:
     met = f"{outcomes.count(True)} of {len(outcomes)} as expected"
     wrong = [finding for finding in findings if finding.as_expected is False]
     met += f", {len(wrong)} not: {_named(wrong)}" if wrong else ""
-    undecided, silent = (sum(map(kind, findings)) for kind in (is_undecided, _says_nothing))
+    undecided = sum(map(is_undecided, findings))
+    # A claim and its premise are one row of the table.
+    silent = len({id(finding.question.claim) for finding in findings if _says_nothing(finding)})
     rest = [f"{undecided} not decided"] if undecided else []
     rest += [f"{silent} NEVER HAPPENS"] if silent else []
     # After names, a comma would look like part of their list.

@@ -12,6 +12,7 @@ from quorate.cluster import (
     parse_dependency,
 )
 from quorate.importers.checked import Table
+from quorate.importers.own_share import host
 from quorate.importers.type_names import kind_of_type
 from quorate.importers.unreadable import unreadable
 from quorate.importers.windows_exports.core import shared_volumes
@@ -65,7 +66,7 @@ class KnownNames:
             if one.number is not None
         }
         known = {node.name.casefold(): node.name for node in nodes}
-        servers = frozenset(known).union(*(node.addresses for node in nodes))
+        servers = frozenset(map(host, known)).union(*(node.addresses for node in nodes))
         return cls(known, names, tight, volumes, servers)
 
     def volumes_of(self, resource: ExportedResource) -> list[str]:

@@ -77,9 +77,7 @@ def asked_at_the_end(cluster: Cluster, requirements: Requirements) -> Iterator[s
 
 
 _FENCING = "fencing = true  # a lost node is confirmed to be off before its groups start elsewhere"
-_PROMISED = {
-    fault: getattr(Requirements(), fault) for fault in ("crash", "isolation", "witness", "site")
-}
+_PROMISED = {fault: getattr(Requirements(), fault) for fault in ("crash", "witness", "site")}
 
 
 def _of_group(cluster: Cluster, group: Group, path: KeyPath) -> Iterator[tuple[KeyPath, str]]:

@@ -86,7 +86,9 @@ def survivability(cluster: Cluster, requirements: Requirements) -> Iterator[Clai
     for fault in COUNTED:
         times = min(requirements.times(fault), most(fault, cluster))
         if times > 0:
-            yield _survives_often(cluster, fault, times)
+            claim = _survives_often(cluster, fault, times)
+            insisted = requirements.insists_on_isolation
+            yield replace(claim, expectation=Expectation.HOLDS) if insisted else claim
     yield from _asked_for_groups(cluster, requirements)
     crashes = min(requirements.crash, len(cluster.nodes))
     if crashes > 1 and cluster.votes_change:

@@ -19,7 +19,7 @@ def hosted(cluster: Cluster) -> Cluster | None:
     if cluster.witness.on_node is not None:
         return cluster
     heaviest = max(cluster.nodes, key=lambda node: node.votes)
-    return replace(cluster, witness=replace(cluster.witness, on_node=heaviest.name, site=None))
+    return cluster.with_witness(replace(cluster.witness, on_node=heaviest.name, site=None))
 
 
 def survives_witness_host(cluster: Cluster) -> Claim:
