@@ -2,10 +2,9 @@
 
 import atexit
 import contextlib
+import gc
 import os
 import sys
-
-from quorate.cli import main
 
 
 def program() -> None:
@@ -15,6 +14,11 @@ def program() -> None:
     `_Ending` is registered first, so it runs after everything else that is registered with
     `atexit`.
     """
+    # Reference counting frees the terms, so there is little garbage. Searching everything that is
+    # loaded for it takes as long as a small proof.
+    gc.set_threshold(200_000, 10, 20)
+    from quorate.cli import main  # noqa: PLC0415 - after the line above
+
     ending = _Ending()
     atexit.register(ending.at_once)
     try:

@@ -3,7 +3,6 @@
 `--help` imports only click. A command is imported when it runs, and imports everything else itself.
 """
 
-import gc
 import os
 from functools import partial
 from importlib import import_module
@@ -80,6 +79,3 @@ def main() -> None:
     be used or the output cannot be written, 3 something could not be decided,
     4 a claim is about something that never happens in this cluster.
     """
-    # Reference counting frees the terms, so there is little garbage. Searching everything that is
-    # loaded for it takes as long as a small proof.
-    gc.set_threshold(100_000, 20, 20)

@@ -7,7 +7,7 @@ an undefined function, and proofs know only these theorems, which are proved onc
 """
 
 from collections.abc import Callable, Sequence
-from functools import cached_property, lru_cache, reduce
+from functools import cache, cached_property, lru_cache, reduce
 
 import z3
 
@@ -26,12 +26,20 @@ from quorate.system import (
 from quorate.system.connectives import choice
 from quorate.values import dataclass
 
-_ZERO, _ONE = z3.IntVal(0), z3.IntVal(1)
-
 
 def number(formula: Formula) -> Term:
     """1 if the formula holds, else 0."""
-    return choice(formula, _ONE, _ZERO)
+    return choice(formula, _numeral(1), _numeral(0))
+
+
+@lru_cache(maxsize=256)
+def _numeral(value: int) -> Term:
+    return z3.IntVal(value)
+
+
+def weighted(weight: int, formula: Formula) -> Term:
+    """`weight` if the formula holds, else 0."""
+    return number(formula) if weight == 1 else weight * number(formula)
 
 
 def total(parts: Sequence[Term]) -> Term:
@@ -44,14 +52,24 @@ def total(parts: Sequence[Term]) -> Term:
     return z3.Sum(parts)
 
 
-def _theorem_of_booleans(name: str, *letters: str) -> Callable[[Callable[..., Formula]], Theorem]:
-    """A theorem about Booleans as numbers, which needs no definition."""
+def _theorem_of_booleans(
+    name: str, *letters: str
+) -> Callable[[Callable[..., Formula]], Callable[..., Instance]]:
+    """A theorem about Booleans as numbers, which needs no definition. It is made at its first use:
+    the first term costs z3 16 MB of tables, which a process that only asks others does not need."""
 
-    def theorem(statement: Callable[..., Formula]) -> Theorem:
-        variables = tuple(Variable(letter, Boolean()) for letter in letters)
-        return Theorem(name, variables, statement(*(variable.term for variable in variables)))
+    def instances(statement: Callable[..., Formula]) -> Callable[..., Instance]:
+        @cache
+        def theorem() -> Theorem:
+            variables = tuple(Variable(letter, Boolean()) for letter in letters)
+            return Theorem(name, variables, statement(*(variable.term for variable in variables)))
 
-    return theorem
+        def instance(*arguments: Formula) -> Instance:
+            return theorem()(*arguments)
+
+        return instance
+
+    return instances
 
 
 @_theorem_of_booleans("a number is 0 or 1", "a")
@@ -113,7 +131,7 @@ def present(a: Formula) -> Formula:
 def _counting(name: str, names: tuple[str, ...], weights: tuple[int, ...]) -> Definition:
     """Cached, since each claim about a cluster counts for itself."""
     members = Variable("members", Bits(names))
-    parts = [w * number(has(members.term, i)) for i, w in enumerate(weights) if w]
+    parts = [weighted(w, has(members.term, i)) for i, w in enumerate(weights) if w]
     return Definition(name, members, Integer(), total(parts))
 
 
@@ -420,6 +438,6 @@ class Votes:
     def _bits(self, left: Members, right: Members) -> Sequence[tuple[Formula, Formula]]:
         return [(has(left, index), has(right, index)) for index in range(len(self.names))]
 
-    def _each(self, theorem: Theorem, members: Members) -> Sequence[Instance]:
+    def _each(self, theorem: Callable[..., Instance], members: Members) -> Sequence[Instance]:
         """Instances of a theorem about one Boolean: for each node, whether it is in `members`."""
         return [theorem(has(members, index)) for index in range(len(self.names))]

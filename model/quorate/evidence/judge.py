@@ -1,4 +1,4 @@
-"""Decides obligations, each in a fresh solver.
+"""Decides obligations, in solvers that no engine has used.
 
 An obligation is first translated to bit-vectors, which a SAT solver decides faster. If the
 translation is unsatisfiable, so is the obligation (`quorate.changes.bits`). The same is true if it
@@ -22,7 +22,7 @@ from quorate.evidence.met import Met
 from quorate.evidence.obligation import Obligation, Role
 from quorate.system import Bits, Definition, Formula, Term
 from quorate.system.connectives import all_of, any_of, equal, negated
-from quorate.system.terms import identity, symbols
+from quorate.system.terms import TermNode, identity, symbols
 from quorate.values import dataclass
 
 _SHARE = 0.1
@@ -42,6 +42,12 @@ time."""
 
 _MOST_PARTS = 15
 """A rule of no more parts than this is settled faster as a whole."""
+
+_SEVERAL = 3
+"""From this many small obligations on, it pays to ask about all of them at once."""
+
+_NARROW = 12
+"""The most members of a set in a small obligation."""
 
 _WIDE = 64
 """Obligations about larger sets than this are never settled easily."""
@@ -69,18 +75,35 @@ class Judge:
         self, obligations: Iterable[Obligation], remaining_seconds: Callable[[], float]
     ) -> None:
         """Raises `EvidenceError` unless every obligation is met."""
-        for obligation in obligations:
+        due = [one for one in obligations if not self.met.has(one, self.definitions)]
+        self._try_together(due, remaining_seconds)
+        for obligation in due:
             if not self.met.has(obligation, self.definitions):
                 if not self._has_met_core(obligation, remaining_seconds):
                     self._check_one(obligation, remaining_seconds)
                 self.met.add(obligation, self.definitions)
 
+    def _try_together(
+        self, due: Sequence[Obligation], remaining_seconds: Callable[[], float]
+    ) -> None:
+        """Small obligations take longer to read than to decide, and most of their formulas are the
+        same. If their disjunction is unsatisfiable, all are met; otherwise nothing follows."""
+        cores = (_core(one) or one for one in due if not one.satisfiable)
+        small = [one for one in cores if _is_small(one) and not self.met.has(one, self.definitions)]
+        if len(small) < _SEVERAL:
+            return
+        solver = _finite()
+        solver.set("max_conflicts", _EASY)
+        either = any_of(all_of(one.formulas) for one in small)
+        if _ask(solver, [either], _SHARE * remaining_seconds()) == z3.unsat:
+            for one in small:
+                self.met.add(one, self.definitions)
+
     def _has_met_core(self, obligation: Obligation, remaining_seconds: Callable[[], float]) -> bool:
-        """Its core is a part of it, and is unsatisfiable."""
-        is_part = {*map(identity, obligation.core)} <= {*map(identity, obligation.formulas)}
-        if not obligation.core or not is_part or obligation.satisfiable:
+        """It has a core, which is unsatisfiable."""
+        core = _core(obligation)
+        if core is None:
             return False
-        core = replace(obligation, formulas=obligation.core, core=())
         if not self.met.has(core, self.definitions):
             if self._answer_in_bits(core, remaining_seconds) != z3.unsat:
                 return False
@@ -90,10 +113,25 @@ class Judge:
     def _check_one(self, obligation: Obligation, remaining_seconds: Callable[[], float]) -> None:
         answer = self._answer_in_bits(obligation, remaining_seconds)
         if answer == z3.unknown:
-            answer = _ask(z3.SimpleSolver(), obligation.formulas, remaining_seconds())
+            answer = self._answer_as_written(obligation, remaining_seconds())
         if str(answer) != obligation.expected:
             name, expected = obligation.name, obligation.expected
             raise EvidenceError(f"the obligation {name!r} was {answer}, not {expected}")
+
+    def _answer_as_written(self, obligation: Obligation, seconds: float) -> Any:
+        """With few members, a new solver costs more than theorems and the start do."""
+        if self._members >= _MANY or not obligation.written_out:
+            return _ask(z3.SimpleSolver(), obligation.formulas, seconds)
+        self._arithmetic.push()
+        try:
+            return _ask(self._arithmetic, obligation.formulas, seconds)
+        finally:
+            self._arithmetic.pop()
+
+    @cached_property
+    def _arithmetic(self) -> Any:
+        """A solver that is empty between two obligations."""
+        return z3.SimpleSolver()
 
     def _answer_in_bits(
         self, obligation: Obligation, remaining_seconds: Callable[[], float]
@@ -177,6 +215,25 @@ class Judge:
     @cached_property
     def _translation(self) -> Translation:
         return Translation(self.definitions)
+
+
+def _core(obligation: Obligation) -> Obligation | None:
+    """What is offered as its core, if that is a part of it."""
+    if not obligation.core or obligation.satisfiable:
+        return None
+    is_part = {*map(identity, obligation.core)} <= {*map(identity, obligation.formulas)}
+    return replace(obligation, formulas=obligation.core, core=()) if is_part else None
+
+
+def _is_small(obligation: Obligation) -> bool:
+    """It is about Booleans and small sets only."""
+    try:
+        nodes = [*map(TermNode.of, obligation.formulas)]
+    except TypeError:
+        return False
+    return not any(node.has_numbers for node in nodes) and all(
+        head.is_constant and head.width <= _NARROW for head in symbols(*obligation.formulas)
+    )
 
 
 def _overlooked(

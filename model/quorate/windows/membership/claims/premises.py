@@ -16,8 +16,6 @@ from quorate.windows.membership.incidents import alike
 from quorate.windows.membership.model import Membership
 from quorate.windows.membership.verbs import Verb
 
-_NO = z3.BoolVal(False)
-
 
 def two_sides_are_up(model: Membership) -> Sometimes:
     """Two nodes are up that do not reach each other."""
@@ -76,7 +74,7 @@ def a_stop_is_allowed(model: Membership) -> Sometimes:
         for name in _one_of_each_kind(model):
             node = sets.of([name])
             others = [z3.And(meets(i, node), some(i & ~node)) for i in state.islands]
-            stopped = ((state.node.term, node), (state.off.term, _NO))
+            stopped = ((state.node.term, node), (state.off.term, z3.BoolVal(False)))
             for votes in _handed_over(model, electorate, node):
                 chosen = [z3.substitute(part, *stopped, *votes) for part in parts]
                 allowed.append(z3.And(*chosen, z3.Or(*others)))
@@ -106,11 +104,13 @@ def _handed_over(
         fewer.append(state.sets.of([model.cluster.lower_priority]))
     for voters in (now, rest, *(rest & ~one for one in fewer)):
         chosen = [(changing.chosen.voters.term, voters)]
-        chosen += [(choice.term, _NO) for choice in changing.remember]
+        chosen += [(choice.term, z3.BoolVal(False)) for choice in changing.remember]
         if changing.chosen.witness is None:
             yield chosen
         else:
-            yield from ([*chosen, (changing.chosen.witness.term, w)] for w in (_NO, z3.Not(_NO)))
+            yield from (
+                [*chosen, (changing.chosen.witness.term, z3.BoolVal(w))] for w in (False, True)
+            )
 
 
 def a_node_has_no_disk(model: Membership) -> Sometimes:

@@ -13,7 +13,7 @@ import z3
 
 from quorate.cluster import Cluster
 from quorate.counting.sets import Members, some
-from quorate.counting.votes import Votes, number
+from quorate.counting.votes import Votes, weighted
 from quorate.system import Formula, Instance, Term
 from quorate.values import dataclass
 
@@ -83,7 +83,7 @@ class Quorum:
             return votes
         if self.in_force is not None:
             holds = z3.And(holds, self.in_force.witness)
-        return votes + self.cluster.votes.witness * number(holds)
+        return votes + weighted(self.cluster.votes.witness, holds)
 
     @property
     def total(self) -> Term:
@@ -92,7 +92,7 @@ class Quorum:
         if self.in_force is None:
             return z3.IntVal(table.total)
         votes = self.votes.votes(self.in_force.voters)
-        return votes + table.witness * number(self.in_force.witness) if table.witness else votes
+        return votes + weighted(table.witness, self.in_force.witness) if table.witness else votes
 
     def majority(self, members: Members, holds: Formula) -> Formula:
         """Rule Q1. Broken twins override `enough`; claims use neither."""
