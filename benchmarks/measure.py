@@ -7,7 +7,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import astuple, dataclass, field
 from pathlib import Path
 from statistics import median
 
@@ -25,10 +25,12 @@ class Command:
 
 @dataclass(frozen=True)
 class Cost:
-    """Seconds of wall-clock time, and CPU seconds: user and system, with child processes."""
+    """Seconds of wall-clock time, and CPU seconds: user and system, with child processes.
+    `megabytes` is the most memory that one process had."""
 
     wall: float
     cpu: float
+    megabytes: float
 
 
 def once(command: Command) -> Cost:
@@ -50,7 +52,8 @@ def once(command: Command) -> Cost:
             said.seek(0)
             told = said.read().decode(errors="replace")
             raise RuntimeError(f"{command.arguments} ended with {process.returncode}:\n{told}")
-    return Cost(wall, usage.ru_utime + usage.ru_stime)
+    unit = 1 if sys.platform == "darwin" else 1024
+    return Cost(wall, usage.ru_utime + usage.ru_stime, usage.ru_maxrss * unit / 2**20)
 
 
 def alternating(commands: Sequence[Command], runs: int) -> list[Cost]:
@@ -60,7 +63,7 @@ def alternating(commands: Sequence[Command], runs: int) -> list[Cost]:
     for _ in range(runs):
         for command, seen in zip(commands, costs, strict=True):
             seen.append(once(command))
-    return [Cost(median(c.wall for c in seen), median(c.cpu for c in seen)) for seen in costs]
+    return [Cost(*map(median, zip(*map(astuple, seen), strict=True))) for seen in costs]
 
 
 QUORATE = str(Path(sys.executable).with_name("quorate"))
