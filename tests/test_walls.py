@@ -190,3 +190,9 @@ def test_one_question_waits_for_nothing_else() -> None:
     loaded = loaded_by("check", str(file), "--claim", "no-split-brain")
     assert "quorate.evidence.judge" in loaded
     assert not {name: why for name, why in NOT_FOR_ONE_QUESTION.items() if name in loaded}
+
+
+def test_no_term_is_made_at_import() -> None:
+    """The first term costs z3 16 MB, of which each worker would have to copy most."""
+    script = "import quorate.cli.checking, z3; assert z3.z3._main_ctx is None"
+    subprocess.run([sys.executable, "-c", script], check=True)

@@ -280,9 +280,17 @@ def test_a_core_that_is_too_small_costs_no_proof():
     ],
     ids=lambda forged: forged.name,
 )
-def test_a_core_is_not_trusted(forged):
-    with pytest.raises(EvidenceError):
-        Judge(()).check([forged], hour)
+@pytest.mark.parametrize("others", [0, 4])
+def test_a_core_is_not_trusted(forged, others):
+    good = [Obligation(Role.PROGRESS, "good", (one == X, *NEVER)) for one in range(others)]
+    with pytest.raises(EvidenceError, match=forged.name):
+        Judge(()).check([*good[:2], forged, *good[2:]], hour)
+
+
+def test_nothing_of_one_theorem_helps_with_the_next():
+    true, false = (Obligation(Role.THEOREM, "so", NEVER[at:], written_out=True) for at in (0, 1))
+    with pytest.raises(EvidenceError, match="was sat"):
+        Judge(()).check([true, false], hour)
 
 
 def test_what_must_be_possible_is_not_what_must_not():

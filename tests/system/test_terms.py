@@ -6,7 +6,7 @@ import pytest
 import z3
 
 from quorate.system import terms
-from quorate.system.connectives import all_of, any_of, choice, concatenated, equal, negated, unequal
+from quorate.system.connectives import And, If, Not, Or, concatenated, equal, unequal
 from quorate.system.terms import TermNode, constants, functions, symbols
 
 X, Y = z3.BitVecs("x y", 4)
@@ -49,21 +49,23 @@ def test_a_node_outlives_the_term_that_it_was_read_from(monkeypatch):
 def test_a_term_may_be_deeper_than_python_can_recurse():
     formula = P
     for _ in range(5_000):
-        formula = negated(formula)
+        formula = Not(formula)
     assert constants(formula) == {"p"}
 
 
 @pytest.mark.parametrize(
     ("made", "by_z3"),
     [
-        (all_of([P, Q]), z3.And(P, Q)),
-        (all_of([]), z3.And()),
-        (any_of([P, Q]), z3.Or(P, Q)),
-        (negated(P), z3.Not(P)),
+        (And(P, Q), z3.And(P, Q)),
+        (And(), z3.And()),
+        (Or(P, Q), z3.Or(P, Q)),
+        (Not(P), z3.Not(P)),
+        (And(True, Or(P, Not(False))), z3.And(True, z3.Or(P, z3.Not(False)))),
+        (If(P, 1, Y), z3.If(P, 1, Y)),
         (equal(X, Y), X == Y),
         (unequal(X, Y), X != Y),
-        (choice(P, z3.BitVecVal(1, 4), Y), z3.If(P, 1, Y)),
-        (choice(P, SIZE(X), SIZE(Y)), z3.If(P, SIZE(X), SIZE(Y))),
+        (If(P, z3.BitVecVal(1, 4), Y), z3.If(P, 1, Y)),
+        (If(P, SIZE(X), SIZE(Y)), z3.If(P, SIZE(X), SIZE(Y))),
         (concatenated(X, Y), z3.Concat(X, Y)),
     ],
     ids=str,

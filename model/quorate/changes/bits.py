@@ -21,7 +21,7 @@ from typing import Any
 
 import z3
 
-from quorate.system.connectives import choice, equal
+from quorate.system.connectives import If, equal
 from quorate.system.definitions import Definition
 from quorate.system.replacing import replaced
 from quorate.system.terms import TermNode, identity
@@ -117,7 +117,7 @@ class Translation:
             case z3.Z3_OP_ITE:
                 parts = [self._formula(children[0])]
                 parts += [self._number(branch, width) for branch in children[1:]]
-                return InBits(choice(*(part.formula for part in parts)), together(parts))
+                return InBits(If(*(part.formula for part in parts)), together(parts))
             case z3.Z3_OP_UNINTERPRETED if children:
                 (argument,) = children
                 if argument.head.is_integer:
@@ -136,7 +136,7 @@ class Translation:
                 condition, *branches = argument.children
                 values = [self._value(function, branch) for branch in branches]
                 parts = [self._formula(condition), *values]
-                known = InBits(choice(*(part.formula for part in parts)), together(parts))
+                known = InBits(If(*(part.formula for part in parts)), together(parts))
             else:
                 said = self._formula(argument)
                 # A number, not a name, because even a "fresh" constant of z3 could occur in a

@@ -9,7 +9,7 @@ import z3
 
 from quorate.changes.change import Change
 from quorate.system import Action, Always, Formula, Lemma, Step, System, Trace, Value
-from quorate.system.connectives import all_of
+from quorate.system.connectives import And
 from quorate.system.interpreter import Interpreter
 from quorate.system.terms import constants
 from quorate.system.variables import concrete
@@ -85,7 +85,7 @@ def _first(system: System, seen: Mapping[str, Value]) -> dict[str, Value]:
     agrees = [v.term == v.sort.literal(seen[v.name]) for v in system.variables if v.name in seen]
     # In a context of its own, what the solver chooses does not depend on earlier questions.
     solver = z3.SimpleSolver(z3.Context())
-    solver.add(all_of((*system.full_initial, *agrees)).translate(solver.ctx))
+    solver.add(And(*system.full_initial, *agrees).translate(solver.ctx))
     if solver.check() != z3.sat:
         raise TypeError("the initial formulas leave no state")
     model = solver.model().translate(z3.main_ctx())

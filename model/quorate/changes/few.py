@@ -28,7 +28,7 @@ from operator import and_, or_
 import z3
 
 from quorate.changes.uniform import uniform, whole
-from quorate.system.connectives import all_of, choice, negated
+from quorate.system.connectives import And, If, Not, Or
 from quorate.system.replacing import replaced
 from quorate.system.terms import TermNode, constants
 from quorate.system.variables import Formula, Term
@@ -122,22 +122,22 @@ class AmongFew:
         """The sets differ in a special member, or in the one at this place, which may not be
         selected for anything else."""
         apart = one ^ other
-        return z3.Or(self._among_special(apart) != 0, _has(apart, place))
+        return Or(self._among_special(apart) != 0, _has(apart, place))
 
     def _of_truths(self, formulas: Sequence[Formula]) -> Sequence[Formula]:
         """The formulas with a Boolean instead of everything that they say about sets."""
-        pairs = [(node.term, negated(differ)) for node, differ in self._differ.items()]
-        return list(replaced(all_of(formulas), pairs).children())
+        pairs = [(node.term, Not(differ)) for node, differ in self._differ.items()]
+        return list(replaced(And(*formulas), pairs).children())
 
     def _compared(self) -> Iterator[Formula]:
         """Two sets are equal, or differ in the selected member. Only the cases that matter are
         stated."""
         for node in self._found.same:
             one, other = map(self._set, node.children)
-            yield z3.Or(self._differ[node], one == other)
+            yield Or(self._differ[node], one == other)
         for place, node in enumerate(self._found.apart, self._special):
             one, other = map(self._set, node.children)
-            yield z3.Or(negated(self._differ[node]), self.differ(one, other, place))
+            yield Or(Not(self._differ[node]), self.differ(one, other, place))
 
     def _special_members(self) -> Iterator[Formula]:
         """The lowest member of a set is in it, at its own place. It is also at another special
@@ -146,9 +146,9 @@ class AmongFew:
         sets = [*map(self._among_special, self._constants), *self._lowest.values()]
         for place, (lowest, members) in enumerate(zip(self._lowest.values(), wholes, strict=True)):
             yield lowest & ~self._among_special(members) == 0
-            yield z3.Or(members == 0, _has(lowest, place))
+            yield Or(members == 0, _has(lowest, place))
             for some in sets:
-                yield lowest & choice(_has(some, place), ~some, some) == 0
+                yield lowest & If(_has(some, place), ~some, some) == 0
 
     def _set(self, node: TermNode) -> Term:
         if node not in self._said:
@@ -169,7 +169,7 @@ class AmongFew:
                 return reduce(or_, map(self._set, children))
             case z3.Z3_OP_ITE:
                 condition, *branches = children
-                return choice(self._conditions[condition], *map(self._set, branches))
+                return If(self._conditions[condition], *map(self._set, branches))
             case z3.Z3_OP_BNUM if node.number in (0, (1 << self._found.width) - 1):
                 return z3.BitVecVal(-(node.number & 1), self._size, self._context)
             case z3.Z3_OP_UNINTERPRETED if not children:

@@ -29,6 +29,7 @@ from quorate.system import (
     Trace,
     Variable,
 )
+from quorate.system.connectives import And, Not, Or
 from quorate.system.steps import possible
 from quorate.values import dataclass
 
@@ -74,9 +75,7 @@ class _Lassos:
     @cached_property
     def none(self) -> Always:
         back = [variable.term == copy.term for variable, copy in self._copies]
-        return Always(
-            self.claim.name, z3.Not(z3.And(self._in(_LOOP), _SEEN.term, self._open, *back))
-        )
+        return Always(self.claim.name, Not(And(self._in(_LOOP), _SEEN.term, self._open, *back)))
 
     @cached_property
     def system(self) -> System:
@@ -91,7 +90,7 @@ class _Lassos:
             initial=(
                 *self.whole.initial,
                 self._in(_BEFORE),
-                z3.Not(_SEEN.term),
+                Not(_SEEN.term),
                 *(copy.term == variable.term for variable, copy in self._copies),
             ),
             actions=(*self._marking(), *map(self._extended, self.whole.actions)),
@@ -119,7 +118,7 @@ class _Lassos:
         if isinstance(claim, LeadsTo):
             if action.name not in claim.calm:
                 return replace(action, guard=(*action.guard, self._in(_BEFORE)))
-            guard = (z3.Or(self._in(_BEFORE), self._open),)
+            guard = (Or(self._in(_BEFORE), self._open),)
             counts = action.name in claim.fair
         else:
             if action.name not in claim.allowed:
@@ -127,14 +126,14 @@ class _Lassos:
             guard, counts = (z3.BoolVal(True),), action.name in claim.counted
         if counts:
             seen = z3.BoolVal(True)
-        in_loop = z3.And(self._in(_LOOP), seen)
-        updates = {**action.updates, _SEEN.name: z3.Or(_SEEN.term, in_loop)}
+        in_loop = And(self._in(_LOOP), seen)
+        updates = {**action.updates, _SEEN.name: Or(_SEEN.term, in_loop)}
         return replace(action, guard=(*action.guard, *guard), updates=updates)
 
     @cached_property
     def _open(self) -> Formula:
         """The goal is not reached."""
-        return z3.Not(self.claim.goal) if isinstance(self.claim, LeadsTo) else z3.BoolVal(True)
+        return Not(self.claim.goal) if isinstance(self.claim, LeadsTo) else z3.BoolVal(True)
 
     @cached_property
     def _ignores_nothing(self) -> Formula:
@@ -142,7 +141,7 @@ class _Lassos:
         if isinstance(self.claim, Ceases):
             return z3.BoolVal(False)
         fair = [possible(self.whole.action[name]) for name in self.claim.fair]
-        return z3.Not(z3.Or(*fair)) if fair else z3.BoolVal(True)
+        return Not(Or(*fair)) if fair else z3.BoolVal(True)
 
     def _mode(self, mode: int) -> Term:
         return _MODE.sort.literal(mode)

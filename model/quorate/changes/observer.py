@@ -23,6 +23,7 @@ from quorate.system import (
     Trace,
     Variable,
 )
+from quorate.system.connectives import Not
 from quorate.system.steps import of_step
 
 
@@ -34,12 +35,12 @@ def observed(system: System, claim: EachStep) -> Change:
         replace(
             system,
             variables=(*system.variables, broken),
-            initial=(*system.initial, z3.Not(broken.term)),
+            initial=(*system.initial, Not(broken.term)),
             actions=tuple(
                 _watched(system, action, claim.formulas, broken) for action in system.actions
             ),
         ),
-        Always(claim.name, z3.Not(broken.term)),
+        Always(claim.name, Not(broken.term)),
         run=partial(_unobserved, system),
         invariant=partial(_unbroken, broken),
     )
@@ -63,7 +64,7 @@ def _watched(
     if action.name not in formulas:
         return action
     kept = of_step(system, action, formulas[action.name])
-    return replace(action, updates={**action.updates, broken.name: z3.Not(kept)})
+    return replace(action, updates={**action.updates, broken.name: Not(kept)})
 
 
 def _unobserved(system: System, trace: Trace) -> Trace:
@@ -81,5 +82,5 @@ def _unbroken(broken: Variable, invariant: tuple[Lemma, ...]) -> tuple[Lemma, ..
     return tuple(
         replace(lemma, formula=z3.substitute(lemma.formula, (broken.term, false)))
         for lemma in invariant
-        if not lemma.formula.eq(z3.Not(broken.term))
+        if not lemma.formula.eq(Not(broken.term))
     )

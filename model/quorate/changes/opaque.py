@@ -10,7 +10,7 @@ from itertools import count
 
 import z3
 
-from quorate.system.connectives import all_of
+from quorate.system.connectives import And
 from quorate.system.replacing import replaced
 from quorate.system.terms import TermNode, constants
 from quorate.system.variables import Formula
@@ -33,4 +33,4 @@ def opaque(*formulas: Formula) -> tuple[Formula, ...]:
     taken = constants(*formulas)
     names = (name for name in (f"number {place}" for place in count(1)) if name not in taken)
     pairs = ((choice.term, z3.Int(name)) for choice, name in zip(choices, names, strict=False))
-    return tuple(replaced(all_of(formulas), pairs).children())
+    return tuple(replaced(And(*formulas), pairs).children())

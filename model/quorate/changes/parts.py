@@ -9,7 +9,7 @@ from collections.abc import Sequence
 import z3
 
 from quorate.system import Formula
-from quorate.system.connectives import all_of
+from quorate.system.connectives import And
 from quorate.system.terms import TermNode
 
 
@@ -25,4 +25,4 @@ def in_parts(formula: Formula, most: int) -> Sequence[Formula]:
     if len(said) <= most:
         return [formula]
     parts = [one.term for one in said]
-    return [all_of(parts[first : first + most]) for first in range(0, len(parts), most)]
+    return [And(*parts[first : first + most]) for first in range(0, len(parts), most)]

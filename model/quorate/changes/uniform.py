@@ -11,6 +11,7 @@ from itertools import count
 
 import z3
 
+from quorate.system.connectives import And
 from quorate.system.replacing import replaced
 from quorate.system.terms import TermNode, constants
 from quorate.system.variables import Formula, Term
@@ -28,7 +29,7 @@ def uniform(
     members = z3.BitVecSort(width, context)
     counted = z3.Function("counted", z3.IntSort(context), members, z3.BoolSort(context))
     pairs = list(_left_open(width, [*formulas, *sets]))
-    said = z3.And(*formulas, *(counted(place, term) for place, term in enumerate(sets)))
+    said = And(*formulas, *(counted(place, term) for place, term in enumerate(sets)))
     # A replaced part may contain other parts, which are replaced in the next round.
     while not (less := replaced(said, pairs)).eq(said):
         said = less

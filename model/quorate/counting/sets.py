@@ -12,7 +12,7 @@ from typing import TypeAlias
 import z3
 
 from quorate.system import Formula, Term
-from quorate.system.connectives import any_of, choice, equal, unequal
+from quorate.system.connectives import If, Or, equal, unequal
 from quorate.system.terms import TermNode
 from quorate.values import dataclass
 
@@ -43,11 +43,11 @@ class NodeSets:
         """One of the named nodes is in `members`. A solver reads only their bits, whereas it reads
         all of a comparison with a set."""
         found = [has(members, self.names.index(name)) for name in chosen]
-        return any_of(found) if found else z3.BoolVal(False)
+        return Or(*found) if found else z3.BoolVal(False)
 
     def where(self, condition: Formula, members: Members) -> Members:
         """`members` if the condition holds, else the empty set."""
-        return choice(condition, members, self.nothing)
+        return If(condition, members, self.nothing)
 
     def picked(self, node: Members, per_node: Sequence[Members]) -> Members:
         """The union of those sets in `per_node` that belong to a node in `node`."""

@@ -23,13 +23,13 @@ from quorate.system import (
     Theorem,
     Variable,
 )
-from quorate.system.connectives import choice
+from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 
 
 def number(formula: Formula) -> Term:
     """1 if the formula holds, else 0."""
-    return choice(formula, _numeral(1), _numeral(0))
+    return If(formula, _numeral(1), _numeral(0))
 
 
 @lru_cache(maxsize=256)
@@ -75,56 +75,56 @@ def _theorem_of_booleans(
 @_theorem_of_booleans("a number is 0 or 1", "a")
 def between(a: Formula) -> Formula:
     """A Boolean counts as 0 to 1."""
-    return z3.And(number(a) >= 0, number(a) <= 1)
+    return And(number(a) >= 0, number(a) <= 1)
 
 
 @_theorem_of_booleans("of two that exclude each other one counts", "a", "b")
 def not_both(a: Formula, b: Formula) -> Formula:
     """Unless both hold, they count as at most 1."""
-    return z3.Or(z3.And(a, b), number(a) + number(b) <= 1)
+    return Or(And(a, b), number(a) + number(b) <= 1)
 
 
 @_theorem_of_booleans("of two that are not both false one counts", "a", "b")
 def one_of_both(a: Formula, b: Formula) -> Formula:
     """If one of them holds, they count as at least 1."""
-    return z3.Or(z3.Not(z3.Or(a, b)), number(a) + number(b) >= 1)
+    return Or(Not(Or(a, b)), number(a) + number(b) >= 1)
 
 
 @_theorem_of_booleans("what implies counts for no more", "a", "b")
 def implies(a: Formula, b: Formula) -> Formula:
     """If one implies the other, it counts as no more."""
-    return z3.Or(z3.And(a, z3.Not(b)), number(a) <= number(b))
+    return Or(And(a, Not(b)), number(a) <= number(b))
 
 
 @_theorem_of_booleans("what is added counts for at most one more", "a", "b", "either")
 def added(a: Formula, b: Formula, either: Formula) -> Formula:
     """If the third implies that one of the first two holds, it counts as at most 1 more than the
     first. Without the second, it counts as no more than the first."""
-    more = z3.And(
+    more = And(
         number(either) <= number(a) + 1,
-        z3.Or(z3.And(b, z3.Not(a)), number(either) <= number(a)),
+        Or(And(b, Not(a)), number(either) <= number(a)),
     )
-    return z3.Or(z3.And(either, z3.Not(z3.Or(a, b))), more)
+    return Or(And(either, Not(Or(a, b))), more)
 
 
 @_theorem_of_booleans("of two parts of one that exclude each other one counts", "a", "b", "whole")
 def divided(a: Formula, b: Formula, whole: Formula) -> Formula:
     """The first two together count as no more than the third, unless both hold, or one of them
     without the third."""
-    apart = z3.Or(z3.And(a, b), z3.And(z3.Or(a, b), z3.Not(whole)))
-    return z3.Or(apart, number(a) + number(b) <= number(whole))
+    apart = Or(And(a, b), And(Or(a, b), Not(whole)))
+    return Or(apart, number(a) + number(b) <= number(whole))
 
 
 @_theorem_of_booleans("what does not hold counts for nothing", "a")
 def absent(a: Formula) -> Formula:
     """If a Boolean does not hold, it counts as 0."""
-    return z3.Or(a, number(a) == 0)
+    return Or(a, number(a) == 0)
 
 
 @_theorem_of_booleans("what holds counts for one", "a")
 def present(a: Formula) -> Formula:
     """If a Boolean holds, it counts as 1."""
-    return z3.Or(z3.Not(a), number(a) == 1)
+    return Or(Not(a), number(a) == 1)
 
 
 @lru_cache(maxsize=64)
@@ -174,7 +174,7 @@ class Votes:
         return Theorem(
             "votes are between none and all",
             (self._left,),
-            z3.And(self.votes(left) >= 0, self.votes(left) <= sum(self.weights)),
+            And(self.votes(left) >= 0, self.votes(left) <= sum(self.weights)),
             hints=tuple(self._each(between, left)),
         )
 
@@ -286,8 +286,8 @@ class Votes:
             "one node is in one of two disjoint sets",
             (node, left, right),
             z3.Implies(
-                z3.And(at_most_one(node.term), disjoint(left.term, right.term)),
-                z3.Not(z3.And(meets(node.term, left.term), meets(node.term, right.term))),
+                And(at_most_one(node.term), disjoint(left.term, right.term)),
+                Not(And(meets(node.term, left.term), meets(node.term, right.term))),
             ),
         )
 
@@ -328,7 +328,7 @@ class Votes:
         return Theorem(
             "who is not all lacks a node's votes",
             (self._left,),
-            z3.Or(
+            Or(
                 left == ~z3.BitVecVal(0, len(self.names)),
                 self.votes(left) <= sum(self.weights) - min(self.weights),
             ),
@@ -393,7 +393,7 @@ class Votes:
         return Theorem(
             "an odd number is not two",
             (self._left,),
-            z3.Or(max(self.weights) > 1, z3.Not(odd), self.votes(left) != 2),
+            Or(max(self.weights) > 1, Not(odd), self.votes(left) != 2),
         )
 
     @cached_property

@@ -35,6 +35,7 @@ from quorate.system import (
     Unknown,
     Value,
 )
+from quorate.system.connectives import And, Not, Or
 from quorate.system.evaluate import evaluator
 from quorate.system.given import given_values
 from quorate.system.interpreter import Interpreter
@@ -104,7 +105,7 @@ class _Search(Unrolling):
         else:
             answer = self._ask_by_last_action(remaining_seconds)
         if answer == z3.unsat:
-            self.solver.add(z3.Not(self._asked))
+            self.solver.add(Not(self._asked))
             self._held_to = self.depth
         return answer
 
@@ -241,7 +242,7 @@ class _Search(Unrolling):
         orders = self._numbers_of(ActionKind.OPERATOR)
         for depth in reversed(range(self.depth)):
             chosen = self._chosen_at(depth)
-            other = z3.And(*(chosen != number for number in orders))
+            other = And(*(chosen != number for number in orders))
             if int(value(model, chosen)) in orders:
                 if self._check([*fixed, other], remaining_seconds) != z3.sat:
                     continue
@@ -253,13 +254,13 @@ class _Search(Unrolling):
         """A model with as few faults as possible; this limit is added to `fixed`."""
         faults = self._numbers_of(ActionKind.FAULT)
         steps = [self._chosen_at(depth) for depth in range(self.depth)]
-        fails = [z3.Or(*(chosen == number for number in faults)) for chosen in steps]
+        fails = [Or(*(chosen == number for number in faults)) for chosen in steps]
         while count := sum(int(value(model, chosen)) in faults for chosen in steps):
             if self._check([*fixed, z3.AtMost(*fails, count - 1)], remaining_seconds) != z3.sat:
                 fixed.append(z3.AtMost(*fails, count))
                 return model
             model = self.solver.model()
-        fixed += [z3.Not(failed) for failed in fails]
+        fixed += [Not(failed) for failed in fails]
         return model
 
     def _plain_sets(self, model: Any, fixed: list[Formula], remaining_seconds: Remaining) -> Any:
@@ -326,7 +327,7 @@ class _Search(Unrolling):
 def _begins_with(term: Term, number: int, lowest: int) -> Formula:
     """From the `lowest` one upwards, the bits of `term` are those of `number`."""
     if z3.is_bool(term):
-        return term if number else z3.Not(term)
+        return term if number else Not(term)
     return z3.Extract(width(term) - 1, lowest, term) == number >> lowest
 
 
@@ -338,8 +339,8 @@ def _plain(members: Term) -> Sequence[Formula]:
     some, below = members != 0, members - 1
     return (
         members == 1,
-        z3.And(some, members & below == 0),
-        z3.And(some, ((members | below) + 1) & members == 0),
+        And(some, members & below == 0),
+        And(some, ((members | below) + 1) & members == 0),
     )
 
 

@@ -10,6 +10,7 @@ from collections.abc import Collection, Sequence
 import z3
 
 from quorate.system import Formula, Value, Variable
+from quorate.system.connectives import And, Or
 
 
 def diagram(variables: Sequence[Variable], states: Collection[tuple[Value, ...]]) -> Formula:
@@ -37,10 +38,10 @@ def _followed(
         alike: dict[frozenset[tuple[Value, ...]], list[Value]] = {}
         for value, left in following.items():
             alike.setdefault(frozenset(left), []).append(value)
-        known[rows] = z3.Or(
+        known[rows] = Or(
             *(
-                z3.And(
-                    z3.Or(*(first.term == first.sort.literal(value) for value in values)),
+                And(
+                    Or(*(first.term == first.sort.literal(value) for value in values)),
                     _followed(others, left, known),
                 )
                 for left, values in alike.items()

@@ -10,7 +10,7 @@ from functools import cached_property
 
 from quorate.changes.bits import Application, InBits, Translation, together
 from quorate.system import Definition, Formula, Term
-from quorate.system.connectives import all_of
+from quorate.system.connectives import And
 from quorate.system.replacing import replaced
 from quorate.values import dataclass
 
@@ -24,7 +24,7 @@ class Numbers:
     def all_of(self, formulas: Iterable[Formula]) -> InBits:
         """The conjunction of the translated formulas, without what defines the numbers in it."""
         said = [self._translation.formula(formula) for formula in formulas]
-        return InBits(all_of(one.formula for one in said), together(said))
+        return InBits(And(*(one.formula for one in said)), together(said))
 
     def applications(self, terms: Iterable[Term]) -> Sequence[Application]:
         """The applications whose values occur in formulas, or in terms that are not numbers."""

@@ -18,7 +18,7 @@ import z3
 from quorate.changes.parts import in_parts
 from quorate.engines.contract import Remaining
 from quorate.system import Action, Always, Formula, Lemma, Proved, System, Unknown, expanded
-from quorate.system.connectives import all_of, negated
+from quorate.system.connectives import And, Not
 from quorate.system.steps import after
 from quorate.values import dataclass
 
@@ -106,14 +106,14 @@ def _implied(
     """For each stage, whether the lemmas so far imply the property, with defined functions left
     uninterpreted."""
     solver, left = _solver(remaining_seconds()), in_parts(claim.formula, _AT_ONCE)
-    solver.add(all_of(instance.formula for instance in claim.instances))
+    solver.add(And(*(instance.formula for instance in claim.instances)))
 
     def follows(part: Formula) -> bool:
         _limit(solver, remaining_seconds())
-        return _contradicts(solver, negated(part))
+        return _contradicts(solver, Not(part))
 
     for lemmas in stages:
-        solver.add(all_of(lemma.formula for lemma in lemmas))
+        solver.add(And(*(lemma.formula for lemma in lemmas)))
         left = list(dropwhile(follows, left))
         yield not left
 
@@ -122,14 +122,14 @@ def _initially(
     system: System, offered: Sequence[Lemma], remaining_seconds: Remaining
 ) -> list[Lemma]:
     solver = _solver(remaining_seconds())
-    solver.add(all_of(expanded(system.definitions, part) for part in system.full_initial))
+    solver.add(And(*(expanded(system.definitions, part) for part in system.full_initial)))
     formulas = [expanded(system.definitions, lemma.formula) for lemma in offered]
-    if _contradicts(solver, negated(all_of(formulas))):
+    if _contradicts(solver, Not(And(*formulas))):
         return list(offered)
     return [
         lemma
         for lemma, formula in zip(offered, formulas, strict=True)
-        if _contradicts(solver, negated(formula))
+        if _contradicts(solver, Not(formula))
     ]
 
 
@@ -161,14 +161,14 @@ class _Step:
             *(self.action.reads_after(lemma.reads) for lemma in candidates),
         )
         solver = _solver(remaining_seconds())
-        solver.add(all_of(before))
-        solver.add(all_of(self._meant(stage, part) for part in self.action.guard_about(known)))
+        solver.add(And(*before))
+        solver.add(And(*(self._meant(stage, part) for part in self.action.guard_about(known))))
         instances = self.action.instances_about(known)
-        solver.add(all_of(self._meant(stage, instance.formula) for instance in instances))
+        solver.add(And(*(self._meant(stage, instance.formula) for instance in instances)))
         lost: list[Lemma] = []
         while left:
             solver.push()
-            solver.add(negated(all_of(left.values())))
+            solver.add(Not(And(*left.values())))
             answer = solver.check()
             broken = _broken(solver, left) if answer == z3.sat else []
             solver.pop()
@@ -176,7 +176,7 @@ class _Step:
                 return lost
             if not broken:
                 broken = [
-                    lemma for lemma, then in left.items() if not _contradicts(solver, negated(then))
+                    lemma for lemma, then in left.items() if not _contradicts(solver, Not(then))
                 ]
                 return [*lost, *broken]
             lost += broken

@@ -21,7 +21,7 @@ from quorate.system import (
     Trace,
     Value,
 )
-from quorate.system.connectives import all_of, any_of, choice, equal, negated
+from quorate.system.connectives import And, If, Not, Or, equal
 from quorate.system.given import given_values
 from quorate.system.replacing import replaced
 from quorate.system.terms import TermNode
@@ -76,17 +76,17 @@ class Unrolling:
         said: list[Formula] = []
         for action in actions:
             taken = chosen == self._number_of[action.name]
-            other = negated(taken)
-            said += [any_of((other, part)) for part in action.full_guard]
+            other = Not(taken)
+            said += [Or(other, part) for part in action.full_guard]
             said += [instance.formula for instance in action.instances]
             for name, term in action.updates.items():
                 takers[name].setdefault(TermNode.of(term), []).append(taken)
         for variable in self.system.variables:
             result = variable.term
             for new, by in takers[variable.name].items():
-                result = choice(any_of(by), new.term, result)
+                result = If(Or(*by), new.term, result)
             said.append(equal(variable.next, result))
-        said.append(z3.Or(*(chosen == self._number_of[action.name] for action in actions)))
+        said.append(Or(*(chosen == self._number_of[action.name] for action in actions)))
         return self._in_bits(said)
 
     @cached_property
@@ -121,7 +121,7 @@ class Unrolling:
     @cached_property
     def _breaks(self) -> InBits:
         said = [instance.formula for instance in self.claim.instances]
-        return self._in_bits([*said, z3.Implies(self._breaking, z3.Not(self.claim.formula))])
+        return self._in_bits([*said, z3.Implies(self._breaking, Not(self.claim.formula))])
 
     def _say(self, said: InBits, depth: int) -> None:
         """Adds what is said, of `depth`. The numbers in it are defined at once in a small system,
@@ -132,7 +132,7 @@ class Unrolling:
             numbered[one] = z3.BitVec(f"{self._number}{len(numbered)}@{depth}", width(one.number))
         self._loose.setdefault(depth, []).extend(() if self.is_small else new)
         defined = map(self._defined, new) if self.is_small else ()
-        self.solver.add(self._at_depth(all_of([said.formula, *defined]), depth))
+        self.solver.add(self._at_depth(And(said.formula, *defined), depth))
 
     def _defined(self, application: Application) -> Formula:
         return equal(application.number, self._numbers.meaning(application))

@@ -25,7 +25,7 @@ from quorate.system import (
     Theorem,
     expanded,
 )
-from quorate.system.connectives import all_of, negated
+from quorate.system.connectives import And, Not
 from quorate.system.steps import after, of_step
 
 
@@ -47,11 +47,11 @@ def stage_obligations(system: System, leaned_on: Sequence[Lemma]) -> Iterator[Ob
     own = tuple(lemma.formula for lemma in leaned_on if lemma.stage == stage)
     reads = _reads(lemma for lemma in leaned_on if lemma.stage == stage)
     definitions = system.definitions
-    whole = all_of(own)
+    whole = And(*own)
     yield Obligation(
         Role.INITIATION,
         f"initiation of stage {stage}",
-        tuple(expanded(definitions, part) for part in (*system.full_initial, negated(whole))),
+        tuple(expanded(definitions, part) for part in (*system.full_initial, Not(whole))),
         written_out=True,
     )
     if any(lemma.written_out for lemma in leaned_on if lemma.stage == stage):
@@ -100,7 +100,7 @@ def claim_obligations(
     """The invariant implies the property."""
     lemmas = tuple(lemma.formula for lemma in invariant)
     if any(lemma.written_out for lemma in invariant):
-        told = (*lemmas, negated(claim.formula))
+        told = (*lemmas, Not(claim.formula))
         meant = tuple(expanded(system.definitions, formula) for formula in told)
         yield Obligation(Role.IMPLICATION, "implication", meant, written_out=True)
         return
@@ -109,7 +109,7 @@ def claim_obligations(
     yield Obligation(
         Role.IMPLICATION,
         "implication",
-        (*lemmas, *instances, negated(claim.formula)),
+        (*lemmas, *instances, Not(claim.formula)),
         theorem_names(claim.instances),
     )
 
@@ -136,7 +136,7 @@ def _each_step_seen_through(
     system: System, action: Action, invariant: Sequence[Lemma], then: Formula
 ) -> Obligation:
     """The same with what defined functions mean."""
-    told = (*(lemma.formula for lemma in invariant), *action.full_guard, negated(then))
+    told = (*(lemma.formula for lemma in invariant), *action.full_guard, Not(then))
     return Obligation(
         Role.EACH_STEP,
         f"each step of {action.name}",
@@ -159,7 +159,7 @@ def kept(  # noqa: PLR0917 - the parts of a step, in their order
     return Obligation(
         role,
         name,
-        (*before, *action.full_guard, *told, negated(then)),
+        (*before, *action.full_guard, *told, Not(then)),
         theorem_names((*instances, *action.instances)),
     )
 
@@ -184,7 +184,7 @@ def theorem_obligations(
 @lru_cache(maxsize=256)
 def _theorem_obligation(definitions: tuple[Definition, ...], theorem: Theorem) -> Obligation:
     """Cached, since all claims about a system use the same theorems."""
-    refuted = negated(expanded(definitions, theorem.statement))
+    refuted = Not(expanded(definitions, theorem.statement))
     return Obligation(
         Role.THEOREM,
         f"theorem: {theorem.name}",
@@ -206,7 +206,7 @@ def _consecution(
     return Obligation(
         Role.CONSECUTION,
         f"consecution of stage {stage} by {action.name}",
-        (*before, *action.guard_about(known), *_formulas(instances), negated(all_of(kept))),
+        (*before, *action.guard_about(known), *_formulas(instances), Not(And(*kept))),
         theorem_names(instances),
     )
 
@@ -226,7 +226,7 @@ def _seen_through(
     """The same with what defined functions mean."""
     before = (lemma.formula for lemma in leaned_on)
     kept = _kept(system, action, leaned_on, stage)
-    told = (*before, *action.full_guard, negated(all_of(kept)))
+    told = (*before, *action.full_guard, Not(And(*kept)))
     return Obligation(
         Role.CONSECUTION,
         f"consecution of stage {stage} by {action.name}",

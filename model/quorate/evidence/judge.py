@@ -21,7 +21,7 @@ from quorate.errors import EvidenceError
 from quorate.evidence.met import Met
 from quorate.evidence.obligation import Obligation, Role
 from quorate.system import Bits, Definition, Formula, Term
-from quorate.system.connectives import all_of, any_of, equal, negated
+from quorate.system.connectives import And, Not, Or, equal
 from quorate.system.terms import TermNode, identity, symbols
 from quorate.values import dataclass
 
@@ -94,7 +94,7 @@ class Judge:
             return
         solver = _finite()
         solver.set("max_conflicts", _EASY)
-        either = any_of(all_of(one.formulas) for one in small)
+        either = Or(*(And(*one.formulas) for one in small))
         if _ask(solver, [either], _SHARE * remaining_seconds()) == z3.unsat:
             for one in small:
                 self.met.add(one, self.definitions)
@@ -208,8 +208,8 @@ class Judge:
             if one.definition is other.definition:
                 pair = one, other
                 if pair not in self._same:
-                    differ = negated(equal(one.argument, other.argument))
-                    self._same[pair] = any_of((differ, equal(one.number, other.number)))
+                    differ = Not(equal(one.argument, other.argument))
+                    self._same[pair] = Or(differ, equal(one.number, other.number))
                 yield self._same[pair]
 
     @cached_property
@@ -250,7 +250,7 @@ def _overlooked(
             place = next(places, None)
             if place is None:
                 return
-            yield z3.Or(few.differ(theirs, members, place), same)
+            yield Or(few.differ(theirs, members, place), same)
 
 
 def _broken_in_part(
@@ -258,10 +258,10 @@ def _broken_in_part(
 ) -> Any:
     """Whether one of the parts of a rule can be false. The solver reads only once what is given."""
     solver = _finite()
-    solver.add(all_of(given))
+    solver.add(And(*given))
     for part in parts:
         solver.push()
-        answer = _ask(solver, [negated(part)], _SHARE * remaining_seconds())
+        answer = _ask(solver, [Not(part)], _SHARE * remaining_seconds())
         if answer != z3.unsat:
             return answer
         solver.pop()
@@ -287,5 +287,5 @@ def _blasted(role: Role) -> Any:
 
 def _ask(solver: Any, formulas: Iterable[Formula], seconds: float) -> Any:
     solver.set("timeout", max(1, int(seconds * 1000)))
-    solver.add(all_of(formulas))
+    solver.add(And(*formulas))
     return solver.check()

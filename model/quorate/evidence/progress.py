@@ -18,7 +18,7 @@ from quorate.errors import EvidenceError
 from quorate.evidence.certificate import kept, theorem_names, theorem_obligations, touches
 from quorate.evidence.obligation import Exemption, Obligation, Role
 from quorate.system import Action, Ceases, Formula, LeadsTo, Lemma, Progress, System, Term
-from quorate.system.connectives import all_of, any_of, equal, negated, unequal
+from quorate.system.connectives import And, Not, Or, equal, unequal
 from quorate.system.steps import after, possible
 from quorate.system.terms import constants
 
@@ -43,17 +43,17 @@ def _leads_to(system: System, claim: LeadsTo, lemmas: tuple[Formula, ...]) -> It
     yield from theorem_obligations(system.definitions, used)
     told = tuple(instance.formula for instance in claim.instances)
     names = theorem_names(claim.instances)
-    waits = (*lemmas, *told, claim.waiting, z3.Not(claim.goal))
+    waits = (*lemmas, *told, claim.waiting, Not(claim.goal))
     yield Obligation(
         Role.PROGRESS,
         "the trigger begins the waiting",
-        (*lemmas, *told, claim.trigger, z3.Not(z3.Or(claim.goal, claim.waiting))),
+        (*lemmas, *told, claim.trigger, Not(Or(claim.goal, claim.waiting))),
         names,
     )
     yield Obligation(
         Role.PROGRESS,
         "some fair step is possible",
-        (*waits, *(z3.Not(possible(system.action[name])) for name in claim.fair)),
+        (*waits, *(Not(possible(system.action[name])) for name in claim.fair)),
         names,
     )
     reads = _measured(claim)
@@ -61,8 +61,8 @@ def _leads_to(system: System, claim: LeadsTo, lemmas: tuple[Formula, ...]) -> It
         if not _must_shrink(claim, action, reads):
             continue
         shrinks = shrinking(system, action, claim.measure, strictly=action.name in claim.fair)
-        goes_on = all_of((after(system, action, claim.waiting), shrinks))
-        not_yet = (*waits, negated(after(system, action, claim.goal)))
+        goes_on = And(after(system, action, claim.waiting), shrinks)
+        not_yet = (*waits, Not(after(system, action, claim.goal)))
         name = f"progress by {action.name}"
         step = kept(Role.PROGRESS, name, action, not_yet, goes_on, claim.instances)
         if z3.is_true(claim.waiting):
@@ -128,6 +128,6 @@ def shrinking(
         then = after(system, action, now)
         if then.eq(now):
             continue
-        less = all_of((then & ~now == 0, unequal(then, now)))
-        result = any_of((less, all_of((equal(then, now), result))))
+        less = And(then & ~now == 0, unequal(then, now))
+        result = Or(less, And(equal(then, now), result))
     return result

@@ -21,6 +21,7 @@ from quorate.system import (
     Trace,
     Value,
 )
+from quorate.system.connectives import Not
 from quorate.system.evaluate import evaluator
 from quorate.system.interpreter import Interpreter
 from quorate.system.variables import Formula, Variable
@@ -51,7 +52,7 @@ class Replayer:
         """Raises `EvidenceError` unless `trace` is a run of `system` that breaks the property."""
         match claim:
             case Always():
-                self.replay(trace, z3.Not(claim.formula))
+                self.replay(trace, Not(claim.formula))
             case EachStep():
                 self._replay_step(trace, claim)
             case LeadsTo() | Ceases():

@@ -1,11 +1,9 @@
 """The same terms as `z3.And`, `z3.If`, `==` and their like make, but faster.
 
-z3's functions also take Python values, and so look up and compare the sort of every argument. These
-take only terms, and leave the sorts to z3's library, which raises `z3.Z3Exception` if they do not
-fit. They are for code that makes formulas by the thousand.
+z3's functions look up and compare the sort of every argument. These leave that to z3's library,
+which raises `z3.Z3Exception` if the sorts do not fit.
 """
 
-from collections.abc import Iterable
 from typing import Any
 
 import z3
@@ -13,15 +11,17 @@ import z3
 from quorate.system.variables import Formula, Term
 
 
-def all_of(formulas: Iterable[Formula]) -> Formula:
-    return _joined(z3.Z3_mk_and, tuple(formulas))
+def And(*formulas: Formula | bool) -> Formula:
+    return _joined(z3.Z3_mk_and, formulas) if _are_terms(formulas) else z3.And(*formulas)
 
 
-def any_of(formulas: Iterable[Formula]) -> Formula:
-    return _joined(z3.Z3_mk_or, tuple(formulas))
+def Or(*formulas: Formula | bool) -> Formula:
+    return _joined(z3.Z3_mk_or, formulas) if _are_terms(formulas) else z3.Or(*formulas)
 
 
-def negated(formula: Formula) -> Formula:
+def Not(formula: Formula | bool) -> Formula:
+    if not isinstance(formula, z3.ExprRef):
+        return z3.Not(formula)
     return z3.BoolRef(z3.Z3_mk_not(formula.ctx.ref(), formula.ast), formula.ctx)
 
 
@@ -33,7 +33,9 @@ def unequal(one: Term, other: Term) -> Formula:
     return _joined(z3.Z3_mk_distinct, (one, other))
 
 
-def choice(condition: Formula, then: Term, otherwise: Term) -> Term:
+def If(condition: Formula, then: Term, otherwise: Term) -> Term:
+    if not _are_terms((condition, then, otherwise)):
+        return z3.If(condition, then, otherwise)
     context = condition.ctx
     made = z3.Z3_mk_ite(context.ref(), condition.ast, then.ast, otherwise.ast)
     if isinstance(then, z3.BitVecRef):
@@ -43,6 +45,11 @@ def choice(condition: Formula, then: Term, otherwise: Term) -> Term:
 
 def concatenated(high: Term, low: Term) -> Term:
     return z3.BitVecRef(z3.Z3_mk_concat(high.ctx.ref(), high.ast, low.ast), high.ctx)
+
+
+def _are_terms(values: tuple[Any, ...]) -> bool:
+    """None is a value of Python, which only z3's own functions convert."""
+    return all(isinstance(value, z3.ExprRef) for value in values)
 
 
 def _joined(join: Any, formulas: tuple[Formula, ...]) -> Formula:

@@ -2,8 +2,7 @@
 
 from collections.abc import Mapping
 
-import z3
-
+from quorate.system.connectives import Not
 from quorate.system.definitions import Instance
 from quorate.system.variables import Formula, Term
 from quorate.values import dataclass
@@ -41,7 +40,7 @@ class Sometimes:
     @property
     def never(self) -> "Always":
         """The opposite: the situation never arises."""
-        return Always(self.name, z3.Not(self.formula))
+        return Always(self.name, Not(self.formula))
 
 
 @dataclass(frozen=True)

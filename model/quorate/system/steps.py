@@ -6,6 +6,7 @@ from itertools import product
 import z3
 
 from quorate.system.actions import Action
+from quorate.system.connectives import And
 from quorate.system.definitions import expanded
 from quorate.system.properties import Always
 from quorate.system.replacing import replaced
@@ -31,7 +32,7 @@ def of_step(system: System, action: Action, formula: Formula) -> Formula:
 def may_take(action: Action, choices: Mapping[str, Term]) -> Formula:
     """`action` is possible with these choices, one for each of its inputs."""
     pairs = [(variable.term, choices[variable.name]) for variable in action.inputs]
-    return replaced(z3.And(*action.full_guard), pairs)
+    return replaced(And(*action.full_guard), pairs)
 
 
 def possible(action: Action) -> Formula:
@@ -51,7 +52,7 @@ def possible_whenever(name: str, system: System, conditions: Mapping[str, Formul
     """
     parts = []
     for action in (system.action[one] for one in conditions):
-        allowed = z3.Implies(conditions[action.name], z3.And(*action.full_guard))
+        allowed = z3.Implies(conditions[action.name], And(*action.full_guard))
         choices = ([(v.term, v.sort.literal(x)) for x in v.sort.values()] for v in action.inputs)
         parts += [replaced(allowed, chosen) for chosen in product(*choices)]
-    return Always(name, expanded(system.definitions, z3.And(*parts)))
+    return Always(name, expanded(system.definitions, And(*parts)))

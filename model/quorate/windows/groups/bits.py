@@ -7,13 +7,13 @@ import z3
 from quorate.counting.marks import one_mark_more
 from quorate.counting.sets import Members, has
 from quorate.system import Formula, Term
-from quorate.system.connectives import choice, concatenated
+from quorate.system.connectives import If, concatenated
 
 
 def gathered(conditions: Sequence[Formula]) -> Members:
     """The set whose members are those of the conditions that hold, the first being the lowest."""
     inside, outside = z3.BitVecVal(1, 1), z3.BitVecVal(0, 1)
-    return joined([choice(holds, inside, outside) for holds in conditions])
+    return joined([If(holds, inside, outside) for holds in conditions])
 
 
 def bit(members: Members, place: int) -> Term:
@@ -25,7 +25,7 @@ def in_marks(members: Members) -> Term:
     """How many members a set has, as a counter in marks that has room for all."""
     marks = z3.BitVecVal(0, members.size())
     for place in range(members.size()):
-        marks = z3.If(has(members, place), one_mark_more(marks), marks)
+        marks = If(has(members, place), one_mark_more(marks), marks)
     return marks
 
 

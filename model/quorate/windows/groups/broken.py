@@ -11,6 +11,7 @@ from quorate.changes.rewriting import Rule, instead, with_updates, without, with
 from quorate.cluster import Dependency, Group
 from quorate.counting.sets import Members, disjoint, empty, meets, subset
 from quorate.system import System, Variable
+from quorate.system.connectives import If
 from quorate.values import dataclass
 from quorate.windows.groups.configured_group import as_configured
 from quorate.windows.groups.deviations import Deviation
@@ -295,7 +296,7 @@ def _last_of(group: GroupState, nodes: Members) -> Members:
     found = group.nodes.nothing
     for name in group.node_list.listed:
         here = group.nodes.of([name])
-        found = z3.If(meets(nodes, here), here, found)
+        found = If(meets(nodes, here), here, found)
     return found
 
 

@@ -10,6 +10,7 @@ import z3
 from quorate.cluster import Cluster, Dependency, Group, Resource, ResourceKind
 from quorate.counting.sets import Members, NodeSets, has, meets
 from quorate.system import Formula, Single, Variable
+from quorate.system.connectives import And, Or
 from quorate.values import dataclass
 from quorate.windows.groups.assumptions import Assumptions
 from quorate.windows.groups.bits import gathered
@@ -228,7 +229,7 @@ class ConfiguredGroup:
             self.sets.has_any(online, (name for name in clause if name != without))
             for clause in self.needs[place].clauses
         ]
-        return z3.And(*clauses) if clauses else z3.BoolVal(True)
+        return And(*clauses) if clauses else z3.BoolVal(True)
 
     def supported(self, online: Members) -> Members:
         """The resources whose dependencies are satisfied by `online`."""
@@ -239,8 +240,8 @@ class ConfiguredGroup:
         found: list[Formula] = []
         for place, resource in enumerate(self.resources):
             clauses = [
-                z3.Or(*(found[self.names.index(name)] for name in clause))
+                Or(*(found[self.names.index(name)] for name in clause))
                 for clause in resource.depends_on.clauses
             ]
-            found.append(z3.And(has(fine, place), *clauses))
+            found.append(And(has(fine, place), *clauses))
         return gathered(found)

@@ -3,12 +3,11 @@
 from collections.abc import Sequence
 from typing import Literal, TypeAlias, assert_never
 
-import z3
-
 from quorate.changes.rewriting import Rule, instead, with_updates
 from quorate.counting.marks import one_mark_more
 from quorate.counting.sets import has
 from quorate.system import System, Term
+from quorate.system.connectives import Not
 from quorate.windows.groups.deviations import Deviation
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.placed_group import PlacedGroup
@@ -86,7 +85,7 @@ def _one_failover_fewer(system: System, group: GroupState) -> System:
     if not group.threshold:
         raise ValueError("the group does not fail over")
     marks = one_mark_more(group.failovers_variable.term)
-    fewer = z3.Not(has(marks, group.threshold - 1))
+    fewer = Not(has(marks, group.threshold - 1))
     return instead(
         system, (group.may_fail_over, fewer), verbs=[Verb.BEGIN_FAILOVER], about=group.key
     )

@@ -7,6 +7,7 @@ import z3
 
 from quorate.cluster import HOURS, Window
 from quorate.system import Formula, Term
+from quorate.system.connectives import And, If
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.rules.clients import answering_addresses, answers
 from quorate.windows.groups.rules.group_state import GroupState
@@ -33,14 +34,14 @@ def moves_left(placed: PlacedGroup) -> Iterator[Term]:
 def _on_owner(group: GroupState) -> Iterator[Term]:
     """What is still to do on the owner."""
     yield from (variable.term for variable in reversed(group.failures_variables))
-    wanted = z3.If(group.is_in(Phase.MOVING), group.sets.nothing, group.desired)
+    wanted = If(group.is_in(Phase.MOVING), group.sets.nothing, group.desired)
     up = group.starting | group.online
     yield (wanted & ~up) | (~wanted & group.starting)
     yield (wanted & ~group.online) | (~wanted & up)
     yield (~wanted & group.active) | (wanted & group.stopping)
     if group.asked is not None:
         wrong = group.asked.term != answering_addresses(group)
-        yield _set(z3.And(answers(group), wrong))
+        yield _set(And(answers(group), wrong))
 
 
 def until_open(window: Window, hour: Term) -> Term:
@@ -48,7 +49,7 @@ def until_open(window: Window, hour: Term) -> Term:
     marks = z3.BitVecVal(0, HOURS)
     for now in range(HOURS):
         left = next(d for d in range(HOURS) if window.open_at((now + d) % HOURS))
-        marks = z3.If(hour == now, z3.BitVecVal((1 << left) - 1, HOURS), marks)
+        marks = If(hour == now, z3.BitVecVal((1 << left) - 1, HOURS), marks)
     return marks
 
 

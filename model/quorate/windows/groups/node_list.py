@@ -3,9 +3,8 @@
 from collections.abc import Sequence
 from functools import cached_property
 
-import z3
-
 from quorate.counting.sets import Members, lowest, some
+from quorate.system.connectives import If
 from quorate.values import dataclass
 from quorate.windows.groups.bits import bit, joined
 
@@ -38,7 +37,7 @@ class NodeList:
         """The first of `nodes` after `owner`, from the top again after the end of the list."""
         listed, here = self.in_order(nodes), self.in_order(owner)
         later = listed & ~(here | (here - 1))
-        return self._back(z3.If(some(later), lowest(later), lowest(listed)))
+        return self._back(If(some(later), lowest(later), lowest(listed)))
 
     def before(self, owner: Members, nodes: Members) -> Members:
         """Those of `nodes` that come before `owner`."""

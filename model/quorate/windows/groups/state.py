@@ -7,11 +7,10 @@ model proves that there is only one, and determines how it may change (docs/grou
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-import z3
-
 from quorate.cluster import Cluster, Group
 from quorate.counting.sets import Members, NodeSets, meets
 from quorate.system import Bits, Formula, Instance, Single, Variable
+from quorate.system.connectives import And
 from quorate.values import dataclass
 from quorate.windows.groups.assumptions import Assumptions
 from quorate.windows.groups.configured_group import Needs, as_configured
@@ -170,7 +169,7 @@ class GroupsState:
         if self.cluster.votes_change:
             return nodes != 0
         reached = self._reaches_witness(nodes, others_cut_off=others_cut_off)
-        return z3.And(nodes != 0, self.quorum.majority(nodes, reached))
+        return And(nodes != 0, self.quorum.majority(nodes, reached))
 
     def _reaches_witness(self, nodes: Members, *, others_cut_off: bool) -> Formula:
         """Whether `nodes` reach the witness. A share on a node may count without that node as a
@@ -185,7 +184,7 @@ class GroupsState:
         crashed = isinstance(self.assumptions.incident, Crashes)
         if not crashed and not (others_cut_off and len(self.cluster.nodes) == PAIR):
             return reached
-        return z3.And(reached, meets(nodes, self.sets.of([witness.on_node])))
+        return And(reached, meets(nodes, self.sets.of([witness.on_node])))
 
     @property
     def may_belong(self) -> Members:

@@ -2,11 +2,10 @@
 
 from functools import cached_property
 
-import z3
-
 from quorate.cluster import HOURS, Window
 from quorate.counting.sets import has
 from quorate.system import Bits, Enumeration, Formula, Single, Variable
+from quorate.system.connectives import Or
 from quorate.values import dataclass
 
 
@@ -39,4 +38,4 @@ class Hour:
         return Variable("hour", Enumeration(tuple(str(hour) for hour in range(HOURS))))
 
     def within(self, window: Window) -> Formula:
-        return z3.Or(*(self.variable.term == hour for hour in window.hours))
+        return Or(*(self.variable.term == hour for hour in window.hours))

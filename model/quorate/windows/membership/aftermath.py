@@ -13,10 +13,9 @@ from dataclasses import field
 from functools import cached_property
 from typing import TypeAlias
 
-import z3
-
 from quorate.cluster import Cluster, Exposure
 from quorate.system import State, Step, System, Trace, Value, action_name, actions_of
+from quorate.system.connectives import And
 from quorate.system.evaluate import evaluator
 from quorate.system.given import given_values
 from quorate.system.interpreter import Interpreter
@@ -287,7 +286,7 @@ class Aftermath:
 
     @cached_property
     def _has_settled(self) -> Callable[[State], tuple[Value, ...]]:
-        return evaluator([z3.And(*settled(self.model.state))], self._system.definitions)
+        return evaluator([And(*settled(self.model.state))], self._system.definitions)
 
     def _first_states(self) -> Iterator[State]:
         """The initial states: one for each holder of the witness and each way to break a tie of

@@ -9,6 +9,7 @@ import z3
 from quorate.changes.rewriting import instead, without, without_updates
 from quorate.counting.sets import Members, empty, meets, some
 from quorate.system import Formula, System
+from quorate.system.connectives import And, Not
 from quorate.values import dataclass
 from quorate.windows.membership.deviations import Deviation
 from quorate.windows.membership.model import Membership
@@ -98,14 +99,14 @@ def _rewritten(model: Membership, rewrite: Callable[[Membership, System], System
 @dataclass(frozen=True, eq=False)
 class HalfIsEnough(Quorum):
     def enough(self, members: Members, holds: Formula) -> Formula:
-        return z3.And(some(members), 2 * self.tally(members, holds) >= self.total)
+        return And(some(members), 2 * self.tally(members, holds) >= self.total)
 
 
 @dataclass(frozen=True, eq=False)
 class VotesOfTheLiving(Quorum):
     def enough(self, members: Members, holds: Formula) -> Formula:
         there = self.votes.votes(self.voting(members)) + self.cluster.votes.witness
-        return z3.And(some(members), 2 * self.tally(members, holds) > there)
+        return And(some(members), 2 * self.tally(members, holds) > there)
 
 
 @dataclass(frozen=True, eq=False)
@@ -133,7 +134,7 @@ def _witness_counts_twice(model: Membership, system: System) -> System:
     quorum, state = model.quorum, model.state
 
     def sees(world: World, members: Members) -> Formula:
-        return z3.And(world.witness_up, meets(members, world.paths))
+        return And(world.witness_up, meets(members, world.paths))
 
     def stays(regroup: Regroup, part: Part) -> Formula:
         return quorum.may_stay(part.members, sees(regroup.world, part.members))
@@ -152,7 +153,7 @@ def _counts_neighbours(model: Membership, system: System) -> System:
     cut = link_failure(model.state, model.quorum).regroup
     dropped, _ = cut.parts
     neighbours = cut.island & ~model.state.peer.term
-    counted = z3.And(some(dropped.members), model.quorum.majority(neighbours, dropped.holds))
+    counted = And(some(dropped.members), model.quorum.majority(neighbours, dropped.holds))
     return instead(system, (dropped.quorate, counted), verbs=[Verb.LINK_FAILURE])
 
 
@@ -160,8 +161,8 @@ def _stops_on_any_loss(model: Membership, system: System) -> System:
     """Only an island without any loss continues, which also still has the witness."""
 
     def stays(regroup: Regroup, part: Part) -> Formula:
-        lost = z3.And(meets(regroup.state.holder, regroup.island), empty(regroup.winner))
-        return z3.And(part.quorate, part.members == regroup.island, z3.Not(lost))
+        lost = And(meets(regroup.state.holder, regroup.island), empty(regroup.winner))
+        return And(part.quorate, part.members == regroup.island, Not(lost))
 
     return _regrouping(model, system, stays)
 

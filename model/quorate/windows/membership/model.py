@@ -5,13 +5,12 @@ from dataclasses import field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, assert_never
 
-import z3
-
 from quorate.changes.rewriting import as_it_is
 from quorate.cluster import Cluster
 from quorate.counting.sets import empty, one, subset
 from quorate.inquiry.seam import Frame
 from quorate.system import Action, Definition, Formula, System, Trace
+from quorate.system.connectives import Not
 from quorate.values import dataclass
 from quorate.windows.membership.assumptions import UNLIMITED, Assumptions, in_words
 from quorate.windows.membership.changing import Changing, Earlier, Ranks
@@ -151,11 +150,11 @@ class Membership:
         voters = state.sets.of(name for name in configured if configured[name])
         yield earlier.ballot.voters.term == voters
         if earlier.ballot.witness is not None:
-            yield z3.Not(earlier.ballot.witness.term)
+            yield Not(earlier.ballot.witness.term)
         yield empty(earlier.stored.term)
         yield earlier.newer.term == state.sets.everything
         if earlier.on_witness is not None:
-            yield z3.Not(earlier.on_witness.stored.term)
+            yield Not(earlier.on_witness.stored.term)
             yield earlier.on_witness.newer.term
 
     def _initial(self) -> Iterator[Formula]:
@@ -168,7 +167,7 @@ class Membership:
             yield empty(island)
         if state.forced_marks is not None:
             for mark in state.forced_marks.variables:
-                yield z3.Not(mark.term)
+                yield Not(mark.term)
             yield state.authoritative == everyone
             yield empty(state.prevented)
         yield state.current == everyone

@@ -9,6 +9,7 @@ import z3
 from quorate.cluster import Cluster, DynamicVotes, StaticVotes, WitnessKind
 from quorate.counting.sets import Members, NodeSets, empty, meets, union
 from quorate.system import Bits, Boolean, Enumeration, Formula, Single, Variable
+from quorate.system.connectives import And
 from quorate.values import dataclass
 from quorate.windows.membership.assumptions import FAULTS, UNLIMITED, Assumptions
 from quorate.windows.membership.changing import Ballot, Changing, Earlier, Ranks
@@ -324,7 +325,7 @@ class MembershipState:
     @cached_property
     def may_take_witness(self) -> Members:
         """The running nodes that reach the witness, if nobody holds it."""
-        free = z3.And(self.witness_up, empty(self.holder))
+        free = And(self.witness_up, empty(self.holder))
         return self.sets.where(free, self.running & self.paths)
 
     def holds(self, members: Members) -> Formula:

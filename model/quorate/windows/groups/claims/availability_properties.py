@@ -13,6 +13,7 @@ import z3
 from quorate.cluster import DiskOnly, Group, ResourceKind, RestartAction
 from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset
 from quorate.system import ActionKind, Always, Formula, LeadsTo, Sometimes
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.claims.claimed_group import apart
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
 from quorate.windows.groups.claims.failover_properties import a_failover_is_left
@@ -45,7 +46,7 @@ _BELOW_SERVICES = (
 def comes_back_after_crash(model: Groups, name: str) -> LeadsTo:
     """After nodes have crashed, the complete group is online on one that is left, with its data."""
     placed = claimed(model, name)
-    goal = z3.And(_is_up(placed), *_has_its_data(placed))
+    goal = And(_is_up(placed), *_has_its_data(placed))
     return _in_the_end(model, "comes-back-after-crash", some_are_lost(placed), goal)
 
 
@@ -54,24 +55,24 @@ def comes_back_after_failure(model: Groups, name: str) -> LeadsTo:
     is online again."""
     placed = claimed(model, name)
     awaited = [group for groups, _ in placed.started_before for group in groups]
-    failed = z3.Or(*(some(group.failed) for group in (placed.group, *awaited)))
+    failed = Or(*(some(group.failed) for group in (placed.group, *awaited)))
     found = _in_the_end(model, "comes-back-after-failure", failed, _is_up(placed))
     if all(group.group.auto_start for group in awaited):
         return found
     # Only the operator starts a group without automatic start, so it must not need a start.
-    goes_on = z3.And(
+    goes_on = And(
         placed.group.is_in(Phase.SERVING),
         some(placed.group.starting | placed.group.online | placed.group.failed),
     )
-    come = [z3.And(g.is_in(Phase.SERVING), empty(~g.driven)) for g in awaited]
-    return replace(found, waiting=z3.Or(goes_on, z3.And(*come)))
+    come = [And(g.is_in(Phase.SERVING), empty(~g.driven)) for g in awaited]
+    return replace(found, waiting=Or(goes_on, And(*come)))
 
 
 def can_be_drained(model: Groups, name: str) -> LeadsTo:
     """After a node was drained, the complete group is online on another one."""
     placed = claimed(model, name)
     paused = placed.state.paused
-    goal = z3.And(_is_up(placed), disjoint(placed.group.owner, paused))
+    goal = And(_is_up(placed), disjoint(placed.group.owner, paused))
     return _in_the_end(model, "can-be-drained", some(paused), goal)
 
 
@@ -80,7 +81,7 @@ def not_left_failed(model: Groups, name: str) -> LeadsTo:
     left. If none of the main resources fails over, or if no failover is allowed, this applies to
     every resource. The claim does not rely on the end of a restart period (rules R6, G3)."""
     placed = claimed(model, name)
-    goal = z3.Not(is_left_failed(placed))
+    goal = Not(is_left_failed(placed))
     return _in_the_end(model, "not-left-failed", z3.BoolVal(True), goal, _RETRIES)
 
 
@@ -90,7 +91,7 @@ _RETRIES = frozenset({Verb.RESTART_PERIOD_PASSES})
 def never_together(model: Groups, name: str) -> Always:
     """The group is never active on the same node as a group that it avoids (rule G6)."""
     placed = claimed(model, name)
-    return Always("never-together", z3.And(*(apart(placed.group, r) for r in placed.rivals)))
+    return Always("never-together", And(*(apart(placed.group, r) for r in placed.rivals)))
 
 
 def fails_over(group: Group) -> tuple[str, ...]:
@@ -139,7 +140,7 @@ def is_left_failed(placed: ClaimedPlace) -> Formula:
         found.append(a_failover_is_left(placed))
     if placed.is_kept_apart:
         found.append(disjoint(group.owner, placed.occupied))
-    return z3.And(*found)
+    return And(*found)
 
 
 def free(placed: ClaimedPlace) -> Members:
@@ -160,7 +161,7 @@ def _is_up(placed: ClaimedPlace) -> Formula:
     """The group serves clients on a member. Everything is online that can be online there: all
     resources except addresses of other subnets."""
     group = placed.group
-    return z3.And(
+    return And(
         placed.owner_runs,
         group.is_in(Phase.SERVING),
         group.online == group.wanted_here,
@@ -233,5 +234,5 @@ def rivals_run(model: Groups, name: str) -> Sometimes:
     running = [some(rival.active) for rival in placed.rivals]
     return Sometimes(
         "the group and one that it avoids are active",
-        z3.And(some(placed.group.active), z3.Or(*running)),
+        And(some(placed.group.active), Or(*running)),
     )

@@ -20,6 +20,7 @@ from quorate.cluster import (
 )
 from quorate.counting.sets import Members, NodeSets, disjoint, empty, has, meets, some, union
 from quorate.system import Formula, Term
+from quorate.system.connectives import And, Or
 from quorate.values import dataclass
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.group_variables import GroupVariables
@@ -217,7 +218,7 @@ class ClaimedGroup:
     def satisfied(self, need: Dependency, online: Members) -> Formula:
         """Every OR dependency has an alternative in `online`."""
         found = [self.sets.has_any(online, clause) for clause in need.clauses]
-        return z3.And(*found) if found else z3.BoolVal(True)
+        return And(*found) if found else z3.BoolVal(True)
 
     def supported(self, online: Members) -> Members:
         """The resources whose dependencies are in `online`."""
@@ -277,14 +278,14 @@ class ClaimedGroup:
     def is_whole_on(self, node: Members) -> Formula:
         """All of the group can be online on `node`, except for addresses of other subnets."""
         online = self._reaching_down(self.local(node))
-        return z3.And(some(online), empty(~online & ~self.addresses))
+        return And(some(online), empty(~online & ~self.addresses))
 
     def _reaching_down(self, fine: Members) -> Members:
         """The resources in `fine` that have everything that they need in the same set."""
         can = dict[str, Formula]()
         for place, resource in enumerate(self.resources):
-            needs = [z3.Or(*(can[n] for n in clause)) for clause in resource.depends_on.clauses]
-            can[resource.name] = z3.And(has(fine, place), *needs)
+            needs = [Or(*(can[n] for n in clause)) for clause in resource.depends_on.clauses]
+            can[resource.name] = And(has(fine, place), *needs)
         return gathered([can[name] for name in self.names])
 
     # Addresses and names that clients use (wsfc.md 8).
@@ -300,7 +301,7 @@ class ClaimedGroup:
     @cached_property
     def answers(self) -> Formula:
         """The owner answers for a name of the group: it and an address are online."""
-        return z3.And(meets(self.online, self.network_names), some(self.online & self.addresses))
+        return And(meets(self.online, self.network_names), some(self.online & self.addresses))
 
     @cached_property
     def naming(self) -> frozenset[str]:
@@ -318,4 +319,4 @@ class ClaimedGroup:
 
 def apart(one: ClaimedGroup, other: ClaimedGroup) -> Formula:
     """The two are not active on one node."""
-    return z3.Or(empty(one.active), empty(other.active), disjoint(one.owner, other.owner))
+    return Or(empty(one.active), empty(other.active), disjoint(one.owner, other.owner))

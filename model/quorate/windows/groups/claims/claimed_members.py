@@ -1,12 +1,11 @@
 """Which nodes may be members, as claims about groups say it: written a second time, independently
 of the model (rules Q1 to Q3)."""
 
-import z3
-
 from quorate.cluster import DiskOnly, QuorumRules
 from quorate.counting.sets import Members, meets, some
 from quorate.counting.votes import Votes, number
 from quorate.system import Formula
+from quorate.system.connectives import And
 from quorate.windows.groups.state import GroupsState
 
 
@@ -25,7 +24,7 @@ def may_run(state: GroupsState, nodes: Members) -> Formula:
         return some(nodes)
     weights = tuple(node.votes for node in cluster.nodes)
     theirs = Votes(state.sets.names, weights).votes(nodes) + number(holds)
-    return z3.And(some(nodes), 2 * theirs > sum(weights) + (cluster.witness is not None))
+    return And(some(nodes), 2 * theirs > sum(weights) + (cluster.witness is not None))
 
 
 def _only_the_disk_votes(state: GroupsState) -> bool:

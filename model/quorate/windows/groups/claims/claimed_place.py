@@ -12,6 +12,7 @@ import z3
 from quorate.cluster import HOURS, OfflineAction, ResourceKind, StartupTrigger
 from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset, union
 from quorate.system import EachStep, Formula, each_step
+from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 from quorate.windows.groups.bits import bit, gathered, joined
 from quorate.windows.groups.claims.claimed_group import ClaimedGroup
@@ -81,8 +82,8 @@ class ClaimedPlace:
         found = []
         for groups, wanted in self.started_before:
             online = [self._is_online(group) for group in groups]
-            found.append(z3.Or(*(z3.And(*some_of) for some_of in combinations(online, wanted))))
-        return z3.And(*found)
+            found.append(Or(*(And(*some_of) for some_of in combinations(online, wanted))))
+        return And(*found)
 
     def _is_online(self, group: ClaimedGroup) -> Formula:
         """All its resources are online except addresses that belong elsewhere, there is at least
@@ -90,7 +91,7 @@ class ClaimedPlace:
         missing = group.local(group.owner) & ~group.online
         runs = subset(group.owner, self.state.members)
         reached = self.of(group).volumes_are_reached
-        return z3.And(runs, empty(missing), z3.Not(empty(group.online)), reached)
+        return And(runs, empty(missing), Not(empty(group.online)), reached)
 
     @property
     def is_kept_apart(self) -> bool:
@@ -102,7 +103,7 @@ class ClaimedPlace:
         """The nodes on which a rival runs, or to which it migrates."""
         places = [self.state.sets.nothing]
         for rival in self.rivals:
-            places.append(self.state.sets.where(z3.Not(empty(rival.active)), rival.owner))
+            places.append(self.state.sets.where(Not(empty(rival.active)), rival.owner))
             places.append(self.state.sets.where(rival.is_in(Phase.MIGRATING), rival.target))
         return union(places)
 
@@ -111,7 +112,7 @@ class ClaimedPlace:
         """The nodes on which a rival runs, or is about to."""
         members = self.state.members
         about_to = [
-            self.state.sets.where(z3.Not(empty(rival.desired)), rival.owner & members)
+            self.state.sets.where(Not(empty(rival.desired)), rival.owner & members)
             for rival in self.rivals
         ]
         return union([self.occupied, *about_to])
@@ -143,7 +144,7 @@ class ClaimedPlace:
         if self.state.cluster.enforced_anti_affinity:
             return free
         if not self.goes_by_site:
-            return z3.If(empty(free), nodes, free)
+            return If(empty(free), nodes, free)
         return free | (nodes & ~self.with_neighbours(free))
 
     @cached_property
@@ -172,7 +173,7 @@ class ClaimedPlace:
         """The nodes that may take the group when its owner is lost: a paused node only if all are
         paused (rule M6)."""
         awake = self.survivors & ~self.state.paused
-        return self.favoured(z3.If(some(awake), awake, self.survivors))
+        return self.favoured(If(some(awake), awake, self.survivors))
 
     @cached_property
     def best_preferred(self) -> Members:
@@ -181,8 +182,8 @@ class ClaimedPlace:
         best = self.group.nodes.nothing
         for name in reversed(self.group.group.preferred_owners):
             here = self.group.nodes.of([name])
-            best = z3.If(meets(self.plannable, here), here, best)
-            best = z3.If(meets(self.group.owner, here), self.group.nodes.nothing, best)
+            best = If(meets(self.plannable, here), here, best)
+            best = If(meets(self.group.owner, here), self.group.nodes.nothing, best)
         return best
 
     def in_order(self, nodes: Members) -> Members:
@@ -198,7 +199,7 @@ class ClaimedPlace:
             return z3.BoolVal(True)
         length = (window.end - window.start) % HOURS
         inside = [(window.start + passed) % HOURS for passed in range(length)]
-        return z3.Or(*(hour.variable.term == now for now in sorted(inside)))
+        return Or(*(hour.variable.term == now for now in sorted(inside)))
 
     @cached_property
     def volumes_used(self) -> Sequence[str]:
@@ -211,7 +212,7 @@ class ClaimedPlace:
         """Some member can reach each of them, and through it all others (wsfc.md 7)."""
         state = self.state
         rows = [row for row in state.cluster.storage if row.name in self.volumes_used]
-        return z3.And(*(meets(state.members, state.sets.of(row.reached_by)) for row in rows))
+        return And(*(meets(state.members, state.sets.of(row.reached_by)) for row in rows))
 
     def volume_is_there(self, name: str) -> Formula:
         """For a shared volume that is used."""
@@ -231,7 +232,7 @@ class ClaimedPlace:
                 if name in other.names:
                     disk = other.names.index(name)
                     found += [other.owner == self.group.owner, has(other.online, disk)]
-        return z3.And(*found)
+        return And(*found)
 
     @cached_property
     def saved_if_stopped(self) -> Members:

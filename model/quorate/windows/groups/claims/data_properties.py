@@ -1,10 +1,9 @@
 """Properties of steps that could lose data, on a disk or in the memory of a virtual machine."""
 
-import z3
-
 from quorate.cluster import ResourceKind
 from quorate.counting.sets import has, some
 from quorate.system import EachStep, Formula
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.claims.claimed_place import claimed
 from quorate.windows.groups.claims.properties import there
 from quorate.windows.groups.model import Groups
@@ -21,12 +20,12 @@ def no_lost_write(model: Groups, name: str) -> EachStep:
     formulas = dict[str, Formula]()
     for other in place.groups:
         written = [
-            z3.Not(z3.And(has(other.resource, disk), has(unwritten, writer)))
+            Not(And(has(other.resource, disk), has(unwritten, writer)))
             for disk, name_of_disk in enumerate(other.names)
             for writer, resource in enumerate(group.resources)
             if name_of_disk in resource.writes_to
         ]
-        rule = {Verb.GO_OFFLINE: z3.And(*written)}
+        rule = {Verb.GO_OFFLINE: And(*written)}
         formulas |= place.of(other).each_step("", model, rule).formulas if written else {}
     return EachStep("no-lost-write", formulas)
 
@@ -36,11 +35,11 @@ def planned_keeps_memory(model: Groups, name: str) -> EachStep:
     place = claimed(model, name)
     group = place.group
     saved = there(group.variables.memory).saved.next
-    by_plan = z3.And(group.is_in(Phase.MOVING), some(group.target))
+    by_plan = And(group.is_in(Phase.MOVING), some(group.target))
     kept = [
-        z3.Or(z3.Not(has(group.resource, machine)), has(saved, machine))
+        Or(Not(has(group.resource, machine)), has(saved, machine))
         for machine, resource in enumerate(group.resources)
         if resource.kind is ResourceKind.VIRTUAL_MACHINE
     ]
-    rule = {Verb.GO_OFFLINE: z3.Or(z3.Not(by_plan), z3.And(*kept))}
+    rule = {Verb.GO_OFFLINE: Or(Not(by_plan), And(*kept))}
     return place.each_step("planned-keeps-memory", model, rule)

@@ -4,11 +4,10 @@ possible.
 Every function takes the model and the name of a group.
 """
 
-import z3
-
 from quorate.cluster import ResourceKind
 from quorate.counting.sets import Members, has, meets, some
 from quorate.system import Formula, Sometimes
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.claims.claimed_group import ClaimedGroup
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
 from quorate.windows.groups.claims.properties import there
@@ -49,10 +48,10 @@ def restarts_are_used_up(model: Groups, name: str) -> Sometimes:
     """A resource has failed more often than it is restarted on the same node."""
     group = claimed(model, name).group
     found = [
-        z3.And(has(group.failed, place), group.failed_too_often(place))
+        And(has(group.failed, place), group.failed_too_often(place))
         for place in range(len(group.names))
     ]
-    return Sometimes("a resource has failed more often than it is restarted", z3.Or(*found))
+    return Sometimes("a resource has failed more often than it is restarted", Or(*found))
 
 
 def next_is_paused(model: Groups, name: str) -> Sometimes:
@@ -62,8 +61,8 @@ def next_is_paused(model: Groups, name: str) -> Sometimes:
     others = placed.survivors & ~placed.group.owner
     return Sometimes(
         "the next node is paused, and another is free",
-        z3.And(
-            z3.Not(placed.group.is_in(Phase.SERVING)),
+        And(
+            Not(placed.group.is_in(Phase.SERVING)),
             _next_is(placed, others, placed.state.paused),
             some(placed.elsewhere),
         ),
@@ -73,10 +72,10 @@ def next_is_paused(model: Groups, name: str) -> Sometimes:
 def _next_is(placed: ClaimedPlace, others: Members, wanted: Members) -> Formula:
     """The first of `others` after the owner in the NodeList is one of the `wanted` nodes."""
     found = [
-        z3.And(meets(others & wanted, here), nobody_between(placed, here, others))
+        And(meets(others & wanted, here), nobody_between(placed, here, others))
         for here in (placed.group.nodes.of([node]) for node in placed.state.cluster.node_names)
     ]
-    return z3.Or(*found)
+    return Or(*found)
 
 
 def waits_for_its_turn(model: Groups, name: str) -> Sometimes:
@@ -86,12 +85,12 @@ def waits_for_its_turn(model: Groups, name: str) -> Sometimes:
     group = placed.group
     return Sometimes(
         "the group is to be started, and one that it starts after is not online",
-        z3.And(
+        And(
             placed.owner_runs,
             group.is_in(Phase.SERVING),
             some(group.desired),
-            z3.Not(some(group.active | group.failed)),
-            z3.Not(placed.is_its_turn),
+            Not(some(group.active | group.failed)),
+            Not(placed.is_its_turn),
         ),
     )
 
@@ -102,7 +101,7 @@ def would_start_if_awake(model: Groups, name: str) -> Sometimes:
     group = placed.group
     return Sometimes(
         "the owner is paused, and something of the group is to be started",
-        z3.And(
+        And(
             placed.owner_runs,
             meets(group.owner, placed.state.paused),
             some(group.desired & ~group.active),
@@ -115,9 +114,9 @@ def is_drained_away(model: Groups, name: str) -> Sometimes:
     placed = claimed(model, name)
     return Sometimes(
         "the group is sent away from a paused node",
-        z3.And(
+        And(
             meets(placed.group.owner, placed.state.paused),
-            z3.Not(placed.group.is_in(Phase.SERVING)),
+            Not(placed.group.is_in(Phase.SERVING)),
             some(placed.group.target & placed.available),
         ),
     )
@@ -127,10 +126,10 @@ def rival_is_in_the_way(model: Groups, name: str) -> Sometimes:
     """The group is moving to another node, and one of the possible nodes has a group that it
     avoids."""
     placed = claimed(model, name)
-    goes = z3.Or(placed.owner_is_lost, placed.group.is_in(Phase.MOVING))
+    goes = Or(placed.owner_is_lost, placed.group.is_in(Phase.MOVING))
     return Sometimes(
         "the group needs a node, and one has a group that it avoids",
-        z3.And(goes, meets(placed.avoided, placed.elsewhere)),
+        And(goes, meets(placed.avoided, placed.elsewhere)),
     )
 
 
@@ -138,11 +137,11 @@ def files_are_gone(model: Groups, name: str) -> Sometimes:
     """A virtual machine should run, but some of its data is not available."""
     placed = claimed(model, name)
     found = [
-        z3.And(has(placed.group.wanted, place), z3.Not(placed.data_is_there(place)))
+        And(has(placed.group.wanted, place), Not(placed.data_is_there(place)))
         for place, resource in enumerate(placed.group.resources)
         if resource.kind is ResourceKind.VIRTUAL_MACHINE and resource.writes_to
     ]
-    return Sometimes("the files of a machine are not there", z3.Or(*found))
+    return Sometimes("the files of a machine are not there", Or(*found))
 
 
 def machine_stops_to_move(model: Groups, name: str) -> Sometimes:
@@ -151,7 +150,7 @@ def machine_stops_to_move(model: Groups, name: str) -> Sometimes:
     machines = group.sets.of(group.of_kind(ResourceKind.VIRTUAL_MACHINE))
     return Sometimes(
         "a machine is going offline for a planned move",
-        z3.And(group.is_in(Phase.MOVING), some(group.target), meets(group.stopping, machines)),
+        And(group.is_in(Phase.MOVING), some(group.target), meets(group.stopping, machines)),
     )
 
 
@@ -163,7 +162,7 @@ def owner_is_isolated(model: Groups, name: str) -> Sometimes:
     kept = there(group.variables.unmonitored).term
     return Sometimes(
         "an isolated node keeps a machine",
-        z3.And(meets(group.owner, isolated), meets(kept, machines)),
+        And(meets(group.owner, isolated), meets(kept, machines)),
     )
 
 
@@ -171,8 +170,8 @@ def others_go_on_meanwhile(model: Groups, name: str) -> Sometimes:
     """A node that was cut off still runs the group, while other nodes run the cluster without
     it."""
     placed = claimed(model, name)
-    unaware = z3.Or(*(some(nodes) for nodes in placed.group.stale_activity))
+    unaware = Or(*(some(nodes) for nodes in placed.group.stale_activity))
     return Sometimes(
         "a node that was cut off goes on with the group, and others run the cluster",
-        z3.And(unaware, some(placed.state.members)),
+        And(unaware, some(placed.state.members)),
     )

@@ -5,6 +5,7 @@ import z3
 from quorate.cluster import RestartAction
 from quorate.counting.sets import Members, empty, has, some
 from quorate.system import ActionKind, Formula, LeadsTo, Sometimes
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.bits import in_marks
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
 from quorate.windows.groups.measure import to_do
@@ -28,7 +29,7 @@ def failover_happens(model: Groups, name: str) -> LeadsTo:
     node, provided that a failover is left in this period and a node is free (rules R6, G3)."""
     place = claimed(model, name)
     due = failover_is_due(place)
-    away = z3.Or(z3.Not(place.group.is_in(Phase.SERVING)), empty(_free(place)))
+    away = Or(Not(place.group.is_in(Phase.SERVING)), empty(_free(place)))
     calm = [
         action
         for action in model.system.actions
@@ -51,14 +52,14 @@ def failover_is_due(place: ClaimedPlace) -> Formula:
     group = place.group
     asked = group.wanted & group.driven
     causes = [
-        z3.And(has(asked, i), has(group.failed, i), group.failed_too_often(i))
+        And(has(asked, i), has(group.failed, i), group.failed_too_often(i))
         for i, resource in enumerate(group.resources)
         if resource.restart is RestartAction.FAIL_OVER
     ]
-    return z3.And(
+    return And(
         group.is_in(Phase.SERVING),
         place.owner_runs,
-        z3.Or(*causes),
+        Or(*causes),
         a_failover_is_left(place),
         some(_free(place)),
     )
@@ -69,10 +70,10 @@ def a_failover_is_left(place: ClaimedPlace) -> Formula:
     group = place.group
     allowed, begun = group.failovers_allowed, group.variables.failovers_variable.term
     if group.group.failover_threshold is not None:
-        return z3.Not(has(begun, allowed - 1)) if allowed else z3.BoolVal(False)
+        return Not(has(begun, allowed - 1)) if allowed else z3.BoolVal(False)
     # Whichever nodes the default counts, it counts at least these.
     nodes = in_marks(place.available | group.owner)
-    return z3.Or(*(z3.And(z3.Not(has(begun, k)), has(nodes, k + 1)) for k in range(allowed)))
+    return Or(*(And(Not(has(begun, k)), has(nodes, k + 1)) for k in range(allowed)))
 
 
 def _free(place: ClaimedPlace) -> Members:

@@ -11,6 +11,7 @@ import z3
 
 from quorate.counting.sets import Members, disjoint, has, some, subset
 from quorate.system import EachStep, Formula, Variable
+from quorate.system.connectives import And, If, Or
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.claims.claimed_group import ClaimedGroup
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
@@ -49,7 +50,7 @@ def _counted(
     for times in group.variables.failures_variables:
         parts.append(times.next == (times.term | (fewer & failed)) & kept)
         fewer = times.term
-    return z3.And(*parts)
+    return And(*parts)
 
 
 def _tried_again(group: ClaimedGroup) -> Members:
@@ -65,7 +66,7 @@ def _on_lost_volume(place: ClaimedPlace) -> Members:
         return group.sets.nothing
     chosen = volumes.choice.term
     hit = [
-        z3.Or(
+        Or(
             *(
                 has(chosen, volumes.names.index(name))
                 for name in r.writes_to
@@ -108,16 +109,16 @@ def commands_remembered(model: Groups, name: str) -> EachStep:
         return _kept("commands-remembered", model, place, [wanted], rules)
     needed, needing = group.needed_by_chosen, group.needing_chosen
     rules = {
-        Verb.TAKE_OFFLINE: z3.And(
+        Verb.TAKE_OFFLINE: And(
             *(
-                z3.And(
+                And(
                     subset(what.next, what.term & ~chosen),
                     subset(what.term & ~(chosen | needing), what.next),
                 )
                 for what in (wanted, driven)
             )
         ),
-        Verb.BRING_ONLINE: z3.And(
+        Verb.BRING_ONLINE: And(
             subset(wanted.term | chosen, wanted.next),
             subset(wanted.next, wanted.term | chosen | needed),
             driven.next == driven.term | chosen | needed,
@@ -125,8 +126,8 @@ def commands_remembered(model: Groups, name: str) -> EachStep:
         ),
     }
     anew = wanted.term if group.group.auto_start else group.sets.nothing
-    as_before = z3.Or(driven.next == driven.term, driven.next == anew)
-    rules |= dict.fromkeys(_ANEW, z3.And(wanted.next == wanted.term, as_before))
+    as_before = Or(driven.next == driven.term, driven.next == anew)
+    rules |= dict.fromkeys(_ANEW, And(wanted.next == wanted.term, as_before))
     return _kept("commands-remembered", model, place, [wanted, driven], rules)
 
 
@@ -140,9 +141,9 @@ def started_by_hand(model: Groups, name: str) -> EachStep:
     place = claimed(model, name)
     group = place.group
     driven, owner_next = there(group.variables.driven_variable), place.state.members_variable.next
-    lost = z3.And(place.owner_runs, disjoint(group.owner, owner_next))
+    lost = And(place.owner_runs, disjoint(group.owner, owner_next))
     no_more = subset(driven.next, driven.term)
-    ends = z3.And(no_more, z3.Implies(lost, driven.next == group.sets.nothing))
+    ends = And(no_more, z3.Implies(lost, driven.next == group.sets.nothing))
     unchanged = driven.next == driven.term
     rules = {
         Verb.CRASH: ends,
@@ -152,7 +153,7 @@ def started_by_hand(model: Groups, name: str) -> EachStep:
         Verb.TAKE_OVER: no_more,
         Verb.TAKE_OFFLINE: no_more,
         Verb.BRING_ONLINE: subset(driven.term, driven.next),
-        Verb.START: z3.And(subset(group.resource, driven.term), unchanged),
+        Verb.START: And(subset(group.resource, driven.term), unchanged),
     }
     return _kept("started-by-hand", model, place, [driven], rules)
 
@@ -167,7 +168,7 @@ def failback_needs_cause(model: Groups, name: str) -> EachStep:
         verb: subset(returned.next, returned.term | (nodes & place.group.preferred))
         for verb, nodes in callers(place).items()
     }
-    rules[Verb.BEGIN_FAILBACK] = z3.And(some(returned.term), returned.next == 0)
+    rules[Verb.BEGIN_FAILBACK] = And(some(returned.term), returned.next == 0)
     return _kept("failback-needs-cause", model, place, [returned], rules)
 
 
@@ -194,27 +195,27 @@ def stale_remembered(model: Groups, name: str) -> EachStep:
 
     def goes_on(unaware: Members, dead: Members) -> Formula:
         with_group = group.owner & unaware & ~dead
-        coming = z3.If(some(with_group), group.starting, group.sets.nothing)
+        coming = If(some(with_group), group.starting, group.sets.nothing)
         active = [
-            v.next == (v.term | z3.If(has(group.active, i), with_group, nowhere)) & ~dead
+            v.next == (v.term | If(has(group.active, i), with_group, nowhere)) & ~dead
             for i, v in enumerate(group.variables.stale_activity_variables)
         ]
         owners = run.owners.next == run.owners.term | with_group
-        return z3.And(owners, run.starting.next == run.starting.term | coming, *active)
+        return And(owners, run.starting.next == run.starting.term | coming, *active)
 
     def ends() -> Formula:
         active = [v.next == v.term & ~node for v in group.variables.stale_activity_variables]
         unchanged = run.starting.next == run.starting.term
-        return z3.And(run.owners.next == run.owners.term & ~node, unchanged, *active)
+        return And(run.owners.next == run.owners.term & ~node, unchanged, *active)
 
     def returned(nodes: Members) -> Formula:
         """Only isolated nodes return while they still run something."""
         active = [v.next == v.term & ~nodes for v in group.variables.stale_activity_variables]
         unchanged = run.starting.next == run.starting.term
-        return z3.And(run.owners.next == run.owners.term & ~nodes, unchanged, *active)
+        return And(run.owners.next == run.owners.term & ~nodes, unchanged, *active)
 
     begun = [
-        v.next == v.term | z3.If(has(chosen, i), node, nowhere)
+        v.next == v.term | If(has(chosen, i), node, nowhere)
         for i, v in enumerate(group.variables.stale_activity_variables)
     ]
     unchanged = [v.next == v.term for v in _stale(group)]
@@ -224,8 +225,8 @@ def stale_remembered(model: Groups, name: str) -> EachStep:
         Verb.OUTAGE: goes_on(lost, nowhere),
         Verb.NOTICE: ends(),
         Verb.FENCE: ends(),
-        Verb.START_CUT_OFF: z3.And(run.starting.next == run.starting.term | chosen, *begun),
-        Verb.COME_ONLINE_CUT_OFF: z3.And(
+        Verb.START_CUT_OFF: And(run.starting.next == run.starting.term | chosen, *begun),
+        Verb.COME_ONLINE_CUT_OFF: And(
             run.starting.next == run.starting.term & ~chosen,
             *(f for v, f in zip(_stale(group), unchanged, strict=True) if v is not run.starting),
         ),
@@ -246,7 +247,7 @@ def _left_alone(group: ClaimedGroup, node: Members) -> Formula:
     for name, nodes in zip(group.names, group.variables.stale_activity_variables, strict=True):
         ended = nodes.term if name in group.needing_no_disk else nodes.term & ~node
         same.append(nodes.next == ended)
-    return z3.And(*same)
+    return And(*same)
 
 
 def _stale(group: ClaimedGroup) -> Sequence[Variable]:
@@ -268,6 +269,6 @@ def _kept(
         for action in model.system.actions
         if any(variable.name in action.updates for variable in memory)
     ]
-    same = z3.And(*(variable.next == variable.term for variable in memory))
+    same = And(*(variable.next == variable.term for variable in memory))
     others = {action.name: same for action in touched}
     return replace(asked, formulas=others | dict(asked.formulas))

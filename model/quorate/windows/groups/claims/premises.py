@@ -4,11 +4,10 @@ something.
 Every function takes the model and the name of a group.
 """
 
-import z3
-
 from quorate.cluster import ResourceKind
 from quorate.counting.sets import disjoint, meets, some
 from quorate.system import Formula, Sometimes
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.claims.claimed_group import NAMING, ClaimedGroup
 from quorate.windows.groups.claims.claimed_place import claimed
 from quorate.windows.groups.claims.properties import there
@@ -38,7 +37,7 @@ def owned_by_another(model: Groups, name: str) -> Sometimes:
     first = next(beginning.owner for other, beginning in begun if other.key == group.key)
     return Sometimes(
         "the group is coming online on another node",
-        z3.And(some(group.active), disjoint(group.owner, group.nodes.of([first]))),
+        And(some(group.active), disjoint(group.owner, group.nodes.of([first]))),
     )
 
 
@@ -69,7 +68,7 @@ def may_go_back(model: Groups, name: str) -> Sometimes:
     returned = there(placed.group.variables.returned)
     return Sometimes(
         "a better owner has returned",
-        z3.And(some(returned.term), some(placed.best_preferred)),
+        And(some(returned.term), some(placed.best_preferred)),
     )
 
 
@@ -83,8 +82,8 @@ def waits_for_a_hand(model: Groups, name: str) -> Sometimes:
     own."""
     placed = claimed(model, name)
     group = placed.group
-    waits = z3.And(some(group.wanted), z3.Not(some(group.driven | group.active)))
-    return Sometimes("the group waits to be started by hand", z3.And(placed.owner_runs, waits))
+    waits = And(some(group.wanted), Not(some(group.driven | group.active)))
+    return Sometimes("the group waits to be started by hand", And(placed.owner_runs, waits))
 
 
 def owner_is_lost(model: Groups, name: str) -> Sometimes:
@@ -95,7 +94,7 @@ def goes_on_unaware(model: Groups, name: str) -> Sometimes:
     group = claimed(model, name).group
     return Sometimes(
         "a node that was cut off goes on with the group",
-        z3.Or(*(some(nodes) for nodes in group.stale_activity)),
+        Or(*(some(nodes) for nodes in group.stale_activity)),
     )
 
 
@@ -111,18 +110,18 @@ def answers_unaware(model: Groups, name: str) -> Sometimes:
     group = claimed(model, name).group
     return Sometimes(
         "a node that was cut off goes on with an address and a network name, where there are any",
-        z3.And(*(_goes_on(group, group.of_kind(kind)) for kind in NAMING if group.of_kind(kind))),
+        And(*(_goes_on(group, group.of_kind(kind)) for kind in NAMING if group.of_kind(kind))),
     )
 
 
 def _goes_on(group: ClaimedGroup, resources: frozenset[str]) -> Formula:
     """One of the resources is active on a node that was cut off."""
     found = zip(group.names, group.stale_activity, strict=True)
-    return z3.Or(*(some(nodes) for name, nodes in found if name in resources))
+    return Or(*(some(nodes) for name, nodes in found if name in resources))
 
 
 def moves(model: Groups, name: str) -> Sometimes:
     group = claimed(model, name).group
     return Sometimes(
-        "the group is moving by plan", z3.And(group.is_in(Phase.MOVING), some(group.target))
+        "the group is moving by plan", And(group.is_in(Phase.MOVING), some(group.target))
     )

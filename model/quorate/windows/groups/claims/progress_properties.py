@@ -12,6 +12,7 @@ import z3
 from quorate.cluster import Window
 from quorate.counting.sets import empty, meets, some, subset
 from quorate.system import Action, ActionKind, Ceases, Formula, LeadsTo, actions_of
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
 from quorate.windows.groups.claims.properties import there
 from quorate.windows.groups.measure import moves_left, to_do, until_open
@@ -25,7 +26,7 @@ _Make = Callable[[Groups, str], LeadsTo]
 def completes(model: Groups, name: str) -> LeadsTo:
     """Once nothing fails any more, everything in the group is online that should be."""
     placed = claimed(model, name)
-    return _in_the_end(model, "completes", z3.Or(_complete(placed), _waits(placed)))
+    return _in_the_end(model, "completes", Or(_complete(placed), _waits(placed)))
 
 
 def without_ends(make: _Make) -> _Make:
@@ -64,13 +65,13 @@ def failback_happens(model: Groups, name: str) -> LeadsTo:
     its window."""
     placed = claimed(model, name)
     group, best = placed.group, placed.best_preferred
-    at_best = z3.And(empty(best), placed.owner_runs)
+    at_best = And(empty(best), placed.owner_runs)
     returned = some(there(group.variables.returned).term)
-    on_its_way = z3.And(z3.Not(group.is_in(Phase.SERVING)), some(best), group.target == best)
+    on_its_way = And(Not(group.is_in(Phase.SERVING)), some(best), group.target == best)
     in_time = _in_the_end(
-        model, "failback-happens", z3.Or(at_best, _nowhere(placed)), group.group.window
+        model, "failback-happens", Or(at_best, _nowhere(placed)), group.group.window
     )
-    return replace(in_time, trigger=returned, waiting=z3.Or(returned, on_its_way))
+    return replace(in_time, trigger=returned, waiting=Or(returned, on_its_way))
 
 
 def served_again(model: Groups, name: str) -> LeadsTo:
@@ -80,8 +81,8 @@ def served_again(model: Groups, name: str) -> LeadsTo:
     group = placed.group
     wanted = subset(group.network_names | group.addresses, group.hoped_for)
     known = there(group.variables.asked).term
-    served = z3.And(group.answers, meets(known, group.online & group.addresses))
-    goal = z3.Or(served, z3.Not(wanted), _nowhere(placed), _waits(placed))
+    served = And(group.answers, meets(known, group.online & group.addresses))
+    goal = Or(served, Not(wanted), _nowhere(placed), _waits(placed))
     return _in_the_end(model, "served-again", goal)
 
 
@@ -141,18 +142,18 @@ def _complete(placed: ClaimedPlace) -> Formula:
     """The group is on a member and not moving, and exactly those resources are online that should
     be. Or there is no node for it."""
     group = placed.group
-    done = z3.And(
+    done = And(
         placed.owner_runs,
         group.is_in(Phase.SERVING),
         group.online == group.desired,
         empty(group.starting | group.stopping),
     )
-    return z3.Or(done, _nowhere(placed))
+    return Or(done, _nowhere(placed))
 
 
 def _waits(placed: ClaimedPlace) -> Formula:
     """A group that it starts after is not online."""
-    return z3.Not(placed.is_its_turn)
+    return Not(placed.is_its_turn)
 
 
 def _nowhere(placed: ClaimedPlace) -> Formula:
@@ -161,7 +162,7 @@ def _nowhere(placed: ClaimedPlace) -> Formula:
     excuses = [empty(placed.available)]
     if state.paused_variable is not None:
         excuses.append(meets(group.owner, state.paused & state.members))
-    excuses += [z3.Not(placed.volume_is_there(name)) for name in placed.volumes_used]
+    excuses += [Not(placed.volume_is_there(name)) for name in placed.volumes_used]
     if placed.is_kept_apart:
         excuses += [empty(placed.plannable), meets(group.owner, placed.occupied)]
-    return z3.Or(*excuses)
+    return Or(*excuses)

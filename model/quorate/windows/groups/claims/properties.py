@@ -6,11 +6,10 @@ updates that they check. What follows from variables and configuration comes fro
 
 from typing import TypeVar
 
-import z3
-
 from quorate.cluster import ResourceKind
 from quorate.counting.sets import at_most_one, disjoint, empty, has, some, subset
 from quorate.system import Always, EachStep, Formula
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.claims.claimed_group import ClaimedGroup, apart
 from quorate.windows.groups.claims.claimed_place import claimed
 from quorate.windows.groups.model import Groups
@@ -36,7 +35,7 @@ def acyclic(model: Groups, name: str) -> Always:
         group.satisfied(need, group.sets.of(group.names[:place]))
         for place, need in enumerate(group.variables.needs)
     ]
-    return Always("acyclic", z3.And(*order))
+    return Always("acyclic", And(*order))
 
 
 def online_needs_dependencies(model: Groups, name: str) -> Always:
@@ -64,31 +63,31 @@ def _once(group: ClaimedGroup, concerned: frozenset[str]) -> Formula:
     """None of the resources is active on two nodes: it is active on at most one node other than the
     owner, and on none if it is active on the owner."""
     found = [
-        z3.And(
+        And(
             at_most_one(stale),
-            z3.Or(z3.Not(has(group.active, place)), subset(stale, group.owner)),
+            Or(Not(has(group.active, place)), subset(stale, group.owner)),
         )
         for place, (name, stale) in enumerate(zip(group.names, group.stale_activity, strict=True))
         if name in concerned
     ]
-    return z3.And(*found)
+    return And(*found)
 
 
 def right_owner(model: Groups, name: str) -> Always:
     """Active resources are on a member that may own them, and addresses are in their subnet."""
     group = claimed(model, name).group
-    right = z3.And(
+    right = And(
         subset(group.owner, group.possible & model.state.members),
         subset(group.active, group.local(group.owner)),
     )
-    return Always("right-owner", z3.Or(empty(group.active), right))
+    return Always("right-owner", Or(empty(group.active), right))
 
 
 def threshold_respected(model: Groups, name: str) -> Always:
     """No more failovers start in a period than the threshold allows (rule G3)."""
     group = claimed(model, name).group
     begun = group.variables.failovers_variable.term
-    return Always("threshold-respected", z3.Not(has(begun, group.failovers_allowed)))
+    return Always("threshold-respected", Not(has(begun, group.failovers_allowed)))
 
 
 def anti_affinity(model: Groups, name: str) -> Always | EachStep:
@@ -97,12 +96,12 @@ def anti_affinity(model: Groups, name: str) -> Always | EachStep:
     node (rule G6)."""
     place = claimed(model, name)
     if model.cluster.enforced_anti_affinity:
-        return Always("anti-affinity", z3.And(*(apart(place.group, r) for r in place.rivals)))
+        return Always("anti-affinity", And(*(apart(place.group, r) for r in place.rivals)))
     node = place.state.node.term
     better = some(place.elsewhere & ~place.avoided & place.with_neighbours(node))
-    well = z3.Or(disjoint(node, place.avoided), z3.Not(better))
+    well = Or(disjoint(node, place.avoided), Not(better))
     planned = some(place.group.target & place.plannable)
-    rules = {Verb.TRANSFER: z3.Or(planned, well), Verb.TAKE_OVER: well}
+    rules = {Verb.TRANSFER: Or(planned, well), Verb.TAKE_OVER: well}
     return place.each_step("anti-affinity", model, rules)
 
 
@@ -112,11 +111,11 @@ def vm_has_disk(model: Groups, name: str) -> Always:
     placed = claimed(model, name)
     up = placed.group.online | placed.group.starting
     found = [
-        z3.Or(z3.Not(has(up, place)), placed.data_is_there(place))
+        Or(Not(has(up, place)), placed.data_is_there(place))
         for place, resource in enumerate(placed.group.resources)
         if resource.kind is ResourceKind.VIRTUAL_MACHINE
     ]
-    return Always("vm-has-disk", z3.And(*found))
+    return Always("vm-has-disk", And(*found))
 
 
 def vm_runs_once(model: Groups, name: str) -> Always:
@@ -131,17 +130,17 @@ def isolated_machine_runs_once(model: Groups, name: str) -> Always:
     isolated = there(model.state.isolated_variable).term
     machines = group.of_kind(ResourceKind.VIRTUAL_MACHINE)
     found = [
-        z3.Or(
+        Or(
             disjoint(stale, isolated),
-            z3.And(
+            And(
                 at_most_one(stale),
-                z3.Or(z3.Not(has(group.active, place)), subset(stale, group.owner)),
+                Or(Not(has(group.active, place)), subset(stale, group.owner)),
             ),
         )
         for place, (name, stale) in enumerate(zip(group.names, group.stale_activity, strict=True))
         if name in machines
     ]
-    return Always("isolated-machine-runs-once", z3.And(*found))
+    return Always("isolated-machine-runs-once", And(*found))
 
 
 def one_answers(model: Groups, name: str) -> Always:

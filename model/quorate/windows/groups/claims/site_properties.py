@@ -13,6 +13,7 @@ from quorate.cluster import Cluster, DynamicVotes, Group, StaticVotes
 from quorate.cluster.needs import data_lost_with
 from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset, union
 from quorate.system import Always, Formula, Sometimes
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.claims.claimed_members import may_belong
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
@@ -26,18 +27,18 @@ def data_in_reach(model: Groups, name: str) -> Always:
     place = claimed(model, name)
     group, cluster = place.group, model.cluster
     kept = [
-        z3.Or(z3.Not(_is_lost(model, site)), _keeps_data(place, site))
+        Or(Not(_is_lost(model, site)), _keeps_data(place, site))
         for site in dispensable_sites(cluster)
     ]
     reached = [
-        z3.Or(
-            z3.Not(has(group.active, group.names.index(row.name))),
+        Or(
+            Not(has(group.active, group.names.index(row.name))),
             subset(group.owner, group.nodes.of(row.reached_by)),
         )
         for row in cluster.storage
         if row.name in group.names
     ]
-    return Always("data-in-reach", z3.And(*kept, *reached))
+    return Always("data-in-reach", And(*kept, *reached))
 
 
 def can_run_without_site(model: Groups, name: str) -> Always:
@@ -47,19 +48,19 @@ def can_run_without_site(model: Groups, name: str) -> Always:
     place = claimed(model, name)
     group = place.group
     left = [
-        z3.Or(z3.Not(_is_lost(model, site)), _can_run(place, site))
+        Or(Not(_is_lost(model, site)), _can_run(place, site))
         for site in sites_survived(model.cluster)
     ]
-    owned = z3.Or(empty(group.active), subset(group.owner, group.possible))
-    return Always("can-run-without-site", z3.And(*left, owned))
+    owned = Or(empty(group.active), subset(group.owner, group.possible))
+    return Always("can-run-without-site", And(*left, owned))
 
 
 def _can_run(place: ClaimedPlace, site: str) -> Formula:
     sets, able = place.state.sets, _able(place, site)
     rivals = place.rivals if place.is_kept_apart else ()
     taken = union([sets.nothing, *(sets.where(some(one.active), one.owner) for one in rivals)])
-    starts = z3.And(some(able & ~taken), _has_providers(place, site, {}))
-    return z3.And(some(able), z3.Or(subset(place.group.owner, _outside(place, site)), starts))
+    starts = And(some(able & ~taken), _has_providers(place, site, {}))
+    return And(some(able), Or(subset(place.group.owner, _outside(place, site)), starts))
 
 
 def _has_providers(place: ClaimedPlace, site: str, known: dict[str, Formula]) -> Formula:
@@ -71,10 +72,10 @@ def _has_providers(place: ClaimedPlace, site: str, known: dict[str, Formula]) ->
             if one.key not in known:
                 its = place.of(one)
                 alone = some(_able(its, site)), _keeps_data(its, site)
-                known[one.key] = z3.And(*alone, _has_providers(its, site, known))
+                known[one.key] = And(*alone, _has_providers(its, site, known))
         enough = combinations([known[one.key] for one in groups], wanted)
-        found.append(z3.Or(*(z3.And(*those) for those in enough)))
-    return z3.And(*found)
+        found.append(Or(*(And(*those) for those in enough)))
+    return And(*found)
 
 
 def _keeps_data(place: ClaimedPlace, site: str) -> Formula:
@@ -86,7 +87,7 @@ def _keeps_data(place: ClaimedPlace, site: str) -> Formula:
         if row.name in used:
             users = _outside(place, site) if row.name in state.cluster.volumes else owners
             found += [z3.BoolVal(row.sites != (site,)), meets(users, state.sets.of(row.reached_by))]
-    return z3.And(*found)
+    return And(*found)
 
 
 def _able(place: ClaimedPlace, site: str) -> Members:
@@ -111,7 +112,7 @@ def a_site_is_lost(model: Groups, name: str) -> Sometimes:
     del name
     sites = sites_survived(model.cluster) or dispensable_sites(model.cluster)
     lost = [_is_lost(model, site) for site in sites]
-    return Sometimes("all nodes of a site are lost, and others go on", z3.Or(*lost))
+    return Sometimes("all nodes of a site are lost, and others go on", Or(*lost))
 
 
 def sites_survived(cluster: Cluster) -> tuple[str, ...]:
@@ -186,4 +187,4 @@ def _outside(place: ClaimedPlace, site: str) -> Members:
 
 def _is_lost(model: Groups, site: str) -> Formula:
     here = model.state.sets.of(node.name for node in model.cluster.nodes if node.site == site)
-    return z3.And(disjoint(model.state.members, here), some(model.state.members))
+    return And(disjoint(model.state.members, here), some(model.state.members))

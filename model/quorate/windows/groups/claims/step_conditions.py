@@ -10,6 +10,7 @@ import z3
 from quorate.cluster import QuorumRules, ResourceKind, RestartAction
 from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset
 from quorate.system import Always, EachStep, Formula
+from quorate.system.connectives import And, If, Not, Or
 from quorate.system.steps import possible_whenever
 from quorate.windows.groups.bits import gathered, in_marks
 from quorate.windows.groups.claims.claimed_group import ClaimedGroup
@@ -31,7 +32,7 @@ _NOTICED_WITHIN = 60
 def steps_have_causes(model: Groups, name: str) -> EachStep:
     """A step happens only under its condition."""
     place = claimed(model, name)
-    rules = {**_conditions(place), Verb.TAKE_OVER: z3.Not(_is_waited_for(place))}
+    rules = {**_conditions(place), Verb.TAKE_OVER: Not(_is_waited_for(place))}
     return place.each_step("steps-have-causes", model, rules)
 
 
@@ -64,10 +65,10 @@ def incident_comes_last(model: Groups, name: str) -> EachStep:
         case OneFailure():
             own = [group.variables for group in place.groups]
             traces = [(v.failed_variable, v.ever_failed, v.failovers_variable) for v in own]
-            before = z3.And(*(empty(variable.term) for variable in chain(*traces)))
+            before = And(*(empty(variable.term) for variable in chain(*traces)))
         case _:
             assert_never(incident)
-    at_rest = z3.And(before, *(group.is_in(Phase.SERVING) for group in place.groups))
+    at_rest = And(before, *(group.is_in(Phase.SERVING) for group in place.groups))
     rules = {Verb.MOVE: before, Verb.MIGRATE: before, Verb.FAIL: at_rest, Verb.DRAIN: at_rest}
     return place.each_step("incident-comes-last", model, rules)
 
@@ -76,7 +77,7 @@ def may_move_live(group: ClaimedGroup, target: Members) -> Formula:
     """The group is at rest, and what is online can be so on `target` (rule V2)."""
     changing = group.starting | group.stopping | group.failed
     fits = subset(group.online, group.local(target))
-    return z3.And(group.online == group.desired, empty(changing), fits)
+    return And(group.online == group.desired, empty(changing), fits)
 
 
 def _of_nodes(place: ClaimedPlace) -> _Rules:
@@ -89,9 +90,9 @@ def _of_nodes(place: ClaimedPlace) -> _Rules:
         Verb.OUTAGE: runs,
         Verb.NOTICE: meets(node, state.stale),
         Verb.ISOLATE: meets(node, state.unaware),
-        Verb.FENCE: z3.And(runs, meets(node, state.stale)),
-        Verb.RETURN: z3.And(runs, meets(node, listening & ~state.members)),
-        Verb.FORM: z3.And(z3.Not(runs), may_run(state, listening)),
+        Verb.FENCE: And(runs, meets(node, state.stale)),
+        Verb.RETURN: And(runs, meets(node, listening & ~state.members)),
+        Verb.FORM: And(Not(runs), may_run(state, listening)),
     }
     if state.volumes is not None:
         volume, working = state.volumes.choice.term, state.volumes.variable.term
@@ -104,13 +105,13 @@ def _of_resources(place: ClaimedPlace) -> _Rules:
     """What a resource does on the owner of its group (rules R2 to R8)."""
     group, chosen = place.group, place.group.resource
     variables = group.variables
-    is_unwanted = z3.And(group.is_in(Phase.SERVING), disjoint(chosen, group.desired))
+    is_unwanted = And(group.is_in(Phase.SERVING), disjoint(chosen, group.desired))
     rules = {
         Verb.START: _may_start(place),
         Verb.COME_ONLINE: meets(chosen, group.starting),
-        Verb.STOP: z3.And(
+        Verb.STOP: And(
             meets(chosen, group.online),
-            z3.Or(is_unwanted, group.is_in(Phase.MOVING)),
+            Or(is_unwanted, group.is_in(Phase.MOVING)),
             subset(group.active, group.supported(group.online & ~chosen)),
         ),
         Verb.GO_OFFLINE: meets(chosen, group.stopping),
@@ -123,7 +124,7 @@ def _of_resources(place: ClaimedPlace) -> _Rules:
         rules[Verb.WRITE] = meets(chosen, writers & ~variables.writes.unwritten.term)
     if variables.asked is not None:
         is_outdated = variables.asked.term != group.online & group.addresses
-        rules[Verb.ASK_AGAIN] = z3.And(group.answers, is_outdated)
+        rules[Verb.ASK_AGAIN] = And(group.answers, is_outdated)
     return rules
 
 
@@ -133,13 +134,13 @@ def _may_start(place: ClaimedPlace) -> Formula:
     elsewhere = gathered([some(nodes) for nodes in group.stale_activity])
     has_files = gathered([place.data_is_there(bit) for bit in range(len(group.names))])
     barred = state.paused | place.occupied if place.is_kept_apart else state.paused
-    return z3.And(
+    return And(
         group.is_in(Phase.SERVING),
         meets(group.owner, state.members & ~barred),
         meets(group.resource, ready),
         disjoint(group.resource, _locked(group) & elsewhere),
         disjoint(group.resource, _machines(group) & ~has_files),
-        z3.Or(some(group.active | group.failed), place.is_its_turn),
+        Or(some(group.active | group.failed), place.is_its_turn),
     )
 
 
@@ -148,17 +149,17 @@ def _of_commands(place: ClaimedPlace) -> _Rules:
     not have it (rules M6, G2, G5, R1)."""
     group, state = place.group, place.state
     node, chosen = state.node.term, group.resource
-    moves = z3.And(_rests(place), meets(node, place.plannable & ~group.owner))
-    listens = z3.Not(group.is_in(Phase.MIGRATING))
+    moves = And(_rests(place), meets(node, place.plannable & ~group.owner))
+    listens = Not(group.is_in(Phase.MIGRATING))
     missing = ~group.driven | group.failed
-    lacks = z3.And(disjoint(chosen, group.active), meets(group.needed_by_chosen, missing))
+    lacks = And(disjoint(chosen, group.active), meets(group.needed_by_chosen, missing))
     rules = {
         Verb.PAUSE: meets(node, state.members & ~state.paused),
         Verb.RESUME: meets(node, state.paused),
         Verb.MOVE: moves,
-        Verb.MIGRATE: z3.And(moves, may_move_live(group, node)),
-        Verb.TAKE_OFFLINE: z3.And(listens, meets(chosen, group.wanted | group.driven)),
-        Verb.BRING_ONLINE: z3.And(listens, z3.Or(meets(chosen, missing | ~group.wanted), lacks)),
+        Verb.MIGRATE: And(moves, may_move_live(group, node)),
+        Verb.TAKE_OFFLINE: And(listens, meets(chosen, group.wanted | group.driven)),
+        Verb.BRING_ONLINE: And(listens, Or(meets(chosen, missing | ~group.wanted), lacks)),
     }
     if not state.places_anywhere:
         rules[Verb.DRAIN] = rules[Verb.PAUSE]
@@ -168,10 +169,10 @@ def _of_commands(place: ClaimedPlace) -> _Rules:
 def _of_moves(place: ClaimedPlace) -> _Rules:
     """When a group sets out by itself (rules R6, G3, F3). `next-owner` says where it arrives."""
     group = place.group
-    beyond_help = z3.If(meets(group.owner, place.state.paused), group.failed, _exhausted(group))
+    beyond_help = If(meets(group.owner, place.state.paused), group.failed, _exhausted(group))
     moving = group.that(lambda resource: resource.restart is RestartAction.FAIL_OVER)
     return {
-        Verb.BEGIN_FAILOVER: z3.And(
+        Verb.BEGIN_FAILOVER: And(
             _rests(place),
             meets(beyond_help, moving & group.driven),
             some(place.favoured(place.elsewhere)),
@@ -179,7 +180,7 @@ def _of_moves(place: ClaimedPlace) -> _Rules:
         ),
         Verb.FAILOVER_PERIOD_PASSES: some(group.variables.failovers_variable.term),
         Verb.SWITCH: group.is_in(Phase.MIGRATING),
-        Verb.HOUR_PASSES: z3.Not(z3.Or(*(_is_busy(place.of(one)) for one in place.groups))),
+        Verb.HOUR_PASSES: Not(Or(*(_is_busy(place.of(one)) for one in place.groups))),
         Verb.BEGIN_FAILBACK: _goes_back(place),
     }
 
@@ -194,10 +195,10 @@ def _of_cut_off_nodes(place: ClaimedPlace) -> _Rules:
     anywhere = group.active | gathered([some(nodes) for nodes in group.stale_activity])
     ready = group.wanted & group.local(node) & ~here & group.supported(here & ~run.starting.term)
     has_files = gathered(
-        [z3.And(*(_is_in_reach(place, name) for name in r.writes_to)) for r in group.resources]
+        [And(*(_is_in_reach(place, name) for name in r.writes_to)) for r in group.resources]
     )
     return {
-        Verb.START_CUT_OFF: z3.And(
+        Verb.START_CUT_OFF: And(
             meets(node, run.owners.term & place.state.unaware),
             meets(chosen, ready),
             disjoint(chosen, _locked(group) & anywhere),
@@ -214,7 +215,7 @@ def _is_in_reach(place: ClaimedPlace, store: str) -> Formula:
         if run is not None and store in other.names:
             disk = other.names.index(store)
             is_active = meets(place.state.node.term, other.stale_activity[disk])
-            return z3.And(is_active, z3.Not(has(run.starting.term, disk)))
+            return And(is_active, Not(has(run.starting.term, disk)))
     return place.volume_is_there(store)
 
 
@@ -230,21 +231,21 @@ def _is_waited_for(place: ClaimedPlace) -> Formula:
 
 def _rests(place: ClaimedPlace) -> Formula:
     """The group is on a member, and not on its way."""
-    return z3.And(place.group.is_in(Phase.SERVING), place.owner_runs)
+    return And(place.group.is_in(Phase.SERVING), place.owner_runs)
 
 
 def _goes_back(place: ClaimedPlace) -> Formula:
     returned = place.group.variables.returned
     if returned is None:
         return z3.BoolVal(False)
-    is_called = z3.And(some(returned.term), some(place.best_preferred))
-    return z3.And(_rests(place), is_called, place.window_is_open)
+    is_called = And(some(returned.term), some(place.best_preferred))
+    return And(_rests(place), is_called, place.window_is_open)
 
 
 def _is_busy(place: ClaimedPlace) -> Formula:
     """The group moves or is about to, which takes less than an hour."""
-    is_taken_over = z3.And(place.owner_is_lost, some(place.heirs))
-    return z3.Or(z3.Not(place.group.is_in(Phase.SERVING)), is_taken_over, _goes_back(place))
+    is_taken_over = And(place.owner_is_lost, some(place.heirs))
+    return Or(Not(place.group.is_in(Phase.SERVING)), is_taken_over, _goes_back(place))
 
 
 def _is_below_threshold(place: ClaimedPlace) -> Formula:
@@ -254,10 +255,10 @@ def _is_below_threshold(place: ClaimedPlace) -> Formula:
     reading, begun = group.variables.counted, group.variables.failovers_variable.term
     if reading is None:
         return a_failover_is_left(place)
-    fewer = z3.If(reading.term == 1, state.members, place.available | group.owner)
-    nodes = in_marks(z3.If(reading.term == 0, state.sets.everything, fewer))
+    fewer = If(reading.term == 1, state.members, place.available | group.owner)
+    nodes = in_marks(If(reading.term == 0, state.sets.everything, fewer))
     allowed = range(group.failovers_allowed)
-    return z3.Or(*(z3.And(z3.Not(has(begun, k)), has(nodes, k + 1)) for k in allowed))
+    return Or(*(And(Not(has(begun, k)), has(nodes, k + 1)) for k in allowed))
 
 
 def _exhausted(group: ClaimedGroup) -> Members:

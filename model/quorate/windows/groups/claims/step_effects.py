@@ -12,6 +12,7 @@ import z3
 from quorate.cluster import HOURS, ResourceKind
 from quorate.counting.sets import Members, empty, has, lowest, meets, some
 from quorate.system import EachStep, Formula, Term, Variable
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.claims.claimed_group import ClaimedGroup
 from quorate.windows.groups.claims.claimed_members import may_belong, may_run
@@ -30,7 +31,7 @@ def steps_take_effect(model: Groups, name: str) -> EachStep:
     place = claimed(model, name)
     lacking = model.lacking(place.group.variables)
     effects = {verb: [*_effects(place, verb)] for verb in Verb if verb not in lacking}
-    rules = {verb: z3.And(*said) for verb, said in effects.items() if said}
+    rules = {verb: And(*said) for verb, said in effects.items() if said}
     return place.each_step("steps-take-effect", model, rules)
 
 
@@ -57,7 +58,7 @@ def _effects(place: ClaimedPlace, verb: Verb) -> _Effects:  # noqa: PLR0915 - an
             yield from _gains(there(state.volumes).variable, there(state.volumes).choice.term)
         case Verb.HOUR_PASSES:
             hour = there(state.hour).variable
-            yield from (z3.Or(hour.term != h, hour.next == (h + 1) % HOURS) for h in range(HOURS))
+            yield from (Or(hour.term != h, hour.next == (h + 1) % HOURS) for h in range(HOURS))
         case Verb.PAUSE:
             yield from _called_again(group, node, state.members & ~node)
         case Verb.RESUME:
@@ -119,7 +120,7 @@ def _loses(variable: Variable | None, members: Members) -> _Effects:
 
 def _becomes(variable: Variable | None, value: Term, when: Formula) -> _Effects:
     if variable is not None:
-        yield variable.next == z3.If(when, value, variable.term)
+        yield variable.next == If(when, value, variable.term)
 
 
 def _passes(chosen: Members, source: Variable, target: Variable) -> _Effects:
@@ -141,10 +142,10 @@ def _loss(place: ClaimedPlace, verb: Verb) -> _Effects:
     yield from _gains(state.stale_variable, alive)
     yield from _all_stops(group, is_orphaned)
     yield from _called_again(group, lost, left)
-    has_no_target = z3.And(group.is_in(Phase.MIGRATING), meets(group.target, lost))
-    yield _is_cut_short(group, z3.Or(is_orphaned, has_no_target))
+    has_no_target = And(group.is_in(Phase.MIGRATING), meets(group.target, lost))
+    yield _is_cut_short(group, Or(is_orphaned, has_no_target))
     if state.stale_variable is None:
-        is_isolated = z3.And(verb is not Verb.OUTAGE, meets(group.owner, alive))
+        is_isolated = And(verb is not Verb.OUTAGE, meets(group.owner, alive))
         kept = group.sets.where(is_isolated, group.online & group.kept_in_isolation)
         yield from _becomes(group.variables.unmonitored, kept, is_orphaned)
 
@@ -174,7 +175,7 @@ def _return(place: ClaimedPlace, nodes: Members) -> _Effects:
     yield from _nothing_is_kept(place, nodes)
     on_volumes_only = group.group.data <= {*place.volumes_used}
     if own.unmonitored is not None and on_volumes_only and not place.is_kept_apart:
-        is_untouched = z3.And(
+        is_untouched = And(
             meets(group.owner, nodes),
             own.unmonitored.term == group.desired,
             *map(place.volume_is_there, place.volumes_used),
@@ -201,7 +202,7 @@ def _failure(group: ClaimedGroup, lost: Members) -> _Effects:
         yield from _loses(variable, gone)
     if own.writes is not None:
         yield from _loses(own.writes.unwritten, gone)
-    yield _is_cut_short(group, z3.And(group.is_in(Phase.MIGRATING), some(lost)))
+    yield _is_cut_short(group, And(group.is_in(Phase.MIGRATING), some(lost)))
 
 
 def _going_offline(place: ClaimedPlace) -> _Effects:
@@ -217,7 +218,7 @@ def _going_offline(place: ClaimedPlace) -> _Effects:
             yield from _gains(writes.lost, writers & writes.unwritten.term)
     if own.memory is not None:
         machine = chosen & group.sets.of(group.of_kind(ResourceKind.VIRTUAL_MACHINE))
-        is_sent = z3.And(group.is_in(Phase.MOVING), some(group.target))
+        is_sent = And(group.is_in(Phase.MOVING), some(group.target))
         unsaved = group.sets.where(is_sent, machine & ~place.saved_if_stopped)
         yield from _gains(own.memory.forgotten, unsaved)
 
@@ -225,7 +226,7 @@ def _going_offline(place: ClaimedPlace) -> _Effects:
 def _writers(group: ClaimedGroup, stores: tuple[str, ...], chosen: Members) -> Members:
     """The resources that keep data on the chosen one of the `stores`."""
     used = ([i for i, name in enumerate(stores) if name in r.writes_to] for r in group.resources)
-    return gathered([z3.Or(*(has(chosen, bit) for bit in bits)) for bits in used])
+    return gathered([Or(*(has(chosen, bit) for bit in bits)) for bits in used])
 
 
 def _drain(place: ClaimedPlace) -> _Effects:
@@ -234,17 +235,17 @@ def _drain(place: ClaimedPlace) -> _Effects:
     free, target = place.favoured(place.elsewhere), own.target_variable.next
     is_first = place.in_order(target) == lowest(place.in_order(free))
     is_right = meets(target, free) if place.state.places_anywhere else is_first
-    stays = z3.And(own.phase_variable.next == own.phase_variable.term, target == group.target)
-    leaves = z3.And(group.owner == node, group.is_in(Phase.SERVING), some(free))
-    yield z3.If(leaves, z3.And(is_right, _sets_out(group, target)), stays)
+    stays = And(own.phase_variable.next == own.phase_variable.term, target == group.target)
+    leaves = And(group.owner == node, group.is_in(Phase.SERVING), some(free))
+    yield If(leaves, And(is_right, _sets_out(group, target)), stays)
     yield from _called_again(group, node, place.state.members & ~node)
 
 
 def _sets_out(group: ClaimedGroup, target: Members) -> Formula:
     """By live migration if that is possible, otherwise in the four steps (rules F1, V2)."""
-    is_live = z3.And(Phase.MIGRATING in group.variables.phases, may_move_live(group, target))
-    way = z3.If(is_live, group.will_be_in(Phase.MIGRATING), group.will_be_in(Phase.MOVING))
-    return z3.And(way, group.variables.target_variable.next == target)
+    is_live = And(Phase.MIGRATING in group.variables.phases, may_move_live(group, target))
+    way = If(is_live, group.will_be_in(Phase.MIGRATING), group.will_be_in(Phase.MOVING))
+    return And(way, group.variables.target_variable.next == target)
 
 
 def _goes_on(group: ClaimedGroup, phase: Phase, target: Members) -> _Effects:
@@ -259,10 +260,10 @@ def _arrival(group: ClaimedGroup, node: Members) -> _Effects:
 
 def _is_cut_short(group: ClaimedGroup, when: Formula) -> Formula:
     phase = group.variables.phase_variable
-    return z3.If(when, group.will_be_in(Phase.SERVING), phase.next == phase.term)
+    return If(when, group.will_be_in(Phase.SERVING), phase.next == phase.term)
 
 
 def _called_again(group: ClaimedGroup, lost: Members, left: Members) -> _Effects:
     """A group that loses its target may go back to any preferred owner that is left (rule F3)."""
-    has_lost = z3.And(z3.Not(group.is_in(Phase.SERVING)), meets(group.target, lost))
+    has_lost = And(Not(group.is_in(Phase.SERVING)), meets(group.target, lost))
     return _gains(group.variables.returned, group.nodes.where(has_lost, left & group.preferred))

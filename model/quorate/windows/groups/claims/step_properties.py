@@ -12,6 +12,7 @@ import z3
 from quorate.cluster import RestartAction
 from quorate.counting.sets import Members, disjoint, empty, has, meets, one, some, subset
 from quorate.system import EachStep, Formula, actions_of
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
 from quorate.windows.groups.claims.properties import there
 from quorate.windows.groups.model import Groups
@@ -27,10 +28,10 @@ def failover_needs_cause(model: Groups, name: str) -> EachStep:
     stuck = meets(group.owner, state.paused)
     wanted = group.driven
     causes = [
-        z3.And(
+        And(
             has(wanted, place),
             has(group.failed, place),
-            z3.Or(stuck, group.failed_too_often(place)),
+            Or(stuck, group.failed_too_often(place)),
         )
         for place, resource in enumerate(group.resources)
         if resource.restart is RestartAction.FAIL_OVER
@@ -39,7 +40,7 @@ def failover_needs_cause(model: Groups, name: str) -> EachStep:
         "failover-needs-cause",
         model,
         {
-            Verb.BEGIN_FAILOVER: z3.Or(*causes),
+            Verb.BEGIN_FAILOVER: Or(*causes),
             Verb.TAKE_OVER: placed.owner_is_lost,
         },
     )
@@ -52,10 +53,10 @@ def restarts_limited(model: Groups, name: str) -> EachStep:
     group = placed.group
     chosen = group.resource
     kept = [
-        z3.Not(z3.And(has(chosen, place), has(group.failed, place), group.failed_too_often(place)))
+        Not(And(has(chosen, place), has(group.failed, place), group.failed_too_often(place)))
         for place in range(len(group.resources))
     ]
-    return placed.each_step("restarts-limited", model, {Verb.START: z3.And(*kept)})
+    return placed.each_step("restarts-limited", model, {Verb.START: And(*kept)})
 
 
 def starts_in_turn(model: Groups, name: str) -> EachStep:
@@ -64,7 +65,7 @@ def starts_in_turn(model: Groups, name: str) -> EachStep:
     placed = claimed(model, name)
     group = placed.group
     under_way = some(group.active | group.failed)
-    rule = {Verb.START: z3.Or(under_way, placed.is_its_turn)}
+    rule = {Verb.START: Or(under_way, placed.is_its_turn)}
     return placed.each_step("starts-in-turn", model, rule)
 
 
@@ -74,18 +75,18 @@ def paused_takes_nothing(model: Groups, name: str) -> EachStep:
     placed = claimed(model, name)
     group, state = placed.group, placed.state
     node, paused = state.node.term, state.paused
-    awake = z3.Not(meets(node, paused))
+    awake = Not(meets(node, paused))
     nobody_else = subset(placed.survivors, paused)
     target = group.variables.target_variable
     paused_next = state.paused | node
     kept = {
         Verb.START: disjoint(group.owner, paused),
-        Verb.TRANSFER: z3.Or(awake, node == group.owner),
-        Verb.TAKE_OVER: z3.Or(awake, nobody_else),
+        Verb.TRANSFER: Or(awake, node == group.owner),
+        Verb.TAKE_OVER: Or(awake, nobody_else),
         Verb.MOVE: awake,
         Verb.MIGRATE: awake,
         Verb.BEGIN_FAILBACK: disjoint(target.next, paused),
-        Verb.DRAIN: z3.Or(target.next == target.term, disjoint(target.next, paused_next)),
+        Verb.DRAIN: Or(target.next == target.term, disjoint(target.next, paused_next)),
     }
     return placed.each_step("paused-takes-nothing", model, kept)
 
@@ -97,13 +98,13 @@ def drain_empties(model: Groups, name: str) -> EachStep:
     group, state = placed.group, placed.state
     node, target = state.node.term, group.variables.target_variable.next
     places = placed.plannable & ~node
-    here = z3.And(group.owner == node, group.is_in(Phase.SERVING), some(places))
-    leaves = z3.And(
-        z3.Not(group.will_be_in(Phase.SERVING)),
+    here = And(group.owner == node, group.is_in(Phase.SERVING), some(places))
+    leaves = And(
+        Not(group.will_be_in(Phase.SERVING)),
         one(target),
         subset(target, placed.available & ~node),
     )
-    return placed.each_step("drain-empties", model, {Verb.DRAIN: z3.Or(z3.Not(here), leaves)})
+    return placed.each_step("drain-empties", model, {Verb.DRAIN: Or(Not(here), leaves)})
 
 
 def failback_by_policy(model: Groups, name: str) -> EachStep:
@@ -115,11 +116,11 @@ def failback_by_policy(model: Groups, name: str) -> EachStep:
     better, worse_or_here = group.nodes.nothing, list[Formula]()
     for preferred in group.group.preferred_owners:
         here = group.nodes.of([preferred])
-        best = z3.And(empty(better & places), disjoint(group.owner, better | here))
-        worse_or_here.append(z3.And(meets(target, here), z3.Not(best)))
+        best = And(empty(better & places), disjoint(group.owner, better | here))
+        worse_or_here.append(And(meets(target, here), Not(best)))
         better = better | here
-    formulas = [one(target), subset(target, better & places), *map(z3.Not, worse_or_here)]
-    rule = {Verb.BEGIN_FAILBACK: z3.And(*formulas, placed.window_is_open)}
+    formulas = [one(target), subset(target, better & places), *map(Not, worse_or_here)]
+    rule = {Verb.BEGIN_FAILBACK: And(*formulas, placed.window_is_open)}
     return placed.each_step("failback-by-policy", model, rule)
 
 
@@ -148,7 +149,7 @@ def callers(placed: ClaimedPlace) -> Mapping[Verb, Members]:
     node, left = state.node.term, state.members_variable.next
 
     def left_if_lost(lost: Members, others: Members) -> Members:
-        cut_short = z3.And(z3.Not(group.is_in(Phase.SERVING)), meets(group.target, lost))
+        cut_short = And(Not(group.is_in(Phase.SERVING)), meets(group.target, lost))
         return state.sets.where(cut_short, others)
 
     gone = left_if_lost(state.members & ~left, left)
@@ -174,13 +175,13 @@ def next_owner(model: Groups, name: str) -> EachStep:
     left = placed.favoured(placed.elsewhere)
     planned = some(group.target & placed.plannable)
     heirs = placed.heirs
-    stays = z3.And(empty(left), node == group.owner)
+    stays = And(empty(left), node == group.owner)
     passed, taken = subset(node, left), subset(node, heirs)
     if not (placed.goes_by_site or state.assumptions.anywhere):
-        passed = z3.And(passed, nobody_between(placed, node, left))
+        passed = And(passed, nobody_between(placed, node, left))
         if group.group.preferred_owners:
-            taken = z3.And(taken, nobody_between(placed, node, heirs))
-    rules = {Verb.TRANSFER: z3.Or(planned, stays, passed), Verb.TAKE_OVER: taken}
+            taken = And(taken, nobody_between(placed, node, heirs))
+    rules = {Verb.TRANSFER: Or(planned, stays, passed), Verb.TAKE_OVER: taken}
     return placed.each_step("next-owner", model, rules)
 
 
@@ -191,11 +192,11 @@ def moves_arrive(model: Groups, name: str) -> EachStep:
     group = placed.group
     arrived = group.variables.owner_variable.next == group.target
     serves = group.will_be_in(Phase.SERVING)
-    rests = z3.And(serves, empty(group.variables.target_variable.next))
+    rests = And(serves, empty(group.variables.target_variable.next))
     planned = some(group.target & placed.plannable)
     kept = {
-        Verb.TRANSFER: z3.And(rests, z3.Or(z3.Not(planned), arrived)),
-        Verb.SWITCH: z3.And(rests, arrived),
+        Verb.TRANSFER: And(rests, Or(Not(planned), arrived)),
+        Verb.SWITCH: And(rests, arrived),
         Verb.TAKE_OVER: rests,
     }
     return placed.each_step("moves-arrive", model, kept)
@@ -208,6 +209,6 @@ def nobody_between(placed: ClaimedPlace, node: Members, nodes: Members) -> Formu
     nothing = z3.BitVecVal(0, owner_now.size())
     here, chosen, once = map(placed.in_order, (owner_now, node, nodes))
     owner, later = z3.Concat(nothing, here), z3.UGT(chosen, here)
-    goal = z3.If(later, z3.Concat(nothing, chosen), z3.Concat(chosen, nothing))
+    goal = If(later, z3.Concat(nothing, chosen), z3.Concat(chosen, nothing))
     between = (goal - 1) & ~(owner | (owner - 1))
     return z3.Concat(once, once) & between == 0

@@ -1,11 +1,10 @@
 """Clients that follow the network name of a group (wsfc.md 8): which addresses they use, and which
 node answers."""
 
-import z3
-
 from quorate.cluster import ResourceKind
 from quorate.counting.sets import Members, meets, some
 from quorate.system import Action, ActionKind, Formula, Variable
+from quorate.system.connectives import And
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.verbs import Verb
 
@@ -33,4 +32,4 @@ def answering_addresses(group: GroupState) -> Members:
 def answers(group: GroupState) -> Formula:
     """The owner answers for a network name of the group: name and an address are online."""
     names = group.sets.of(group.of_kind(ResourceKind.NETWORK_NAME))
-    return z3.And(meets(group.online, names), some(answering_addresses(group)))
+    return And(meets(group.online, names), some(answering_addresses(group)))

@@ -2,10 +2,9 @@
 
 from functools import cached_property
 
-import z3
-
 from quorate.counting.sets import Members, meets
 from quorate.system import Action, ActionKind, Term
+from quorate.system.connectives import And, If
 from quorate.values import dataclass
 from quorate.windows.groups.rules.candidates import Candidates, of_one
 from quorate.windows.groups.rules.group_state import GroupState
@@ -52,8 +51,8 @@ class Failure:
         if group.writes is not None:
             unwritten = group.writes.unwritten
             updates[unwritten.name] = unwritten.term & (self.online | self.stopping)
-        updates[group.phase_variable.name] = z3.If(
-            z3.And(group.is_in(Phase.MIGRATING), meets(lost, group.active)),
+        updates[group.phase_variable.name] = If(
+            And(group.is_in(Phase.MIGRATING), meets(lost, group.active)),
             group.phase_value(Phase.SERVING),
             group.phase_variable.term,
         )

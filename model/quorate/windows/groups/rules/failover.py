@@ -1,10 +1,9 @@
 """Groups that leave a node because a resource failed too often there (rules R6, G3, F1, M6)."""
 
-import z3
-
 from quorate.counting.marks import one_mark_more
 from quorate.counting.sets import Members, some
 from quorate.system import Action, ActionKind
+from quorate.system.connectives import If
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.placed_group import PlacedGroup
 from quorate.windows.groups.rules.starting import owner_is_awake
@@ -16,7 +15,7 @@ def beyond_repair(placed: PlacedGroup) -> Members:
     """The failed resources that make the group fail over: restarts in place did not help, or the
     owner is paused and starts nothing (rules R6, M6)."""
     group = placed.group
-    tried = z3.If(owner_is_awake(placed), group.exhausted, group.failed)
+    tried = If(owner_is_awake(placed), group.exhausted, group.failed)
     return tried & group.that(lambda r: r.restart.moves_group) & group.driven
 
 

@@ -8,6 +8,7 @@ import z3
 from quorate.counting.marks import one_mark_more
 from quorate.counting.sets import Members, has, union
 from quorate.system import Formula, Term
+from quorate.system.connectives import Not
 from quorate.values import dataclass
 from quorate.windows.groups.group_variables import GroupVariables
 from quorate.windows.groups.situation import Phase
@@ -112,7 +113,7 @@ class GroupState(GroupVariables):
     @cached_property
     def may_fail_over(self) -> Formula:
         """One more failover stays within the threshold of this period (rule G3)."""
-        return z3.Not(has(one_mark_more(self.failovers_variable.term), self.threshold))
+        return Not(has(one_mark_more(self.failovers_variable.term), self.threshold))
 
     @cached_property
     def threshold_is_passed(self) -> Formula:

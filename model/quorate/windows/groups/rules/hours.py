@@ -7,6 +7,7 @@ import z3
 from quorate.cluster import HOURS
 from quorate.counting.sets import some
 from quorate.system import Action, ActionKind
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.groups.rules.failback import failback_is_due
 from quorate.windows.groups.rules.placed_group import PlacedGroup
 from quorate.windows.groups.situation import Phase
@@ -17,10 +18,10 @@ from quorate.windows.groups.verbs import Verb
 def hour_actions(hour: Hour, groups: Sequence[PlacedGroup]) -> Iterator[Action]:
     """The step in which an hour passes. An hour is longer than anything that the cluster does. So
     it does not pass while a group is moving, or is due to be taken over or to go back."""
-    busy = [z3.Not(placed.group.is_in(Phase.SERVING)) for placed in groups]
-    busy += [z3.And(placed.owner_is_lost, some(placed.successors)) for placed in groups]
+    busy = [Not(placed.group.is_in(Phase.SERVING)) for placed in groups]
+    busy += [And(placed.owner_is_lost, some(placed.successors)) for placed in groups]
     due = [
-        z3.And(*failback_is_due(placed, placed.group.returned))
+        And(*failback_is_due(placed, placed.group.returned))
         for placed in groups
         if placed.group.returned is not None
     ]
@@ -29,6 +30,6 @@ def hour_actions(hour: Hour, groups: Sequence[PlacedGroup]) -> Iterator[Action]:
     yield Action.of(
         Verb.HOUR_PASSES,
         ActionKind.CLUSTER,
-        guard=(z3.Not(z3.Or(*busy)), z3.Not(z3.Or(*due))),
-        updates={now.name: z3.If(now.term == last, 0, now.term + 1)},
+        guard=(Not(Or(*busy)), Not(Or(*due))),
+        updates={now.name: If(now.term == last, 0, now.term + 1)},
     )

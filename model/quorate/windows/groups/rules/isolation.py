@@ -14,6 +14,7 @@ import z3
 
 from quorate.counting.sets import Members, disjoint, empty, has, lowest, meets, one, subset
 from quorate.system import Action, ActionKind, Formula, Term, Variable
+from quorate.system.connectives import And, If, Or
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.updates import gone
@@ -33,7 +34,7 @@ def isolate(state: GroupsState, stale: Variable, isolated: Variable) -> Action:
             there = gathered([meets(nodes, node.term) for nodes in group.stale_activity])
             kept = there & ~group.stale_starting & group.sets.of(group.kept)
             is_owner = meets(group.owner, node.term)
-            updates[group.unmonitored.name] = z3.If(is_owner, kept, group.unmonitored.term)
+            updates[group.unmonitored.name] = If(is_owner, kept, group.unmonitored.term)
     return Action.of(
         Verb.ISOLATE,
         ActionKind.CLUSTER,
@@ -52,7 +53,7 @@ def given_up(state: GroupsState, nodes: Members) -> dict[str, Term]:
         updates[state.isolated_variable.name] = state.isolated_variable.term & ~nodes
     for group in state.groups:
         if group.unmonitored is not None:
-            kept = z3.If(meets(group.owner, nodes), group.sets.nothing, group.unmonitored.term)
+            kept = If(meets(group.owner, nodes), group.sets.nothing, group.unmonitored.term)
             updates[group.unmonitored.name] = kept
     return updates
 
@@ -80,7 +81,7 @@ def _goes_on(state: GroupsState, group: GroupState, nodes: Members) -> Members:
     if group.unmonitored is None:
         return group.sets.nothing
     there = group.standing(group.unmonitored.term & group.desired)
-    fine = gathered([z3.And(*_found(state, group, there, name, nodes)) for name in group.names])
+    fine = gathered([And(*_found(state, group, there, name, nodes)) for name in group.names])
     return group.sets.where(_is_alone(state, group), group.standing(there & fine))
 
 
@@ -105,9 +106,9 @@ def _is_alone(state: GroupsState, group: GroupState) -> Formula:
     if not state.cluster.enforced_anti_affinity:
         return z3.BoolVal(True)
     rivals = [g for g in state.groups if g is not group and g.group.avoids(group.group)]
-    return z3.And(
+    return And(
         *(
-            z3.Or(empty(rival.unmonitored.term), disjoint(rival.owner, group.owner))
+            Or(empty(rival.unmonitored.term), disjoint(rival.owner, group.owner))
             for rival in rivals
             if rival.unmonitored is not None
         )

@@ -7,6 +7,7 @@ import z3
 
 from quorate.counting.sets import disjoint, empty, has, one, subset
 from quorate.system import Formula, Lemma
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.placed_group import PlacedGroup
 from quorate.windows.groups.rules.stage import Stage
@@ -27,14 +28,14 @@ def group_lemmas(placed: PlacedGroup) -> Iterator[Lemma]:
     yield named("what is active has what it needs", _supported(group))
     yield named(
         "only members run the group",
-        z3.Or(empty(group.active | group.failed), placed.owner_runs),
+        Or(empty(group.active | group.failed), placed.owner_runs),
     )
     yield named("a group on its way is owned by a member", _on_its_way(placed))
     yield named("addresses are online where their subnet is", _local(group))
     yield named("what failed was counted", _counted(group))
     marks = group.failovers_variable.term
     yield named("failovers are marked one after the other", marks & (marks + 1) == 0)
-    yield named("no more failovers than allowed", z3.Not(group.threshold_is_passed))
+    yield named("no more failovers than allowed", Not(group.threshold_is_passed))
     if group.writes is not None:
         unwritten = group.writes.unwritten
         holders = group.online | group.stopping
@@ -45,32 +46,30 @@ def group_lemmas(placed: PlacedGroup) -> Iterator[Lemma]:
     later = state.groups[state.groups.index(group) + 1 :]
     apart = [_apart(group, other) for other in placed.rivals if other in later]
     if placed.is_kept_apart and apart:
-        yield named("groups that avoid each other are apart", z3.And(*apart))
+        yield named("groups that avoid each other are apart", And(*apart))
     if group.stale_run is not None:
         yield from stale_lemmas(placed, group.stale_run)
     else:
         nowhere = [empty(nodes) for nodes in group.stale_activity]
-        yield named("nothing runs elsewhere", z3.And(*nowhere))
+        yield named("nothing runs elsewhere", And(*nowhere))
 
 
 def _owned(group: GroupState) -> Formula:
-    return z3.And(one(group.owner), subset(group.owner, group.possible))
+    return And(one(group.owner), subset(group.owner, group.possible))
 
 
 def _one_state(group: GroupState) -> Formula:
     sets = [group.online, group.starting, group.stopping, group.failed]
-    return z3.And(
-        *(disjoint(left, right) for i, left in enumerate(sets) for right in sets[i + 1 :])
-    )
+    return And(*(disjoint(left, right) for i, left in enumerate(sets) for right in sets[i + 1 :]))
 
 
 def _on_its_way(placed: PlacedGroup) -> Formula:
     """A group that migrates has a target that may own it, and both nodes are members."""
     group = placed.group
-    ends = z3.And(one(group.target), subset(group.target, placed.survivors))
-    return z3.Or(
+    ends = And(one(group.target), subset(group.target, placed.survivors))
+    return Or(
         group.is_in(Phase.SERVING),
-        z3.And(placed.owner_runs, z3.Or(group.is_in(Phase.MOVING), ends)),
+        And(placed.owner_runs, Or(group.is_in(Phase.MOVING), ends)),
     )
 
 
@@ -81,10 +80,10 @@ def _apart(group: GroupState, other: GroupState) -> Formula:
         if moving.moves_live:
             places.append((moving.target, still.owner, moving.is_in(Phase.MIGRATING)))
     if group.moves_live and other.moves_live:
-        both = z3.And(group.is_in(Phase.MIGRATING), other.is_in(Phase.MIGRATING))
+        both = And(group.is_in(Phase.MIGRATING), other.is_in(Phase.MIGRATING))
         places.append((group.target, other.target, both))
-    kept = [z3.Or(z3.Not(there), disjoint(mine, yours)) for mine, yours, there in places]
-    return z3.Or(empty(group.active), empty(other.active), z3.And(*kept))
+    kept = [Or(Not(there), disjoint(mine, yours)) for mine, yours, there in places]
+    return Or(empty(group.active), empty(other.active), And(*kept))
 
 
 def _supported(group: GroupState) -> Formula:
@@ -94,24 +93,24 @@ def _supported(group: GroupState) -> Formula:
 def _local(group: GroupState) -> Formula:
     """Also on the node that it migrates to."""
     there = subset(group.active, group.local(group.target))
-    return z3.And(
+    return And(
         subset(group.active, group.local(group.owner)),
-        z3.Or(z3.Not(group.is_in(Phase.MIGRATING)), there),
+        Or(Not(group.is_in(Phase.MIGRATING)), there),
     )
 
 
 def _counted(group: GroupState) -> Formula:
     counts = [variable.term for variable in group.failures_variables]
     nested = [subset(more, fewer) for fewer, more in pairwise(counts)]
-    return z3.And(*nested)
+    return And(*nested)
 
 
 def _on_volumes(group: GroupState, volumes: Volumes) -> Formula:
     """Every shared volume that a virtual machine keeps data on is available while the virtual
     machine is active."""
-    return z3.And(
+    return And(
         *(
-            z3.Or(z3.Not(has(group.active, group.names.index(machine.name))), volumes.has(name))
+            Or(Not(has(group.active, group.names.index(machine.name))), volumes.has(name))
             for machine in group.machines
             for name in machine.writes_to
             if name in volumes.names

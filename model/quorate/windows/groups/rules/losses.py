@@ -3,10 +3,9 @@
 from collections.abc import Mapping
 from functools import cached_property
 
-import z3
-
 from quorate.counting.sets import Members, lowest, meets, one, some, subset
 from quorate.system import Action, ActionKind, Formula, Term, Variable
+from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.isolation import given_up
@@ -60,15 +59,15 @@ class Loss:
             coming = group.sets.where(some(self.goes_on(group)), group.starting)
             updates[starting.name] = starting.term | coming
         updates |= called_again(group, self.lost, self.members)
-        target_lost = z3.And(group.is_in(Phase.MIGRATING), meets(group.target, self.lost))
-        cut_short = z3.And(z3.Not(group.is_in(Phase.SERVING)), z3.Or(hit, target_lost))
-        updates[group.phase_variable.name] = z3.If(
+        target_lost = And(group.is_in(Phase.MIGRATING), meets(group.target, self.lost))
+        cut_short = And(Not(group.is_in(Phase.SERVING)), Or(hit, target_lost))
+        updates[group.phase_variable.name] = If(
             cut_short, group.phase_value(Phase.SERVING), group.phase_variable.term
         )
         if group.unmonitored is not None and self.state.stale_variable is None:
             staying = group.online & group.sets.of(group.kept)
             kept = group.sets.where(some(group.owner & self.lost & ~self.dead), staying)
-            updates[group.unmonitored.name] = z3.If(hit, kept, group.unmonitored.term)
+            updates[group.unmonitored.name] = If(hit, kept, group.unmonitored.term)
         return updates
 
 

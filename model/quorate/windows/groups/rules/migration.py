@@ -1,10 +1,9 @@
 """Groups that set out for another node: in the four steps, or their machines while they run (rules
 F1, V1, V2)."""
 
-import z3
-
 from quorate.counting.sets import Members, empty, one, subset
 from quorate.system import Action, ActionKind, Formula, Term
+from quorate.system.connectives import And, If
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.placed_group import PlacedGroup
 from quorate.windows.groups.situation import Phase
@@ -17,7 +16,7 @@ def goes(group: GroupState, target: Members) -> dict[str, Term]:
     phase = group.phase_value(Phase.MOVING)
     if group.moves_live:
         live = group.phase_value(Phase.MIGRATING)
-        phase = z3.If(z3.And(*settled(group, target)), live, phase)
+        phase = If(And(*settled(group, target)), live, phase)
     return {group.phase_variable.name: phase, group.target_variable.name: target}
 
 

@@ -10,6 +10,7 @@ import z3
 from quorate.cluster import ResourceKind
 from quorate.counting.sets import Members, at_most_one, disjoint, empty, one, some, subset
 from quorate.system import Action, Formula, Instance, Lemma
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.groups.incidents import (
     Crashes,
     Incident,
@@ -71,7 +72,7 @@ def _about_the_rest(state: GroupsState) -> tuple[Instance, ...]:
 
 
 def _has_not_happened(state: GroupsState, incident: Incident) -> Formula:
-    return z3.And(*untouched(state, incident))
+    return And(*untouched(state, incident))
 
 
 def untouched(state: GroupsState, incident: Incident) -> Sequence[Formula]:
@@ -90,13 +91,13 @@ def untouched(state: GroupsState, incident: Incident) -> Sequence[Formula]:
 
 def _without_failures(group: GroupState) -> Formula:
     failures = [group.failed, group.ever_failed.term, group.failovers_variable.term]
-    return z3.And(*map(empty, failures))
+    return And(*map(empty, failures))
 
 
 def _fits(group: GroupState, node: Members) -> Formula:
     """All of the group can be online on the node, except addresses of other subnets."""
     online = group.standing(group.local(node))
-    return z3.And(some(online), subset(~group.sets.of(group.of_kind(ResourceKind.ADDRESS)), online))
+    return And(some(online), subset(~group.sets.of(group.of_kind(ResourceKind.ADDRESS)), online))
 
 
 def _missing(state: GroupsState) -> Members:
@@ -122,23 +123,23 @@ def narrowed_lemmas(
     counted = crashes > 1 or (crashes == 1 and unequal)
     yield Lemma("no more members are lost than crash", few, written_out=counted)
     wanted = [_is_wanted(group, incident) for group in state.groups]
-    yield Lemma("everything is wanted", z3.And(*wanted))
+    yield Lemma("everything is wanted", And(*wanted))
     if state.volumes is not None:
         yield Lemma("every volume is there", empty(~state.volumes.variable.term))
-    failed = z3.And(*(empty(group.failed) for group in state.groups))
+    failed = And(*(empty(group.failed) for group in state.groups))
     migrates_apart = any(placed.is_kept_apart and placed.group.moves_live for placed in groups)
     match incident:
         case Crashes():
             yield Lemma("nothing fails", failed)
         case OneFailure():
             often = [t.term for g in state.groups for t in g.failures_variables[1:]]
-            yield Lemma("nothing fails twice in a period", z3.And(*map(empty, often)))
+            yield Lemma("nothing fails twice in a period", And(*map(empty, often)))
             if migrates_apart:
                 yield _only_touched_set_out(state, incident)
             waiting = (placed.group for placed in groups if placed.start_conditions)
             yield from (_never_starts_anew(g) for g in waiting if _fits_on_one(state, g))
             if any(c.count < len(c.groups) for p in groups for c in p.start_conditions):
-                alone = _at_most_one_is([z3.Not(_without_failures(g)) for g in state.groups])
+                alone = _at_most_one_is([Not(_without_failures(g)) for g in state.groups])
                 yield Lemma("of what is waited for one group fails at a time", alone)
             if not all(group.group.auto_start for group in state.groups):
                 yield _all_stay(state, incident)
@@ -171,7 +172,7 @@ def narrowed_lemmas(
         for rival in placed.rivals
     ]
     if apart:
-        yield Lemma("groups that avoid each other own different nodes", z3.And(*apart))
+        yield Lemma("groups that avoid each other own different nodes", And(*apart))
 
 
 def _copied_to(state: GroupsState, group: GroupState) -> Members:
@@ -186,7 +187,7 @@ def _is_wanted(group: GroupState, incident: Incident) -> Formula:
     if group.group.auto_start or not isinstance(incident, OneFailure):
         return whole
     waits = empty(group.driven | group.active | group.failed)
-    return z3.And(empty(~group.wanted), z3.Or(whole, waits))
+    return And(empty(~group.wanted), Or(whole, waits))
 
 
 def _fits_on_one(state: GroupsState, group: GroupState) -> bool:
@@ -199,15 +200,15 @@ def _fits_on_one(state: GroupsState, group: GroupState) -> bool:
 def _never_starts_anew(group: GroupState) -> Lemma:
     """What has failed is restarted in place, which waits for no other group."""
     begun = some(group.online | group.starting | group.failed)
-    stays = z3.And(group.is_in(Phase.SERVING), empty(group.stopping), begun)
+    stays = And(group.is_in(Phase.SERVING), empty(group.stopping), begun)
     return Lemma(f"the group goes on on its only node ({group.key})", stays)
 
 
 def _all_stay(state: GroupsState, incident: OneFailure) -> Lemma:
     """One failure is followed by a restart in place, where every resource is restarted once."""
     serving = [group.is_in(Phase.SERVING) for group in state.groups]
-    stays = z3.Or(_has_not_happened(state, incident), z3.And(*serving))
-    return Lemma("after the failure no group sets out", z3.And(stays, *_nobody_is_called(state)))
+    stays = Or(_has_not_happened(state, incident), And(*serving))
+    return Lemma("after the failure no group sets out", And(stays, *_nobody_is_called(state)))
 
 
 def _only_touched_set_out(state: GroupsState, incident: OneFailure | OneDrain) -> Lemma:
@@ -215,24 +216,24 @@ def _only_touched_set_out(state: GroupsState, incident: OneFailure | OneDrain) -
     it affects move, so no other group is in their way."""
     match incident:
         case OneFailure():
-            touched = [z3.Not(_without_failures(group)) for group in state.groups]
+            touched = [Not(_without_failures(group)) for group in state.groups]
         case OneDrain():
             touched = [subset(group.owner, state.paused) for group in state.groups]
         case _:
             assert_never(incident)
     before = _has_not_happened(state, incident)
     serving = [group.is_in(Phase.SERVING) for group in state.groups]
-    set_out = [z3.Or(before, s, t) for s, t in zip(serving, touched, strict=True)]
+    set_out = [Or(before, s, t) for s, t in zip(serving, touched, strict=True)]
     # A single failure affects only one group.
     alone = [_at_most_one_is(touched)] if isinstance(incident, OneFailure) else []
     return Lemma(
         "after the incident only what it touches sets out",
-        z3.And(*set_out, *alone, *_nobody_is_called(state)),
+        And(*set_out, *alone, *_nobody_is_called(state)),
     )
 
 
 def _at_most_one_is(conditions: Sequence[Formula]) -> Formula:
-    return z3.And(*(z3.Not(z3.And(*both)) for both in combinations(conditions, 2)))
+    return And(*(Not(And(*both)) for both in combinations(conditions, 2)))
 
 
 def _nobody_is_called(state: GroupsState) -> Sequence[Formula]:
@@ -243,9 +244,9 @@ def _nobody_is_called(state: GroupsState) -> Sequence[Formula]:
 def _is_well_placed(group: GroupState) -> Formula:
     """All of the group can be online on its owner, and on its target if it moves. False if it may
     end up elsewhere."""
-    on_its_way = z3.And(one(group.target), _fits(group, group.target))
-    arrives = z3.Or(group.is_in(Phase.SERVING), on_its_way)
-    return z3.And(_fits(group, group.owner), arrives)
+    on_its_way = And(one(group.target), _fits(group, group.target))
+    arrives = Or(group.is_in(Phase.SERVING), on_its_way)
+    return And(_fits(group, group.owner), arrives)
 
 
 def _of_drained(state: GroupsState, group: GroupState) -> Lemma:
@@ -254,8 +255,8 @@ def _of_drained(state: GroupsState, group: GroupState) -> Lemma:
     if len(group.group.possible_owners(state.cluster.may_belong)) == 1:
         whole = subset(group.standing(group.local(group.owner)), group.online)
         name = f"the group stays online on its only node ({group.key})"
-        return Lemma(name, z3.And(serving, whole))
-    is_on = z3.If(serving, group.owner, group.target)
+        return Lemma(name, And(serving, whole))
+    is_on = If(serving, group.owner, group.target)
     name = f"the group sets out from a node that is drained ({group.key})"
     return Lemma(name, disjoint(is_on, state.paused))
 
@@ -263,4 +264,4 @@ def _of_drained(state: GroupsState, group: GroupState) -> Lemma:
 def _all_serve(state: GroupsState) -> Formula:
     """Without an operator and without failures, no group moves or is called back."""
     serving = (group.is_in(Phase.SERVING) for group in state.groups)
-    return z3.And(*serving, *_nobody_is_called(state))
+    return And(*serving, *_nobody_is_called(state))

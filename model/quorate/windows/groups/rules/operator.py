@@ -7,6 +7,7 @@ import z3
 
 from quorate.counting.sets import Members, disjoint, empty, has, one, some, subset
 from quorate.system import Action, ActionKind, Enumeration, Formula, Term, Variable
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.migration import goes, settled
@@ -80,12 +81,12 @@ def _drain(state: GroupsState, paused: Variable, groups: Sequence[PlacedGroup]) 
     updates, choices = _paused(state, paused), dict[Variable, Formula]()
     for placed in groups:
         group, anywhere = placed.group, placed.group.drained_to
-        leaves = z3.And(group.owner == node, group.is_in(Phase.SERVING), some(placed.others))
+        leaves = And(group.owner == node, group.is_in(Phase.SERVING), some(placed.others))
         target = group.node_list.first_of(placed.others)
         if anywhere is not None:
             target = anywhere.term
-            chosen = z3.And(one(target), subset(target, placed.others))
-            choices[anywhere] = z3.If(leaves, chosen, empty(target))
+            chosen = And(one(target), subset(target, placed.others))
+            choices[anywhere] = If(leaves, chosen, empty(target))
         updates |= when(leaves, goes(group, target), group)
     awake = subset(node, state.members & ~paused.term)
     return _to_node(state, Verb.DRAIN, awake, updates, choices)
@@ -148,7 +149,7 @@ def _to_resource(
     return Action.of(
         verb,
         ActionKind.OPERATOR,
-        guard=(one(resource.term), may_be, z3.Not(group.is_in(Phase.MIGRATING))),
+        guard=(one(resource.term), may_be, Not(group.is_in(Phase.MIGRATING))),
         updates=updates,
         inputs=(resource, *inputs),
         subject="resource",
@@ -226,10 +227,10 @@ def _below(group: GroupState, chosen: Members) -> Members:
     """Everything that one of `chosen` needs, directly or not, including alternatives."""
     reasons = {name: [z3.BoolVal(False)] for name in group.names}
     for place, resource in reversed(list(enumerate(group.resources))):
-        is_brought = z3.Or(has(chosen, place), *reasons[resource.name])
+        is_brought = Or(has(chosen, place), *reasons[resource.name])
         for provider in resource.depends_on.providers:
             reasons[provider].append(is_brought)
-    return gathered([z3.Or(*reasons[name]) for name in group.names])
+    return gathered([Or(*reasons[name]) for name in group.names])
 
 
 def _above(group: GroupState, chosen: Members) -> Members:
@@ -238,5 +239,5 @@ def _above(group: GroupState, chosen: Members) -> Members:
     for resource in group.resources:
         providers = resource.depends_on.providers
         directly = group.sets.has_any(chosen, providers)
-        needs[resource.name] = z3.Or(directly, *(needs[name] for name in providers))
+        needs[resource.name] = Or(directly, *(needs[name] for name in providers))
     return gathered([needs[name] for name in group.names])

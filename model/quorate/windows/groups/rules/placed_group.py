@@ -11,6 +11,7 @@ from quorate.cluster import StartCondition
 from quorate.counting.marks import one_mark_more
 from quorate.counting.sets import Members, disjoint, empty, some, subset, union
 from quorate.system import Formula
+from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 from quorate.windows.groups.bits import in_marks
 from quorate.windows.groups.rules.group_state import GroupState
@@ -53,7 +54,7 @@ class PlacedGroup:
         """The nodes on which a rival is active, or to which it is migrating (rule G6)."""
         places = [self.state.sets.nothing]
         for rival in self.rivals:
-            places.append(self.state.sets.where(z3.Not(empty(rival.active)), rival.owner))
+            places.append(self.state.sets.where(Not(empty(rival.active)), rival.owner))
             places.append(self.state.sets.where(rival.is_in(Phase.MIGRATING), rival.target))
         return union(places)
 
@@ -62,7 +63,7 @@ class PlacedGroup:
         """The nodes to avoid if possible: those with a rival, and those where a rival is about to
         start."""
         about_to = [
-            self.state.sets.where(z3.Not(empty(rival.desired)), rival.owner & self.state.members)
+            self.state.sets.where(Not(empty(rival.desired)), rival.owner & self.state.members)
             for rival in self.rivals
         ]
         return union([self.occupied, *about_to])
@@ -79,7 +80,7 @@ class PlacedGroup:
 
     def _apart_among(self, nodes: Members) -> Members:
         free = nodes & ~self.avoided
-        return z3.If(empty(free), nodes, free)
+        return If(empty(free), nodes, free)
 
     @cached_property
     def available(self) -> Members:
@@ -95,7 +96,7 @@ class PlacedGroup:
             return z3.BoolVal(True)
         needed = one_mark_more(one_mark_more(begun))
         left = [subset(needed, in_marks(self._counted(which))) for which in Counted]
-        return z3.And(*(z3.Or(counted.term != place, enough) for place, enough in enumerate(left)))
+        return And(*(Or(counted.term != place, enough) for place, enough in enumerate(left)))
 
     def _counted(self, which: Counted) -> Members:
         match which:
@@ -130,7 +131,7 @@ class PlacedGroup:
         """The next of these nodes in NodeList; if there is none, the current owner."""
         owner = self.group.owner
         following = self.group.node_list.next_after(owner, self.others)
-        return z3.If(some(self.others), following, owner)
+        return If(some(self.others), following, owner)
 
     @cached_property
     def planned_owner(self) -> Members:
@@ -141,14 +142,14 @@ class PlacedGroup:
     def destination(self) -> Members:
         """Where a move ends: on its target or, if that may no longer take the group, on the next
         owner."""
-        return z3.If(some(self.planned_owner), self.planned_owner, self.next_owner)
+        return If(some(self.planned_owner), self.planned_owner, self.next_owner)
 
     @cached_property
     def wherever(self) -> Members:
         """The nodes on which a move may end if the order is not documented: its target or, if that
         may no longer take the group, any other."""
-        anywhere = z3.If(some(self.others), self.others, self.group.owner)
-        return z3.If(some(self.planned_owner), self.planned_owner, anywhere)
+        anywhere = If(some(self.others), self.others, self.group.owner)
+        return If(some(self.planned_owner), self.planned_owner, anywhere)
 
     @cached_property
     def survivors(self) -> Members:
@@ -158,7 +159,7 @@ class PlacedGroup:
     def awake_among(self, survivors: Members) -> Members:
         """Those that are not paused; all of them if all are paused (rule M6)."""
         awake = survivors & ~self.state.paused
-        return z3.If(some(awake), awake, survivors)
+        return If(some(awake), awake, survivors)
 
     @cached_property
     def successors(self) -> Members:

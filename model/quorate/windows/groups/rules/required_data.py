@@ -8,6 +8,7 @@ import z3
 
 from quorate.counting.sets import Members, has, meets
 from quorate.system import Formula
+from quorate.system.connectives import And, Not
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.placed_group import PlacedGroup
@@ -29,7 +30,7 @@ def with_data_on_stale(placed: PlacedGroup, node: Members) -> Members:
 
 def _on_owner(group: GroupState) -> _IsOnline:
     def is_online(other: GroupState, disk: int) -> Formula:
-        return z3.And(other.owner == group.owner, has(other.online, disk))
+        return And(other.owner == group.owner, has(other.online, disk))
 
     return is_online
 
@@ -37,7 +38,7 @@ def _on_owner(group: GroupState) -> _IsOnline:
 def _on_stale(node: Members) -> _IsOnline:
     def is_online(other: GroupState, disk: int) -> Formula:
         coming = has(other.stale_starting, disk)
-        return z3.And(meets(other.stale_activity[disk], node), z3.Not(coming))
+        return And(meets(other.stale_activity[disk], node), Not(coming))
 
     return is_online
 
@@ -45,7 +46,7 @@ def _on_stale(node: Members) -> _IsOnline:
 def _with_data(placed: PlacedGroup, is_online: _IsOnline) -> Members:
     return gathered(
         [
-            z3.And(*_required(placed, place, is_online))
+            And(*_required(placed, place, is_online))
             if resource.kind.opens_files
             else z3.BoolVal(True)
             for place, resource in enumerate(placed.group.resources)

@@ -2,10 +2,9 @@
 
 from collections.abc import Iterator
 
-import z3
-
 from quorate.counting.sets import Members, empty, has, meets, one, subset
 from quorate.system import Action, ActionKind
+from quorate.system.connectives import If
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.group_variables import StaleRun
 from quorate.windows.groups.rules.group_state import GroupState
@@ -36,8 +35,7 @@ def _start(placed: PlacedGroup, run: StaleRun) -> Action:
     )
     unaware = (subset(node.term, placed.state.unaware),) if placed.state.isolates else ()
     begun = {
-        variable.name: variable.term
-        | z3.If(has(resource.term, place), node.term, group.nodes.nothing)
+        variable.name: variable.term | If(has(resource.term, place), node.term, group.nodes.nothing)
         for place, variable in enumerate(group.stale_activity_variables)
     }
     return Action.of(

@@ -2,10 +2,9 @@
 
 from collections.abc import Iterator, Sequence
 
-import z3
-
 from quorate.counting.sets import at_most_one, disjoint, empty, has, subset
 from quorate.system import Formula, Lemma
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.groups.group_variables import StaleRun
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.placed_group import PlacedGroup
@@ -20,25 +19,25 @@ def stale_lemmas(placed: PlacedGroup, run: StaleRun) -> Iterator[Lemma]:
 
     yield named("who goes on is no member", disjoint(state.stale, state.members))
     active = [subset(nodes, owners) for nodes in group.stale_activity]
-    only_stale = z3.And(subset(owners, state.stale), *active)
+    only_stale = And(subset(owners, state.stale), *active)
     yield named("only who was cut off goes on", only_stale)
     if state.needs_everyone:
-        alone = z3.Or(empty(owners), z3.And(empty(state.members), owners == group.owner))
+        alone = Or(empty(owners), And(empty(state.members), owners == group.owner))
         yield named("who goes on is the owner, and no cluster runs", alone)
     if group.is_confined:
         yield named("addresses go on where their subnet is", _local(group))
-    yield named("what goes on has what it needs", z3.And(*_supported(placed)), Stage.NEEDS)
+    yield named("what goes on has what it needs", And(*_supported(placed)), Stage.NEEDS)
     if group.guarded:
-        once = z3.And(*_once(group))
+        once = And(*_once(group))
         yield named("one node at a time has what only one can have", once, Stage.APART)
     if state.cluster.fencing:
-        waits = z3.Or(empty(owners), z3.And(owners == group.owner, empty(group.active)))
+        waits = Or(empty(owners), And(owners == group.owner, empty(group.active)))
         yield named("nobody takes over before the owner is off", waits, Stage.APART)
 
 
 def _local(group: GroupState) -> Formula:
     """Nothing is active on a node where it cannot be."""
-    return z3.And(
+    return And(
         *(
             subset(active, group.nodes.of(nodes))
             for active, nodes in zip(group.stale_activity, group.confined, strict=True)
@@ -67,4 +66,4 @@ def _once(group: GroupState) -> Iterator[Formula]:
     """What only one node can have is active on one at most."""
     for place, (name, nodes) in enumerate(zip(group.names, group.stale_activity, strict=True)):
         if name in group.guarded:
-            yield z3.And(at_most_one(nodes), z3.Or(empty(nodes), z3.Not(has(group.active, place))))
+            yield And(at_most_one(nodes), Or(empty(nodes), Not(has(group.active, place))))

@@ -5,10 +5,9 @@ offline, and a failed resource is restarted in place without waiting. It is not 
 these would stop or wait.
 """
 
-import z3
-
 from quorate.counting.sets import Members, meets, some, subset
 from quorate.system import Formula
+from quorate.system.connectives import And, Or
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.placed_group import PlacedGroup
@@ -18,7 +17,7 @@ def may_start(placed: PlacedGroup) -> Formula:
     """The group has started before, or failed on its node, or all groups are online that it starts
     after."""
     group = placed.group
-    return z3.Or(some(group.active | group.failed), is_its_turn(placed))
+    return Or(some(group.active | group.failed), is_its_turn(placed))
 
 
 def is_its_turn(placed: PlacedGroup) -> Formula:
@@ -28,7 +27,7 @@ def is_its_turn(placed: PlacedGroup) -> Formula:
         groups = [g for g in placed.state.groups if g.group.name in condition.groups]
         online = gathered([_is_online(placed, group) for group in groups])
         found.append(some(_without_lowest(condition.count - 1, online)))
-    return z3.And(*found)
+    return And(*found)
 
 
 def _without_lowest(number: int, members: Members) -> Members:
@@ -49,4 +48,4 @@ def _is_online(placed: PlacedGroup, group: GroupState) -> Formula:
         for row in state.cluster.storage
         if row.name in group.group.data and row.name in state.cluster.volumes
     ]
-    return z3.And(runs, some(group.online), subset(here, group.online), *paths)
+    return And(runs, some(group.online), subset(here, group.online), *paths)

@@ -4,6 +4,7 @@ import z3
 
 from quorate.counting.sets import Members, has, some
 from quorate.system import Action, ActionKind, Formula, Term
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.rules.candidates import Candidates, of_one
 from quorate.windows.groups.rules.group_state import GroupState
@@ -16,9 +17,9 @@ from quorate.windows.groups.verbs import Verb
 def stoppable(group: GroupState) -> Candidates:
     """The resources that should go offline and may begin to: no active resource needs them, not
     even one that is going offline."""
-    shall = z3.If(group.is_in(Phase.MOVING), group.online, ~group.desired)
+    shall = If(group.is_in(Phase.MOVING), group.online, ~group.desired)
     sets = (group.online, shall, ~needed_by(group, group.active))
-    return Candidates(sets, (z3.Not(group.is_in(Phase.MIGRATING)),))
+    return Candidates(sets, (Not(group.is_in(Phase.MIGRATING)),))
 
 
 def needed_by(group: GroupState, dependents: Members) -> Members:
@@ -28,11 +29,11 @@ def needed_by(group: GroupState, dependents: Members) -> Members:
 
 def _is_needed_by(group: GroupState, name: str, dependents: Members) -> Formula:
     missing = [
-        z3.And(has(dependents, other), z3.Not(group.holds(other, group.online, without=name)))
+        And(has(dependents, other), Not(group.holds(other, group.online, without=name)))
         for other, resource in enumerate(group.resources)
         if name in resource.depends_on.providers
     ]
-    return z3.Or(*missing) if missing else z3.BoolVal(False)
+    return Or(*missing) if missing else z3.BoolVal(False)
 
 
 def stop(group: GroupState) -> Action:
@@ -88,7 +89,7 @@ def _saved(placed: PlacedGroup) -> dict[str, Term]:
     if group.memory is None:
         return {}
     machines, kept = group.that(lambda r: r.kind.opens_files), saved_in_order(placed)
-    by_plan = z3.And(group.is_in(Phase.MOVING), some(group.target))
+    by_plan = And(group.is_in(Phase.MOVING), some(group.target))
     saved, forgotten = group.memory.saved, group.memory.forgotten
     loses = group.sets.where(by_plan, resource & (machines & ~kept))
     return {

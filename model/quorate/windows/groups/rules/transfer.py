@@ -1,11 +1,10 @@
 """Groups that pass to another owner: in order once all is offline (step 2 of rule F1), or because
 their owner is lost (rule F2)."""
 
-import z3
-
 from quorate.cluster import ResourceKind
 from quorate.counting.sets import Members, empty, has, lowest, meets, one, some, subset
 from quorate.system import Action, ActionKind, Enumeration, Formula, Term, Variable
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.rules.placed_group import PlacedGroup
 from quorate.windows.groups.rules.updates import owned_by
@@ -49,7 +48,7 @@ operator. This is not documented."""
 def _goes_on(group: GroupState) -> dict[str, Term]:
     if group.driven_variable is None or group.group.auto_start:
         return {}
-    kept = z3.If(MOVED.term == 0, group.driven, group.sets.nothing)
+    kept = If(MOVED.term == 0, group.driven, group.sets.nothing)
     return {group.driven_variable.name: kept}
 
 
@@ -61,7 +60,7 @@ def take_over(placed: PlacedGroup) -> Action:
     group, node = placed.group, placed.state.node
     taken, choice = _taken(placed, node.term)
     fenced = (empty(group.stale_owners),) if placed.state.cluster.fencing else ()
-    waited = (z3.Not(_hosts_unaware(placed)),) if _is_waited_for(placed) else ()
+    waited = (Not(_hosts_unaware(placed)),) if _is_waited_for(placed) else ()
     return Action.of(
         Verb.TAKE_OVER,
         ActionKind.CLUSTER,
@@ -96,9 +95,9 @@ def _hosts_unaware(placed: PlacedGroup) -> Formula:
     coming online counts, so the others need not wait for that."""
     group, machines = placed.group, placed.group.of_kind(ResourceKind.VIRTUAL_MACHINE)
     unaware = group.owner & placed.state.unaware
-    return z3.Or(
+    return Or(
         *(
-            z3.And(meets(nodes, unaware), z3.Not(has(group.stale_starting, place)))
+            And(meets(nodes, unaware), Not(has(group.stale_starting, place)))
             for place, (name, nodes) in enumerate(
                 zip(group.names, group.stale_activity, strict=True)
             )

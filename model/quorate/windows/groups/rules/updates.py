@@ -1,9 +1,8 @@
 """Updates that several actions share."""
 
-import z3
-
 from quorate.counting.sets import Members, has, meets
 from quorate.system import Formula, Term
+from quorate.system.connectives import And, If, Not
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.situation import Phase
 
@@ -11,7 +10,7 @@ from quorate.windows.groups.situation import Phase
 def when(condition: Formula, updates: dict[str, Term], group: GroupState) -> dict[str, Term]:
     """`updates` if the condition holds. Otherwise the variables keep their values."""
     values = {variable.name: variable.term for variable in group.variables}
-    return {name: z3.If(condition, term, values[name]) for name, term in updates.items()}
+    return {name: If(condition, term, values[name]) for name, term in updates.items()}
 
 
 def stopped(group: GroupState) -> dict[str, Term]:
@@ -40,7 +39,7 @@ def left_behind(group: GroupState, node: Members) -> dict[str, Term]:
     """What is active on the owner stays active at `node`, although the cluster no longer runs the
     group there."""
     return {
-        variable.name: variable.term | z3.If(has(group.active, place), node, group.nodes.nothing)
+        variable.name: variable.term | If(has(group.active, place), node, group.nodes.nothing)
         for place, variable in enumerate(group.stale_activity_variables)
     }
 
@@ -80,5 +79,5 @@ def available_again(group: GroupState, nodes: Members) -> dict[str, Term]:
 def called_again(group: GroupState, lost: Members, left: Members) -> dict[str, Term]:
     """If the target of a move is `lost`, the remaining preferred owners count as if they had just
     become available."""
-    cut_short = z3.And(z3.Not(group.is_in(Phase.SERVING)), meets(group.target, lost))
+    cut_short = And(Not(group.is_in(Phase.SERVING)), meets(group.target, lost))
     return when(cut_short, available_again(group, left), group)

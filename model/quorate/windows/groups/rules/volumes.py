@@ -1,9 +1,8 @@
 """Shared volumes that fail and return, with the machines that keep data on them."""
 
-import z3
-
 from quorate.counting.sets import Members, disjoint, has, one, subset
 from quorate.system import Action, ActionKind, Term
+from quorate.system.connectives import Or
 from quorate.windows.groups.bits import gathered
 from quorate.windows.groups.rules.failing import Failure
 from quorate.windows.groups.rules.group_state import GroupState
@@ -21,7 +20,7 @@ def _on_chosen(group: GroupState, volumes: Volumes) -> Members:
     volume = volumes.choice.term
     return gathered(
         [
-            z3.Or(
+            Or(
                 *(
                     has(volume, place)
                     for place, name in enumerate(volumes.names)

@@ -21,6 +21,7 @@ from quorate.cluster import (
 from quorate.counting.sets import Members, empty, has, meets
 from quorate.counting.votes import Votes, number, total
 from quorate.system import Formula
+from quorate.system.connectives import And, If, Or
 from quorate.values import dataclass
 from quorate.windows.membership.changing import Ballot
 from quorate.windows.membership.model import Membership
@@ -40,11 +41,11 @@ class ClaimedVotes:
         return cls(ballot.voters.term, witness)
 
     def equal(self, other: "ClaimedVotes") -> Formula:
-        return z3.And(self.voters == other.voters, self.witness == other.witness)
+        return And(self.voters == other.voters, self.witness == other.witness)
 
     def unless(self, condition: Formula, other: "ClaimedVotes") -> "ClaimedVotes":
-        voters = z3.If(condition, other.voters, self.voters)
-        return ClaimedVotes(voters, z3.If(condition, other.witness, self.witness))
+        voters = If(condition, other.voters, self.voters)
+        return ClaimedVotes(voters, If(condition, other.witness, self.witness))
 
 
 @dataclass(frozen=True)
@@ -110,14 +111,14 @@ class ClaimedCluster:
         if ranks is None:
             return configured
         counted = self.majority_of(ClaimedVotes.of(ranks.counted[place]), island, holds)
-        return z3.If(ranks.by_configured.term, configured, counted)
+        return If(ranks.by_configured.term, configured, counted)
 
     def majority_of(self, votes: ClaimedVotes, members: Members, holds: Formula) -> Formula:
         """More than half of the votes in force by some configuration (rules Q10, Q11)."""
         voters, witness = votes.voters, votes.witness
         theirs, every = [self.votes.votes(members & voters)], [self.votes.votes(voters)]
         if self.cluster.witness is not None:
-            theirs.append(number(z3.And(holds, witness)))
+            theirs.append(number(And(holds, witness)))
             every.append(number(witness))
         return 2 * total(theirs) > total(every)
 
@@ -137,14 +138,14 @@ class ClaimedCluster:
         missing, every = self.votes.size(~state.running), len(state.names)
         if self.cluster.witness is None:
             return 2 * missing < every
-        tie = z3.And(2 * missing == every, state.witness_up, meets(state.running, state.paths))
-        return z3.Or(2 * missing < every, tie)
+        tie = And(2 * missing == every, state.witness_up, meets(state.running, state.paths))
+        return Or(2 * missing < every, tie)
 
     @property
     def may_take_witness(self) -> Members:
         """The running nodes that reach a witness, if nobody holds it (wsfc.md 1.6)."""
         state = self.state
-        free = z3.And(state.witness_up, empty(state.holder))
+        free = And(state.witness_up, empty(state.holder))
         return state.sets.where(free, state.running & state.paths)
 
     @property
@@ -165,14 +166,14 @@ class ClaimedCluster:
         if self.cluster.witness is not None:
             cabled = state.sets.of(self.cluster.witness.reached_by)
             whole += [state.witness_up, state.paths == cabled]
-        return z3.And(*whole)
+        return And(*whole)
 
     def so_many_faults(self, most: int) -> Formula:
         """At least `most` limited faults have happened, of any kind."""
         spent = self.state.spent
         counters = [c.term for c in spent.counters.values()] if spent is not None else []
         marks = [has(counter, mark) for counter in counters for mark in range(counter.size())]
-        return z3.Or(*(z3.And(*chosen) for chosen in combinations(marks, most)))
+        return Or(*(And(*chosen) for chosen in combinations(marks, most)))
 
 
 def claimed(model: Membership) -> ClaimedCluster:

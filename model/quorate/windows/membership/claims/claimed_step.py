@@ -2,11 +2,10 @@
 
 from functools import cached_property
 
-import z3
-
 from quorate.cluster import WitnessKind
 from quorate.counting.sets import Members, meets, some, union
 from quorate.system import Formula, Term
+from quorate.system.connectives import And, Or
 from quorate.system.replacing import replaced
 from quorate.values import dataclass
 from quorate.windows.membership.claims.claimed_cluster import ClaimedCluster, ClaimedVotes, claimed
@@ -49,8 +48,8 @@ class ClaimedStep(ClaimedCluster):
     @cached_property
     def forms_current(self) -> Formula:
         """The chosen nodes have the latest configuration, or read it from the disk (rule Q5)."""
-        reads = z3.And(self.has_disk, some(self.winner), self.state.witness_current)
-        return z3.Or(meets(self.state.side.term, self.state.current), reads)
+        reads = And(self.has_disk, some(self.winner), self.state.witness_current)
+        return Or(meets(self.state.side.term, self.state.current), reads)
 
     @property
     def chosen_votes(self) -> ClaimedVotes:

@@ -10,6 +10,7 @@ import z3
 from quorate.cluster import WitnessKind
 from quorate.counting.sets import Members, disjoint, empty, has, meets, one, some, subset, union
 from quorate.system import Action, Always, EachStep, Formula, Variable, each_step
+from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 from quorate.windows.membership.model import Membership
 from quorate.windows.membership.state import MembershipState
@@ -54,7 +55,7 @@ def _takes_effect(state: MembershipState, action: Action) -> Formula:
         same += [witness.up.next == then.witness_up, witness.paths.next == then.paths]
     if isolated is not None:
         same.append(isolated.next == then.isolated)
-    return z3.And(hits, *same)
+    return And(hits, *same)
 
 
 def _found_and_left(state: MembershipState, action: Action, now: _World) -> tuple[Formula, _World]:
@@ -73,7 +74,7 @@ def _found_and_left(state: MembershipState, action: Action, now: _World) -> tupl
         case Verb.SITE_FAILURE:
             return _site_failed(state, action.about, now)
         case Verb.PARTITION:
-            return z3.And(some(side), some(~side)), _parted(action, state, now, side)
+            return And(some(side), some(~side)), _parted(action, state, now, side)
         case Verb.ISOLATION:
             lonely = _parted(action, state, now, node)
             if not _places_of_share(state):
@@ -83,7 +84,7 @@ def _found_and_left(state: MembershipState, action: Action, now: _World) -> tupl
             return _is_one_of(node, now.up), lonely
         case Verb.LINK_FAILURE:
             lost = [
-                z3.If(has(node, i), peer, z3.If(has(peer, i), node, state.sets.nothing))
+                If(has(node, i), peer, If(has(peer, i), node, state.sets.nothing))
                 for i in range(len(now.reach))
             ]
             cut = tuple(reach & ~gone for reach, gone in zip(now.reach, lost, strict=True))
@@ -91,26 +92,26 @@ def _found_and_left(state: MembershipState, action: Action, now: _World) -> tupl
             for place in _places_of_share(state):
                 paths = now.paths & ~lost[place]
             linked = meets(state.sets.picked(node, now.reach), peer)
-            there = z3.And(one(node), one(peer), node != peer, linked)
+            there = And(one(node), one(peer), node != peer, linked)
             return there, replace(now, reach=cut, paths=paths)
         case Verb.WITNESS_FAILURE:
             return now.witness_up, replace(now, witness_up=z3.BoolVal(False))
         case Verb.PATH_FAILURE:
             return _is_one_of(node, now.paths), replace(now, paths=now.paths & ~node)
         case Verb.RESTART:
-            there = z3.And(some(side), disjoint(side, now.up))
+            there = And(some(side), disjoint(side, now.up))
             return there, replace(now, up=now.up | side)
         case Verb.HEAL:
             whole = tuple(r | state.sets.where(has(side, i), side) for i, r in enumerate(now.reach))
-            mends = z3.Or(*(a != b for a, b in zip(whole, now.reach, strict=True)))
+            mends = Or(*(a != b for a, b in zip(whole, now.reach, strict=True)))
             return mends, replace(now, reach=whole)
         case Verb.WITNESS_RETURN:
             its_node = [has(now.up, place) for place in _places_of_share(state)]
-            return z3.And(z3.Not(now.witness_up), *its_node), replace(now, witness_up=fine)
+            return And(Not(now.witness_up), *its_node), replace(now, witness_up=fine)
         case Verb.PATH_RETURN:
             there = [some(side), disjoint(side, now.paths)]
             there += [subset(side, now.reach[place]) for place in _places_of_share(state)]
-            return z3.And(*there), replace(now, paths=now.paths | side)
+            return And(*there), replace(now, paths=now.paths | side)
         case (
             Verb.FORM
             | Verb.JOIN
@@ -137,13 +138,13 @@ def _without(state: MembershipState, now: _World, nodes: Members, off: Formula) 
     """The world without these nodes. If their machines are `off`, a witness on them is gone too."""
     then = replace(now, up=now.up & ~nodes)
     for place in _places_of_share(state):
-        gone = z3.And(has(nodes, place), off)
-        then = replace(then, witness_up=z3.And(now.witness_up, z3.Not(gone)))
+        gone = And(has(nodes, place), off)
+        then = replace(then, witness_up=And(now.witness_up, Not(gone)))
     return then
 
 
 def _is_one_of(node: Members, members: Members) -> Formula:
-    return z3.And(one(node), subset(node, members))
+    return And(one(node), subset(node, members))
 
 
 def _is_on_the_network(state: MembershipState) -> bool:
@@ -168,7 +169,7 @@ def _paths_of_others(action: Action, state: MembershipState, now: _World, node: 
             return now.paths & ~node
         case WitnessKind.CLOUD:
             (way,) = (v for v in action.inputs if v.name == "cloud")
-            return z3.If(way.term == 1, now.paths, now.paths & ~node)
+            return If(way.term == 1, now.paths, now.paths & ~node)
         case WitnessKind.DISK | None:
             return now.paths
         case other:
@@ -178,7 +179,7 @@ def _paths_of_others(action: Action, state: MembershipState, now: _World, node: 
 def _parted(action: Action, state: MembershipState, now: _World, side: Members) -> _World:
     """No node in `side` reaches a node outside it. A share may be on either side, or on both; if it
     is on a node, it is where that node is."""
-    inside = [z3.If(has(side, i), side, ~side) for i in range(len(now.reach))]
+    inside = [If(has(side, i), side, ~side) for i in range(len(now.reach))]
     cut = tuple(reach & own for reach, own in zip(now.reach, inside, strict=True))
     paths = now.paths
     for where in (v for v in action.inputs if v.name == "share"):
@@ -192,7 +193,7 @@ def _share_kept(where: Variable, paths: Members, side: Members) -> Members:
     """Both sides keep it, or only the side that is cut off, or only the other one, in this
     order."""
     both, own, _ = range(3)
-    return z3.If(where.term == both, paths, z3.If(where.term == own, paths & side, paths & ~side))
+    return If(where.term == both, paths, If(where.term == own, paths & side, paths & ~side))
 
 
 def _stands_in(state: MembershipState, site: str) -> bool:
@@ -210,7 +211,7 @@ def _site_failed(state: MembershipState, site: str, now: _World) -> tuple[Formul
     then, worked = replace(now, up=now.up & ~lost), meets(now.up, lost)
     if _stands_in(state, site):
         then = replace(then, witness_up=z3.BoolVal(False))
-        worked = z3.Or(worked, now.witness_up)
+        worked = Or(worked, now.witness_up)
     return worked, then
 
 
@@ -233,12 +234,12 @@ def _is_given(model: Membership) -> Formula:
     for island in islands:
         sources = [disjoint(new, island), meets(island, before)]
         if witness is not None and not _is_on_the_network(state):
-            sources.append(z3.And(witness.current.term, meets(witness.holder.next, island)))
-        given.append(z3.Or(*sources))
+            sources.append(And(witness.current.term, meets(witness.holder.next, island)))
+        given.append(Or(*sources))
     if witness is not None:
-        written = z3.And(z3.Not(witness.current.term), witness.current.next)
-        given.append(z3.Or(z3.Not(written), meets(witness.holder.next, after)))
-    return z3.And(*given)
+        written = And(Not(witness.current.term), witness.current.next)
+        given.append(Or(Not(written), meets(witness.holder.next, after)))
+    return And(*given)
 
 
 def witness_remembers(model: Membership) -> Always:
@@ -246,7 +247,7 @@ def witness_remembers(model: Membership) -> Always:
     1.4)."""
     state = model.state
     same = state.witness_current == subset(state.holder, state.current)
-    return Always("witness-remembers", z3.Or(empty(state.holder), same))
+    return Always("witness-remembers", Or(empty(state.holder), same))
 
 
 def force_outranks(model: Membership) -> EachStep:
@@ -254,13 +255,13 @@ def force_outranks(model: Membership) -> EachStep:
     the only configuration that counts from then on (rule Q15)."""
     state, node, witness = model.state, model.state.node.term, model.state.witness
     alone = [
-        z3.And(empty(before), after.next == node)
+        And(empty(before), after.next == node)
         for before, after in zip(state.islands, state.island_variables, strict=True)
     ]
     apart = disjoint(state.running, state.sets.picked(node, state.reach))
     outranks = [state.current_variable.next == node]
     if witness is not None:
-        outranks.append(z3.Not(witness.current.next))
+        outranks.append(Not(witness.current.next))
     listens = _is_one_of(node, state.up_variable.term & ~state.running)
-    rules = {Verb.FORCE: z3.And(listens, apart, z3.Or(*alone), *outranks)}
+    rules = {Verb.FORCE: And(listens, apart, Or(*alone), *outranks)}
     return each_step("force-outranks", model.system, rules, lacking=model.lacking)

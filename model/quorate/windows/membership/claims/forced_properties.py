@@ -14,6 +14,7 @@ from quorate.system import (
     actions_of,
     each_step,
 )
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.membership.claims.claimed_cluster import claimed
 from quorate.windows.membership.model import Membership
 from quorate.windows.membership.verbs import Verb
@@ -23,10 +24,10 @@ def force_ends(model: Membership) -> Always:
     """An island counts as started by force only while it has no majority (rules Q15, Q16)."""
     cluster, state = claimed(model), model.state
     ended = [
-        z3.Or(z3.Not(forced), z3.And(some(island), z3.Not(cluster.ends_force(place))))
+        Or(Not(forced), And(some(island), Not(cluster.ends_force(place))))
         for place, (forced, island) in enumerate(zip(state.forced, state.islands, strict=True))
     ]
-    return Always("force-ends", z3.And(*ended))
+    return Always("force-ends", And(*ended))
 
 
 def forced_side_wins(model: Membership) -> EachStep:
@@ -47,7 +48,7 @@ def a_node_was_overruled(model: Membership) -> Sometimes:
     state, known = model.state, model.state.authoritative
     return Sometimes(
         "an island runs on what was forced, and a node is up that was overruled",
-        z3.And(some(state.running & known), some(state.up & ~known)),
+        And(some(state.running & known), some(state.up & ~known)),
     )
 
 
@@ -59,11 +60,11 @@ def overruled_side_gives_way(model: Membership) -> LeadsTo:
     measure = z3.BitVecVal(0, len(wrong))
     for place, overruled in enumerate(wrong):
         bit = z3.BitVecVal(1 << place, len(wrong))
-        measure |= z3.If(overruled, bit, z3.BitVecVal(0, len(wrong)))
+        measure |= If(overruled, bit, z3.BitVecVal(0, len(wrong)))
     return LeadsTo(
         "overruled-side-gives-way",
         trigger=apart,
-        goal=z3.Not(z3.Or(*wrong)),
+        goal=Not(Or(*wrong)),
         calm=tuple(a.name for a in model.system.actions if a.kind is ActionKind.CLUSTER),
         fair=tuple(action.name for action in actions_of(model.system, Verb.GIVE_WAY)),
         waiting=apart,
@@ -81,14 +82,14 @@ def _both_run(model: Membership) -> Formula:
     state = model.state
     overruled = [_is_overruled(model, island) for island in state.islands]
     forced = some(state.running & state.authoritative)
-    return z3.And(claimed(model).is_whole, forced, z3.Or(*overruled))
+    return And(claimed(model).is_whole, forced, Or(*overruled))
 
 
 def _is_overruled(model: Membership, island: Members) -> Formula:
     """The island runs, and none of its nodes has the forced configuration."""
-    return z3.And(some(island), disjoint(island, model.state.authoritative))
+    return And(some(island), disjoint(island, model.state.authoritative))
 
 
 def an_island_is_forced(model: Membership) -> Sometimes:
     """An island runs that was started by force."""
-    return Sometimes("an island runs that was started by force", z3.Or(*model.state.forced))
+    return Sometimes("an island runs that was started by force", Or(*model.state.forced))

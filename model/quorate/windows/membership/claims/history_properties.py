@@ -12,6 +12,7 @@ import z3
 
 from quorate.counting.sets import Members, has, meets, some, subset
 from quorate.system import Always, Formula, Term
+from quorate.system.connectives import And, If, Or
 from quorate.windows.membership.changing import Changing, Earlier, Ranks
 from quorate.windows.membership.claims.claimed_cluster import ClaimedVotes
 from quorate.windows.membership.claims.claimed_step import ClaimedStep, claimed_step
@@ -31,14 +32,14 @@ class _Copy(NamedTuple):
     votes: ClaimedVotes
 
     def unless(self, condition: Formula, other: "_Copy") -> "_Copy":
-        age = z3.If(condition, other.age, self.age)
+        age = If(condition, other.age, self.age)
         return _Copy(age, self.votes.unless(condition, other.votes))
 
 
 def versions_are_ordered(model: Membership) -> Always:
     """Of two different versions one is newer, equal versions have equal votes, and by each some
     node votes. The claims about steps take this for granted."""
-    return Always("versions-are-ordered", z3.And(*ordered(claimed_step(model))))
+    return Always("versions-are-ordered", And(*ordered(claimed_step(model))))
 
 
 def ordered(cluster: ClaimedStep) -> Iterator[Formula]:
@@ -63,7 +64,7 @@ def has_votes_to_form(cluster: ClaimedStep, holds: Formula) -> Formula:
         case None:
             return cluster.majority(side, holds)
         case Earlier():
-            return z3.And(cluster.forms_current, cluster.majority(side, holds))
+            return And(cluster.forms_current, cluster.majority(side, holds))
         case Ranks() as ranks:
             return cluster.majority_of(_found(cluster, ranks).votes, side, holds)
         case other:
@@ -75,7 +76,7 @@ def history_after(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
     changing = cluster.state.changing
     if changing is None:
         return {}
-    return {verb: z3.And(*_history_after(cluster, changing, verb)) for verb in Verb}
+    return {verb: And(*_history_after(cluster, changing, verb)) for verb in Verb}
 
 
 class _Change(NamedTuple):
@@ -102,7 +103,7 @@ def _change(cluster: ClaimedStep, verb: Verb) -> _Change:
 
 def _history_after(cluster: ClaimedStep, changing: Changing, verb: Verb) -> Iterator[Formula]:
     state, change = cluster.state, _change(cluster, verb)
-    is_latest = z3.And(change.happens, meets(change.island, state.current))
+    is_latest = And(change.happens, meets(change.island, state.current))
     yield z3.Implies(is_latest, state.current_variable.next == change.acceptors)
     if verb is not Verb.FORCE:
         latest = _latest(cluster).votes
@@ -122,15 +123,15 @@ def _remembered(cluster: ClaimedStep, earlier: Earlier, change: _Change) -> Iter
     state, current = cluster.state, cluster.state.current_variable
     # Only steps that may commit have this choice.
     may_commit = not z3.is_false(change.happens)
-    anew = z3.And(change.happens, earlier.remember.term) if may_commit else change.happens
+    anew = And(change.happens, earlier.remember.term) if may_commit else change.happens
     old = ClaimedVotes.of(earlier.ballot)
     yield cluster.votes_after(old).equal(old.unless(anew, _latest(cluster).votes))
     stores = [(current, earlier.stored, earlier.newer)]
     if state.witness is not None and earlier.on_witness is not None:
         stores.append((state.witness.current, earlier.on_witness.stored, earlier.on_witness.newer))
     for latest, stored, newer in stores:
-        yield stored.next == z3.If(anew, latest.term, stored.term) & ~latest.next
-        yield newer.next == z3.If(anew, latest.next, newer.term | latest.next)
+        yield stored.next == If(anew, latest.term, stored.term) & ~latest.next
+        yield newer.next == If(anew, latest.next, newer.term | latest.next)
 
 
 def _passed_on(
@@ -140,7 +141,7 @@ def _passed_on(
     that counts its votes from then on, even after these nodes have left."""
     takers, given = _received(cluster, ranks, verb)
     made = _Copy(_newest(cluster, ranks, change.island).age - 1, change.votes)
-    takers = z3.If(change.happens, change.acceptors, takers)
+    takers = If(change.happens, change.acceptors, takers)
     given = given.unless(change.happens, made)
     before = _copies(cluster, ranks)
     after = [copy.unless(has(takers, place), given) for place, copy in enumerate(before)]
@@ -152,10 +153,10 @@ def _passed_on(
     for island, ballot in zip(cluster.state.island_variables, ranks.counted, strict=True):
         now = ClaimedVotes.of(ballot)
         then = cluster.votes_after(now)
-        is_new = z3.And(not is_handed_on, meets(island.next, takers))
+        is_new = And(not is_handed_on, meets(island.next, takers))
         votes = cluster.counted_by(island.next).unless(is_new, given.votes)
         yield z3.Implies(some(island.next), then.equal(votes))
-        yield z3.Or(some(island.term | island.next), then.equal(now))
+        yield Or(some(island.term | island.next), then.equal(now))
 
 
 def _received(cluster: ClaimedStep, ranks: Ranks, verb: Verb) -> tuple[Members, _Copy]:
@@ -185,7 +186,7 @@ def _newest(cluster: ClaimedStep, ranks: Ranks, nodes: Members) -> _Copy:
     """requires: there are `nodes`."""
     found = _latest(cluster)
     for place, copy in enumerate(_copies(cluster, ranks)):
-        is_newest = z3.And(has(nodes, place), subset(nodes, ~ranks.newer[place].term))
+        is_newest = And(has(nodes, place), subset(nodes, ~ranks.newer[place].term))
         found = found.unless(is_newest, copy)
     return found
 
@@ -196,7 +197,7 @@ def _copies(cluster: ClaimedStep, ranks: Ranks) -> list[_Copy]:
     voting = state.sets.nothing if ranks.witness_votes is None else ranks.witness_votes.term
     found = []
     for place, (stored, newer) in enumerate(zip(ranks.stored, ranks.newer, strict=True)):
-        ahead = (z3.If(has(newer.term, other), two, nothing) for other in range(len(state.names)))
-        age = z3.If(has(state.current, place), two, sum(ahead, _AGE.cast(4)))
+        ahead = (If(has(newer.term, other), two, nothing) for other in range(len(state.names)))
+        age = If(has(state.current, place), two, sum(ahead, _AGE.cast(4)))
         found.append(_Copy(age, ClaimedVotes(stored.term, has(voting, place))))
     return found

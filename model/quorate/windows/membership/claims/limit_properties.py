@@ -9,6 +9,7 @@ import z3
 
 from quorate.counting.sets import empty, has, meets, some
 from quorate.system import Action, Always, EachStep, Formula, Term
+from quorate.system.connectives import And, Not, Or
 from quorate.system.steps import possible_whenever
 from quorate.windows.membership.assumptions import FAULTS, UNLIMITED, Faults
 from quorate.windows.membership.claims.claimed_step import ClaimedStep, claimed_step
@@ -23,7 +24,7 @@ def faults_keep_limits(model: Membership) -> EachStep:
     cluster = claimed_step(model)
     return EachStep(
         "faults-keep-limits",
-        {a.name: z3.And(*_limits(cluster, a), *_counts(model.state, a)) for a in _faults(model)},
+        {a.name: And(*_limits(cluster, a), *_counts(model.state, a)) for a in _faults(model)},
     )
 
 
@@ -40,7 +41,7 @@ def limits_allow_the_rest(model: Membership) -> Always:
         whom=(),
     )
     free = Membership(model.cluster, unlimited).system.action
-    rules = {a.name: z3.And(*free[a.name].guard, *_limits(cluster, a)) for a in _faults(model)}
+    rules = {a.name: And(*free[a.name].guard, *_limits(cluster, a)) for a in _faults(model)}
     return possible_whenever("limits-allow-the-rest", model.system, rules)
 
 
@@ -53,16 +54,16 @@ def _limits(cluster: ClaimedStep, action: Action) -> Iterator[Formula]:
     assumed = state.assumptions
     budget = assumed.budgets[verb]
     if assumed.settled and (verb, budget) != (Verb.PLANNED_STOP, UNLIMITED):
-        yield z3.And(empty(cluster.may_take_witness), votes_are_settled(cluster))
+        yield And(empty(cluster.may_take_witness), votes_are_settled(cluster))
     if budget is UNLIMITED:
         return
-    yield z3.Not(has(_counter(state, verb), budget - 1))
+    yield Not(has(_counter(state, verb), budget - 1))
     if assumed.at_most is not UNLIMITED:
-        yield z3.Not(cluster.so_many_faults(assumed.at_most))
+        yield Not(cluster.so_many_faults(assumed.at_most))
         yield some(state.running & ~state.isolated)
     if assumed.in_order:
         places = [place for place, fault in enumerate(assumed.in_order) if fault is verb]
-        yield z3.Or(*(_is_fault_number(state, action, place) for place in places))
+        yield Or(*(_is_fault_number(state, action, place) for place in places))
 
 
 def _counter(state: MembershipState, verb: Verb) -> Term:
@@ -75,8 +76,8 @@ def _is_fault_number(state: MembershipState, action: Action, place: int) -> Form
     order, whom = state.assumptions.in_order, state.assumptions.whom
     before = [_counter(state, verb) + 1 == 2 ** order[:place].count(verb) for verb in order]
     if not whom:
-        return z3.And(*before)
-    return z3.And(*before, z3.Or(*(_hits(state, action, names) for names in whom[place])))
+        return And(*before)
+    return And(*before, Or(*(_hits(state, action, names) for names in whom[place])))
 
 
 def _hits(state: MembershipState, action: Action, names: Sequence[str]) -> Formula:
@@ -84,14 +85,14 @@ def _hits(state: MembershipState, action: Action, names: Sequence[str]) -> Formu
     if action.about:
         return z3.BoolVal(action.about in names)
     first, second = state.sets.of(names[:1]), state.sets.of(names[1:])
-    stays = z3.Or(meets(second, state.running), empty(state.running))
+    stays = Or(meets(second, state.running), empty(state.running))
     wanted = {
         state.node.name: state.node.term == first,
-        state.peer.name: z3.And(state.peer.term == second, stays),
+        state.peer.name: And(state.peer.term == second, stays),
         state.side.name: state.side.term == state.sets.of(names),
         state.share.name: state.share.term == BOTH,
     }
-    return z3.And(*(wanted[one.name] for one in action.inputs if one.name in wanted))
+    return And(*(wanted[one.name] for one in action.inputs if one.name in wanted))
 
 
 def _counts(state: MembershipState, action: Action) -> Iterator[Formula]:

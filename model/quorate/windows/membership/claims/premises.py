@@ -9,6 +9,7 @@ from quorate.cluster import Exposure
 from quorate.counting.marks import full
 from quorate.counting.sets import Members, empty, has, lowest, meets, some, subset
 from quorate.system import Sometimes, Term, actions_of
+from quorate.system.connectives import And, Not, Or
 from quorate.system.terms import constants
 from quorate.windows.membership.assumptions import UNLIMITED
 from quorate.windows.membership.claims.claimed_cluster import claimed
@@ -21,10 +22,10 @@ def two_sides_are_up(model: Membership) -> Sometimes:
     """Two nodes are up that do not reach each other."""
     state = model.state
     apart = [
-        z3.And(has(state.up, index), z3.Not(subset(state.up, reach)))
+        And(has(state.up, index), Not(subset(state.up, reach)))
         for index, reach in enumerate(state.reach)
     ]
-    return Sometimes("two nodes are up that cannot reach each other", z3.Or(*apart))
+    return Sometimes("two nodes are up that cannot reach each other", Or(*apart))
 
 
 def a_minority_is_up(model: Membership) -> Sometimes:
@@ -33,7 +34,7 @@ def a_minority_is_up(model: Membership) -> Sometimes:
     listening = state.up & ~state.running
     return Sometimes(
         "nodes are up that have no majority",
-        z3.And(some(listening), z3.Not(cluster.majority(listening, z3.BoolVal(False)))),
+        And(some(listening), Not(cluster.majority(listening, z3.BoolVal(False)))),
     )
 
 
@@ -73,12 +74,12 @@ def a_stop_is_allowed(model: Membership) -> Sometimes:
         parts = [part for part in action.guard if state.winner.name not in constants(part)]
         for name in _one_of_each_kind(model):
             node = sets.of([name])
-            others = [z3.And(meets(i, node), some(i & ~node)) for i in state.islands]
+            others = [And(meets(i, node), some(i & ~node)) for i in state.islands]
             stopped = ((state.node.term, node), (state.off.term, z3.BoolVal(False)))
             for votes in _handed_over(model, electorate, node):
                 chosen = [z3.substitute(part, *stopped, *votes) for part in parts]
-                allowed.append(z3.And(*chosen, z3.Or(*others)))
-    return Sometimes("a planned stop of a running node is allowed", z3.Or(*allowed))
+                allowed.append(And(*chosen, Or(*others)))
+    return Sometimes("a planned stop of a running node is allowed", Or(*allowed))
 
 
 def _one_of_each_kind(model: Membership) -> Iterator[str]:
@@ -137,7 +138,7 @@ def all_faults_happened(model: Membership) -> Sometimes:
     used_up = [full(counter.term) for counter in counters.values()]
     return Sometimes(
         "all these faults have happened",
-        z3.And(*used_up) if most is UNLIMITED else claimed(model).so_many_faults(most),
+        And(*used_up) if most is UNLIMITED else claimed(model).so_many_faults(most),
     )
 
 
@@ -145,7 +146,7 @@ def healed_and_nothing_runs(model: Membership) -> Sometimes:
     """Everything works again, and no cluster runs yet."""
     return Sometimes(
         "everything works again, but the cluster does not run yet",
-        z3.And(claimed(model).is_whole, empty(model.state.running)),
+        And(claimed(model).is_whole, empty(model.state.running)),
     )
 
 
@@ -154,7 +155,7 @@ def a_node_is_left_out(model: Membership) -> Sometimes:
     cluster, running = claimed(model), model.state.running
     return Sometimes(
         "everything works again, but a node is in no island",
-        z3.And(cluster.is_whole, some(running), some(cluster.may_belong & ~running)),
+        And(cluster.is_whole, some(running), some(cluster.may_belong & ~running)),
     )
 
 

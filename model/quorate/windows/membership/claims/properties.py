@@ -23,6 +23,7 @@ from quorate.system import (
     actions_of,
     each_step,
 )
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.membership.assumptions import UNLIMITED
 from quorate.windows.membership.claims.claimed_cluster import claimed
 from quorate.windows.membership.model import Membership
@@ -36,9 +37,7 @@ MAJORITY = "Q1, Q2: more than half of all configured votes (TechNet, Understandi
 def no_split_brain(model: Membership) -> Always:
     """Two islands never run at the same time."""
     pairs = combinations(model.state.islands, 2)
-    return Always(
-        "no-split-brain", z3.And(*(z3.Or(empty(one), empty(other)) for one, other in pairs))
-    )
+    return Always("no-split-brain", And(*(Or(empty(one), empty(other)) for one, other in pairs)))
 
 
 def no_minority_rule(model: Membership) -> Always:
@@ -47,7 +46,7 @@ def no_minority_rule(model: Membership) -> Always:
     cluster = claimed(model)
     return Always(
         "no-minority-rule",
-        z3.And(
+        And(
             *(
                 z3.Implies(some(island), cluster.majority(island, cluster.holds(island)))
                 for island in model.state.islands
@@ -60,8 +59,8 @@ def no_partition_in_time(model: Membership) -> Always:
     """Every running island has the newest committed configuration: one of its members has it, and
     the others can get it from there (rule Q5)."""
     islands, current = model.state.islands, model.state.current
-    known = [z3.Or(empty(island), meets(island, current)) for island in islands]
-    return Always("no-partition-in-time", z3.And(*known))
+    known = [Or(empty(island), meets(island, current)) for island in islands]
+    return Always("no-partition-in-time", And(*known))
 
 
 def commits_build_on_latest(model: Membership) -> EachStep:
@@ -80,10 +79,10 @@ def joiner_is_current(model: Membership) -> EachStep:
     node, after = state.node.term, state.current_variable.next
     places = zip(state.islands, state.island_variables, strict=True)
     given = [
-        z3.Or(disjoint(island.next, node), disjoint(before, state.current), subset(node, after))
+        Or(disjoint(island.next, node), disjoint(before, state.current), subset(node, after))
         for before, island in places
     ]
-    rules = {Verb.JOIN: z3.And(*given)}
+    rules = {Verb.JOIN: And(*given)}
     return each_step("joiner-is-current", model.system, rules, lacking=model.lacking)
 
 
@@ -101,35 +100,35 @@ def _stays_connected(model: Membership, verb: Verb) -> Formula:
     state = model.state
     node, peer, side = state.node.term, state.peer.term, state.side.term
     after = [variable.next for variable in state.island_variables]
-    inside_one = [z3.Or(*(subset(i, j) for j in state.islands)) for i in after]
-    no_growth = z3.And(*inside_one)
-    no_cut = z3.And(*(subset(v.term, v.next) for v in state.reach_variables))
+    inside_one = [Or(*(subset(i, j) for j in state.islands)) for i in after]
+    no_growth = And(*inside_one)
+    no_cut = And(*(subset(v.term, v.next) for v in state.reach_variables))
 
     def parted(one: Members, other: Members) -> Formula:
-        return z3.And(*(z3.Not(z3.And(meets(i, one), meets(i, other))) for i in after))
+        return And(*(Not(And(meets(i, one), meets(i, other))) for i in after))
 
     match verb:
         case Verb.FORM:
             together = [
-                z3.Or(z3.Not(has(side, index)), subset(side, reached))
+                Or(Not(has(side, index)), subset(side, reached))
                 for index, reached in enumerate(state.reach)
             ]
-            formed = [z3.Or(old, subset(i, side)) for old, i in zip(inside_one, after, strict=True)]
-            return z3.And(*together, *formed, no_cut)
+            formed = [Or(old, subset(i, side)) for old, i in zip(inside_one, after, strict=True)]
+            return And(*together, *formed, no_cut)
         case Verb.JOIN:
             reached = node | state.sets.picked(node, state.reach)
-            among = [z3.Or(disjoint(i, node), subset(i, reached)) for i in after]
-            joined = [z3.Or(*(subset(i, j | node) for j in state.islands)) for i in after]
-            return z3.And(*among, *joined, no_cut)
+            among = [Or(disjoint(i, node), subset(i, reached)) for i in after]
+            joined = [Or(*(subset(i, j | node) for j in state.islands)) for i in after]
+            return And(*among, *joined, no_cut)
         case Verb.FORCE:
-            alone = [z3.Or(old, i == node) for old, i in zip(inside_one, after, strict=True)]
-            return z3.And(*alone, no_cut)
+            alone = [Or(old, i == node) for old, i in zip(inside_one, after, strict=True)]
+            return And(*alone, no_cut)
         case Verb.PARTITION:
-            return z3.And(parted(side, ~side), no_growth)
+            return And(parted(side, ~side), no_growth)
         case Verb.ISOLATION:
-            return z3.And(parted(node, ~node), no_growth)
+            return And(parted(node, ~node), no_growth)
         case Verb.LINK_FAILURE:
-            return z3.And(parted(node, peer), no_growth)
+            return And(parted(node, peer), no_growth)
         case (
             Verb.CRASH
             | Verb.POWER_FAILURE
@@ -147,7 +146,7 @@ def _stays_connected(model: Membership, verb: Verb) -> Formula:
             | Verb.CATCH_UP
             | Verb.GIVE_WAY
         ):
-            return z3.And(no_growth, no_cut)
+            return And(no_growth, no_cut)
         case _:
             assert_never(verb)
 
@@ -157,10 +156,9 @@ def planned_stop_keeps_quorum(model: Membership) -> EachStep:
     state, node = model.state, model.state.node.term
     after = union([variable.next for variable in state.island_variables])
     go_on = [
-        z3.Or(z3.Not(meets(island, node)), subset(island & ~node, after))
-        for island in state.islands
+        Or(Not(meets(island, node)), subset(island & ~node, after)) for island in state.islands
     ]
-    rules = {Verb.PLANNED_STOP: z3.And(*go_on)}
+    rules = {Verb.PLANNED_STOP: And(*go_on)}
     return each_step("planned-stop-keeps-quorum", model.system, rules, lacking=model.lacking)
 
 
@@ -168,7 +166,7 @@ def only_with_disk(model: Membership) -> EachStep:
     """Under Disk Only, a node joins or forms a cluster only if it reaches the disk (rule Q3)."""
     state = model.state
     rules = {
-        verb: z3.And(state.witness_up, subset(chosen.term, state.paths))
+        verb: And(state.witness_up, subset(chosen.term, state.paths))
         for verb, chosen in ((Verb.FORM, state.side), (Verb.JOIN, state.node))
     }
     return each_step("only-with-disk", model.system, rules, lacking=model.lacking)
@@ -179,11 +177,11 @@ def witness_is_taken(model: Membership) -> LeadsTo:
     not postponed for ever (wsfc.md 1.6)."""
     state = model.state
     free = some(claimed(model).may_take_witness)
-    held = z3.If(empty(state.holder), z3.BitVecVal(1, 1), z3.BitVecVal(0, 1))
+    held = If(empty(state.holder), z3.BitVecVal(1, 1), z3.BitVecVal(0, 1))
     return LeadsTo(
         "witness-is-taken",
         trigger=free,
-        goal=z3.Not(free),
+        goal=Not(free),
         calm=_of_the_cluster(model),
         fair=tuple(action.name for action in actions_of(model.system, Verb.TAKE_WITNESS)),
         waiting=free,
@@ -196,12 +194,12 @@ def survives(model: Membership) -> Always:
     if the cluster can settle after each fault. An isolated node does not count, because clients
     could not reach it. A storage pool over the nodes has to be online as well."""
     reached = some(model.state.running & ~model.state.isolated)
-    return Always("survives", z3.And(reached, claimed(model).pool_is_online))
+    return Always("survives", And(reached, claimed(model).pool_is_online))
 
 
 def runs_on(model: Membership) -> Always:
     """Like `survives`, but an isolated node counts as running."""
-    return Always("runs-on", z3.And(some(model.state.running), claimed(model).pool_is_online))
+    return Always("runs-on", And(some(model.state.running), claimed(model).pool_is_online))
 
 
 def survives_together(model: Membership) -> Always:
@@ -217,8 +215,8 @@ def stops_after_all_faults(model: Membership) -> Always:
     offline."""
     spent = model.state.spent
     used_up = [full(c.term) for c in spent.counters.values()] if spent is not None else []
-    down = z3.Or(empty(model.state.running), z3.Not(claimed(model).pool_is_online))
-    return Always("stops", z3.Implies(z3.And(*used_up), down))
+    down = Or(empty(model.state.running), Not(claimed(model).pool_is_online))
+    return Always("stops", z3.Implies(And(*used_up), down))
 
 
 def recovers(model: Membership) -> LeadsTo:
@@ -227,7 +225,7 @@ def recovers(model: Membership) -> LeadsTo:
     state, cluster = model.state, claimed(model)
     votes = cluster.votes
     everyone, nothing = state.sets.everything, state.sets.nothing
-    stopped = z3.If(empty(state.running), z3.BitVecVal(1, 1), z3.BitVecVal(0, 1))
+    stopped = If(empty(state.running), z3.BitVecVal(1, 1), z3.BitVecVal(0, 1))
     return LeadsTo(
         "recovers",
         trigger=cluster.is_whole,
@@ -260,7 +258,7 @@ def all_join(model: Membership) -> LeadsTo:
     is one in the end, provided that joining is not postponed for ever (rules Q6, Q8)."""
     state, cluster = model.state, claimed(model)
     apart = cluster.may_belong & ~state.running
-    waiting = z3.And(cluster.is_whole, some(state.running))
+    waiting = And(cluster.is_whole, some(state.running))
     return LeadsTo(
         "all-join",
         trigger=waiting,

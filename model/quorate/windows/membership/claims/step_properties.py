@@ -9,6 +9,7 @@ import z3
 
 from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset, union
 from quorate.system import Always, EachStep, Formula, each_step
+from quorate.system.connectives import And, If, Not, Or
 from quorate.system.steps import possible_whenever
 from quorate.windows.membership.claims.claimed_step import ClaimedStep, claimed_step
 from quorate.windows.membership.claims.event_properties import faults_take_effect
@@ -58,10 +59,9 @@ def _arbitrations(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
 
 def _each_step(name: str, model: Membership, said: Sequence[Mapping[Verb, Formula]]) -> EachStep:
     """Each step satisfies all that is said of its verb."""
-    granted = z3.And(*ordered(claimed_step(model)))
+    granted = And(*ordered(claimed_step(model)))
     rules = {
-        verb: z3.Implies(granted, z3.And(*(one[verb] for one in said if verb in one)))
-        for verb in Verb
+        verb: z3.Implies(granted, And(*(one[verb] for one in said if verb in one))) for verb in Verb
     }
     return each_step(name, model.system, rules, lacking=model.lacking)
 
@@ -70,14 +70,14 @@ def _can_be_spared(cluster: ClaimedStep) -> Formula:
     """The rest of its island is a majority without the chosen node, with the witness if no other
     island holds it, and is not behind the tag of a share (rule Q9)."""
     state, (rest, holds) = cluster.state, those_who_stay(cluster)
-    knows = z3.Or(state.witness is None or cluster.has_disk, meets(rest, state.current))
+    knows = Or(state.witness is None or cluster.has_disk, meets(rest, state.current))
     if state.changing is None:
-        return z3.And(some(rest), cluster.majority(rest, holds), knows)
-    return z3.And(
+        return And(some(rest), cluster.majority(rest, holds), knows)
+    return And(
         some(rest),
         hands_over(cluster),
         cluster.majority_of(cluster.chosen_votes, rest, holds),
-        z3.Or(knows, is_due(cluster, rest, holds)),
+        Or(knows, is_due(cluster, rest, holds)),
     )
 
 
@@ -87,15 +87,15 @@ def _conditions(cluster: ClaimedStep) -> dict[Verb, Formula]:
     return {
         Verb.PLANNED_STOP: _can_be_spared(cluster),
         Verb.FORM: _may_form(cluster),
-        Verb.JOIN: z3.And(
+        Verb.JOIN: And(
             meets(node, _listening(cluster)),
             some(island),
             subset(island, state.sets.picked(node, state.reach)),
         ),
-        Verb.COMMIT: z3.And(
+        Verb.COMMIT: And(
             some(side),
             subset(side, island),
-            z3.Or(is_forced, cluster.majority_in_island(side, cluster.holds(side))),
+            Or(is_forced, cluster.majority_in_island(side, cluster.holds(side))),
         ),
         Verb.CATCH_UP: meets(cluster.island_of(node), _ahead_of_the_node(state)),
         Verb.TAKE_WITNESS: meets(node, cluster.may_take_witness),
@@ -118,7 +118,7 @@ def _meets_the_forced_side(cluster: ClaimedStep) -> Formula:
     state, island = cluster.state, cluster.chosen_island
     seen = state.sets.picked(island, state.reach)
     known = state.authoritative
-    return z3.And(disjoint(island, known), meets(seen, state.running & known))
+    return And(disjoint(island, known), meets(seen, state.running & known))
 
 
 def steps_are_possible(model: Membership) -> Always:
@@ -129,15 +129,15 @@ def steps_are_possible(model: Membership) -> Always:
     rules = _conditions(cluster)
     if state.witness is not None:
         rest = cluster.island_of(state.holder) & ~state.node.term
-        stays = z3.And(
+        stays = And(
             meets(state.node.term, state.up & ~state.holder),
             some(state.holder),
             state.winner.term == state.holder,
         )
-        rules[Verb.CRASH] = z3.And(stays, cluster.majority_in_island(rest, z3.BoolVal(True)))
-        rules[Verb.PLANNED_STOP] = z3.And(stays, rules[Verb.PLANNED_STOP])
-    granted = z3.And(*ordered(cluster))
-    rules = {verb: z3.And(granted, rule) for verb, rule in rules.items()}
+        rules[Verb.CRASH] = And(stays, cluster.majority_in_island(rest, z3.BoolVal(True)))
+        rules[Verb.PLANNED_STOP] = And(stays, rules[Verb.PLANNED_STOP])
+    granted = And(*ordered(cluster))
+    rules = {verb: And(granted, rule) for verb, rule in rules.items()}
     conditions = each_step("steps-are-possible", model.system, rules, lacking=model.lacking)
     return possible_whenever(conditions.name, model.system, conditions.formulas)
 
@@ -154,7 +154,7 @@ def steps_take_effect(model: Membership) -> EachStep:
     }
     said = (rules, _forcing(cluster), _overruling(cluster), history_after(cluster))
     own, faults = _each_step("steps-take-effect", model, said), faults_take_effect(model).formulas
-    return EachStep(own.name, {name: z3.And(faults[name], own.formulas[name]) for name in faults})
+    return EachStep(own.name, {name: And(faults[name], own.formulas[name]) for name in faults})
 
 
 def _forcing(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
@@ -167,15 +167,15 @@ def _forcing(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
     forced, marked = cluster.forced_nodes, cluster.after(cluster.forced_nodes)
     cuts = (Verb.PARTITION, Verb.ISOLATION, Verb.LINK_FAILURE)
     ends = [cluster.after(cluster.ends_force(place)) for place in range(len(after))]
-    weak = union([*map(state.sets.where, map(z3.Not, ends), after)])
-    goes_on = z3.And(subset(forced, union(after)), subset(forced & weak, marked))
+    weak = union([*map(state.sets.where, map(Not, ends), after)])
+    goes_on = And(subset(forced, union(after)), subset(forced & weak, marked))
     prevented, island = state.forced_marks.prevented, cluster.chosen_island
     return dict.fromkeys(cuts, goes_on) | {
         Verb.FORCE: meets(node, marked) == meets(node, weak),
-        Verb.JOIN: z3.And(goes_on, prevented.next == prevented.term & ~node),
+        Verb.JOIN: And(goes_on, prevented.next == prevented.term & ~node),
         Verb.TAKE_WITNESS: goes_on,
         Verb.RESTART: prevented.next == prevented.term & ~state.side.term,
-        Verb.GIVE_WAY: z3.And(
+        Verb.GIVE_WAY: And(
             union(after) == state.running & ~island, prevented.next == prevented.term | island
         ),
     }
@@ -189,15 +189,15 @@ def _overruling(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
         return {}
     node, side, known = state.node.term, state.side.term, state.forced_marks.authoritative
     is_given = meets(cluster.next_island_of(node) & ~node, known.term)
-    has_it = z3.Or(meets(side, known.term), cluster.forms_current)
+    has_it = Or(meets(side, known.term), cluster.forms_current)
     readers = cluster.next_island_of(state.current_variable.next & ~state.current)
     holder = state.sets.nothing if state.witness is None else state.witness.holder.next
     at_most = known.term | cluster.next_island_of(holder)
-    spreads = z3.And(subset(known.term | readers, known.next), subset(known.next, at_most))
+    spreads = And(subset(known.term | readers, known.next), subset(known.next, at_most))
     return dict.fromkeys(_MAY_READ, spreads) | {
         Verb.FORCE: known.next == node,
         Verb.FORM: known.next == known.term | state.sets.where(has_it, side),
-        Verb.JOIN: known.next == z3.If(is_given, known.term | node, known.term & ~node),
+        Verb.JOIN: known.next == If(is_given, known.term | node, known.term & ~node),
     }
 
 
@@ -212,14 +212,14 @@ def _may_form(cluster: ClaimedStep) -> Formula:
         z3.Implies(has(side, place), reach & (side | state.running) == side)
         for place, reach in enumerate(state.reach)
     ]
-    may_win = z3.And(state.witness_up, empty(state.holder), meets(side, state.paths))
-    is_behind = z3.And(may_win, state.witness_current, disjoint(side, state.current))
-    return z3.And(
+    may_win = And(state.witness_up, empty(state.holder), meets(side, state.paths))
+    is_behind = And(may_win, state.witness_current, disjoint(side, state.current))
+    return And(
         some(side),
         subset(side, _listening(cluster) & ~prevented),
         *sees,
-        z3.If(may_win, meets(winner, side & state.paths), empty(winner)),
-        z3.Or(cluster.has_disk, z3.Not(is_behind)),
+        If(may_win, meets(winner, side & state.paths), empty(winner)),
+        Or(cluster.has_disk, Not(is_behind)),
         has_votes_to_form(cluster, may_win),
         _has_room(state),
     )
@@ -231,15 +231,15 @@ def _faults_without_witness(cluster: ClaimedStep) -> Mapping[Verb, Formula]:
     state, side = cluster.state, cluster.state.side.term
     if state.witness is not None:
         return {}
-    hits_two = [z3.And(meets(a, side), meets(b, side)) for a, b in combinations(state.islands, 2)]
+    hits_two = [And(meets(a, side), meets(b, side)) for a, b in combinations(state.islands, 2)]
     splits = [
-        z3.And(_goes_on(cluster, island & side, forced), _goes_on(cluster, island & ~side, forced))
+        And(_goes_on(cluster, island & side, forced), _goes_on(cluster, island & ~side, forced))
         for island, forced in zip(state.islands, state.forced, strict=True)
     ]
-    fits = z3.Or(_has_room(state), z3.Not(z3.Or(*splits)))
+    fits = Or(_has_room(state), Not(Or(*splits)))
     return {
         Verb.CRASH: meets(state.node.term, state.up),
-        Verb.PARTITION: z3.And(some(side), some(~side), z3.Not(z3.Or(*hits_two)), fits),
+        Verb.PARTITION: And(some(side), some(~side), Not(Or(*hits_two)), fits),
     }
 
 
@@ -249,9 +249,9 @@ def _falls_apart(cluster: ClaimedStep) -> Formula:
     said = []
     for island, forced in zip(state.islands, state.forced, strict=True):
         for part in (island & side, island & ~side):
-            runs = z3.And(some(part), z3.Or(*(one == part for one in after)))
+            runs = And(some(part), Or(*(one == part for one in after)))
             said.append(z3.Implies(meets(island, side), runs == _goes_on(cluster, part, forced)))
-    return z3.And(*said)
+    return And(*said)
 
 
 def _is_read(cluster: ClaimedStep) -> Formula:
@@ -261,14 +261,14 @@ def _is_read(cluster: ClaimedStep) -> Formula:
     assert state.witness is not None
     holder, current = state.witness.holder.next, state.current_variable
     part = cluster.next_island_of(holder)
-    is_given = z3.And(state.witness_current, z3.Or(cluster.has_disk, meets(part, current.term)))
+    is_given = And(state.witness_current, Or(cluster.has_disk, meets(part, current.term)))
     hit = state.side.term | (state.holder & ~state.witness.paths.next)
-    reads = z3.And(is_given, meets(cluster.island_of(holder), hit))
+    reads = And(is_given, meets(cluster.island_of(holder), hit))
     return current.next == current.term | state.sets.where(reads, holder)
 
 
 def _goes_on(cluster: ClaimedStep, part: Members, forced: Formula) -> Formula:
-    return z3.And(some(part), z3.Or(forced, cluster.majority_in_island(part, z3.BoolVal(False))))
+    return And(some(part), Or(forced, cluster.majority_in_island(part, z3.BoolVal(False))))
 
 
 def _listening(cluster: ClaimedStep) -> Members:
@@ -276,4 +276,4 @@ def _listening(cluster: ClaimedStep) -> Members:
 
 
 def _has_room(state: MembershipState) -> Formula:
-    return z3.Or(*map(empty, state.islands))
+    return Or(*map(empty, state.islands))

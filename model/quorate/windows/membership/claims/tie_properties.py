@@ -10,6 +10,7 @@ import z3
 from quorate.cluster import DynamicVotes, StaticVotes
 from quorate.counting.sets import Members, at_most_one, disjoint, meets, some, subset, union
 from quorate.system import EachStep, Formula, Sometimes, each_step
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.membership.claims.claimed_cluster import claimed
 from quorate.windows.membership.model import Membership
 from quorate.windows.membership.verbs import Verb
@@ -27,7 +28,7 @@ def tie_is_broken(model: Membership) -> EachStep:
     running = union(after)
 
     def wins(site: Members, rest: Members) -> Formula:
-        return z3.And(z3.Or(*(island == site for island in after)), disjoint(running, rest))
+        return And(Or(*(island == site for island in after)), disjoint(running, rest))
 
     if witness is not None:
         reached = some(witness.paths.next)
@@ -35,11 +36,11 @@ def tie_is_broken(model: Membership) -> EachStep:
     else:
         reached = z3.BoolVal(True)
         holds = [subset(site, _votes_in_force(model)) for site in (one, other)]
-    first = z3.And(wins(one, other), holds[0], z3.Not(holds[1]))
-    second = z3.And(wins(other, one), holds[1], z3.Not(holds[0]))
+    first = And(wins(one, other), holds[0], Not(holds[1]))
+    second = And(wins(other, one), holds[1], Not(holds[0]))
     side = state.side.term
-    split = z3.Or(side == one, side == other)
-    rule = z3.Implies(z3.And(_all_is_well(model), split, reached), z3.Or(first, second))
+    split = Or(side == one, side == other)
+    rule = z3.Implies(And(_all_is_well(model), split, reached), Or(first, second))
     rules = {Verb.PARTITION: rule}
     return each_step("tie-is-broken", model.system, rules, lacking=model.lacking)
 
@@ -49,12 +50,12 @@ def the_sites_are_apart(model: Membership) -> Sometimes:
     state = model.state
     one, other = _sites(model)
     inside = [
-        z3.If(meets(state.sets.of([name]), one), reach == one, reach == other)
+        If(meets(state.sets.of([name]), one), reach == one, reach == other)
         for name, reach in zip(state.names, state.reach, strict=True)
     ]
     return Sometimes(
         "all nodes are up, and the sites do not reach each other",
-        z3.And(state.up == state.sets.everything, *inside),
+        And(state.up == state.sets.everything, *inside),
     )
 
 
@@ -81,7 +82,7 @@ def _all_is_well(model: Membership) -> Formula:
     state, everyone = model.state, model.state.sets.everything
     well = [
         claimed(model).is_whole,
-        z3.Or(*(island == everyone for island in state.islands)),
+        Or(*(island == everyone for island in state.islands)),
         state.current == everyone,
     ]
     voters, changing = _votes_in_force(model), state.changing
@@ -91,7 +92,7 @@ def _all_is_well(model: Membership) -> Formula:
         well += [voters == everyone, some(state.holder)]
         if changing is not None and changing.ballot.witness is not None:
             well.append(changing.ballot.witness.term)
-    return z3.And(*well)
+    return And(*well)
 
 
 def _gave_up(model: Membership, without: Members) -> Formula:
@@ -100,6 +101,6 @@ def _gave_up(model: Membership, without: Members) -> Formula:
         case DynamicVotes(lower_priority=str(name)):
             return without == model.state.sets.of([name])
         case DynamicVotes() | StaticVotes():
-            return z3.And(some(without), at_most_one(without))
+            return And(some(without), at_most_one(without))
         case other:
             assert_never(other)

@@ -13,6 +13,7 @@ import z3
 from quorate.cluster import DynamicVotes
 from quorate.counting.sets import Members, disjoint, meets, some, subset
 from quorate.system import Formula
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.membership.claims.claimed_cluster import ClaimedVotes
 from quorate.windows.membership.claims.claimed_step import ClaimedStep
 
@@ -28,9 +29,9 @@ def may_adjust(cluster: ClaimedStep) -> Formula:
 
     def leads(readings: Sequence[_Reading]) -> Formula:
         wants = [(_allows(cluster, [r], now), _allows(cluster, [r], then)) for r in readings]
-        return z3.Or(*(z3.And(z3.Not(before), after) for before, after in wants))
+        return Or(*(And(Not(before), after) for before, after in wants))
 
-    return z3.And(
+    return And(
         some(side),
         subset(side, island),
         disjoint(island, cluster.forced_nodes),
@@ -42,7 +43,7 @@ def may_adjust(cluster: ClaimedStep) -> Formula:
 def votes_are_settled(cluster: ClaimedStep) -> Formula:
     """No island has to change its votes."""
     due = [is_due(cluster, island, cluster.holds(island)) for island in cluster.state.islands]
-    return z3.Not(z3.Or(*due))
+    return Not(Or(*due))
 
 
 def is_due(cluster: ClaimedStep, members: Members, holds: Formula) -> Formula:
@@ -50,8 +51,8 @@ def is_due(cluster: ClaimedStep, members: Members, holds: Formula) -> Formula:
     if cluster.state.changing is None:
         return z3.BoolVal(False)
     now = cluster.counted_by(members)
-    due = _by_the_table(cluster, members, holds, lambda every: z3.Not(_allows(cluster, every, now)))
-    return z3.And(due, disjoint(members, cluster.forced_nodes))
+    due = _by_the_table(cluster, members, holds, lambda every: Not(_allows(cluster, every, now)))
+    return And(due, disjoint(members, cluster.forced_nodes))
 
 
 def those_who_stay(cluster: ClaimedStep) -> tuple[Members, Formula]:
@@ -59,14 +60,14 @@ def those_who_stay(cluster: ClaimedStep) -> tuple[Members, Formula]:
     state, node = cluster.state, cluster.state.node.term
     island = cluster.island_of(node)
     rest = island & ~node
-    return rest, z3.And(state.witness_up, meets(rest, state.paths), subset(state.holder, island))
+    return rest, And(state.witness_up, meets(rest, state.paths), subset(state.holder, island))
 
 
 def hands_over(cluster: ClaimedStep) -> Formula:
     """A node that stops by plan leaves the others the votes that they need (rules Q10, Q14)."""
     (rest, holds), then = those_who_stay(cluster), cluster.chosen_votes
     wanted = _by_the_table(cluster, rest, holds, lambda every: _allows(cluster, every, then))
-    return z3.If(is_due(cluster, rest, holds), wanted, then.equal(cluster.counted_by(rest)))
+    return If(is_due(cluster, rest, holds), wanted, then.equal(cluster.counted_by(rest)))
 
 
 def _by_the_table(
@@ -82,7 +83,7 @@ def _by_the_table(
     rule, may_vote = state.changing.rule, cluster.may_vote
     least = 1 if state.witness is None else min(2, len(may_vote))
     rows = [
-        z3.And(
+        And(
             members & state.sets.of(may_vote) == state.sets.of(live),
             holds == online,
             test([*_readings(cluster, rule, live, online=online)]),
@@ -91,7 +92,7 @@ def _by_the_table(
         for live in combinations(may_vote, size)
         for online in (False, True)
     ]
-    return z3.Or(*rows)
+    return Or(*rows)
 
 
 def _readings(
@@ -119,4 +120,4 @@ def _allows(cluster: ClaimedStep, readings: Sequence[_Reading], votes: ClaimedVo
         for reading in readings
         for voters, witness in reading
     ]
-    return z3.Or(*map(votes.equal, allowed))
+    return Or(*map(votes.equal, allowed))

@@ -16,6 +16,7 @@ import z3
 from quorate.cluster import DynamicVotes
 from quorate.counting.sets import Members, at_most_one, disjoint, has, some, subset
 from quorate.system import Action, ActionKind, Formula, Instance
+from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 from quorate.windows.membership.changing import Changing
 from quorate.windows.membership.rules.quorum import InForce, Quorum
@@ -49,29 +50,29 @@ class Target:
 
     def is_met(self, votes: InForce) -> Formula:
         """These votes are what the rules want, by some reading."""
-        return z3.Or(*self._readings(votes))
+        return Or(*self._readings(votes))
 
     def leads(self, now: InForce, then: InForce) -> Formula:
         """By some reading, the rules want the votes `then` but not the votes `now`."""
         readings = zip(self._readings(now), self._readings(then), strict=True)
-        return z3.Or(*(z3.And(z3.Not(before), after) for before, after in readings))
+        return Or(*(And(Not(before), after) for before, after in readings))
 
     def _readings(self, votes: InForce) -> Sequence[Formula]:
         """Whether the rules want these votes, in each possible reading."""
-        none, two = z3.Not(votes.witness), self._two
+        none, two = Not(votes.witness), self._two
         ways = [self._one_less_if_even(votes.voters)]
         if not self.rule.keeps_odd:
-            ways.append(z3.If(two, ways[0], votes.voters == self.electorate))
-        without = [z3.And(none, way) for way in ways]
+            ways.append(If(two, ways[0], votes.voters == self.electorate))
+        without = [And(none, way) for way in ways]
         if self.state.witness is None:
             return without
         # If two nodes have lost their witness: rule Q13 keeps three votes either as long as a
         # witness is configured, or only while it works.
-        kept = z3.And(votes.voters == self.electorate, votes.witness)
-        without.append(z3.If(two, kept, without[0]))
-        ways = [z3.If(self.holds, self._with_witness(votes), reading) for reading in without]
+        kept = And(votes.voters == self.electorate, votes.witness)
+        without.append(If(two, kept, without[0]))
+        ways = [If(self.holds, self._with_witness(votes), reading) for reading in without]
         if self._alone:
-            ways.append(z3.If(self.holds, kept, without[0]))
+            ways.append(If(self.holds, kept, without[0]))
         if not self.rule.witness_follows:
             ways.append(self._with_witness(votes))
         return ways
@@ -87,26 +88,26 @@ class Target:
     def _two(self) -> Formula:
         """Exactly two of them may vote."""
         rest = self.electorate & (self.electorate - 1)
-        return z3.And(some(rest), at_most_one(rest))
+        return And(some(rest), at_most_one(rest))
 
     def _one_less_if_even(self, voters: Members) -> Formula:
         """Rule Q12 without a witness that works; of two nodes one votes (rule Q14)."""
         electorate = self.electorate
         given_up = electorate & ~voters
-        one_less = z3.And(
+        one_less = And(
             subset(voters, electorate), some(voters), some(given_up), at_most_one(given_up)
         )
         if self.rule.lower_priority is not None:
             first = self.state.sets.of([self.rule.lower_priority])
-            one_less = z3.And(one_less, z3.Or(given_up == first, disjoint(electorate, first)))
-        return z3.If(self._odd, voters == electorate, one_less)
+            one_less = And(one_less, Or(given_up == first, disjoint(electorate, first)))
+        return If(self._odd, voters == electorate, one_less)
 
     def _with_witness(self, votes: InForce) -> Formula:
         """Rule Q12, with a witness that works."""
         all_vote = votes.voters == self.electorate
         if self.rule.witness_follows:
-            return z3.And(all_vote, votes.witness == z3.Not(self._odd))
-        return z3.And(all_vote, votes.witness)
+            return And(all_vote, votes.witness == Not(self._odd))
+        return And(all_vote, votes.witness)
 
     @property
     def may_be_brought_to(self) -> Formula:
@@ -116,7 +117,7 @@ class Target:
         several = sum(1 for name in votes if votes[name]) > 1
         if self.state.witness is None or not several:
             return some(self.electorate)
-        return z3.Not(at_most_one(self.electorate))
+        return Not(at_most_one(self.electorate))
 
 
 def met_at_first(state: MembershipState, changing: Changing) -> Formula:
@@ -129,17 +130,17 @@ def unsettled(state: MembershipState, changing: Changing) -> Formula:
     """Some island still has to adjust its votes."""
     targets = [Target(state, changing.rule, i, state.holds(i)) for i in state.islands]
     changes = [
-        z3.And(
+        And(
             some(target.members),
             target.may_be_brought_to,
-            z3.Not(target.is_met(votes_at(state, place) or changing.in_force)),
+            Not(target.is_met(votes_at(state, place) or changing.in_force)),
         )
         for place, target in enumerate(targets)
     ]
     if state.forced_marks is None:
-        return z3.Or(*changes)
+        return Or(*changes)
     # In the forced state, votes are ignored (rule Q16).
-    return z3.Or(*(z3.And(c, z3.Not(f)) for c, f in zip(changes, state.forced, strict=True)))
+    return Or(*(And(c, Not(f)) for c, f in zip(changes, state.forced, strict=True)))
 
 
 @dataclass(frozen=True, eq=False)
@@ -185,7 +186,7 @@ def adjust(state: MembershipState, quorum: Quorum, changing: Changing) -> Action
         ActionKind.CLUSTER,
         guard=(
             *committing.may,
-            *((z3.Not(committing.forced),) if state.forced_marks is not None else ()),
+            *((Not(committing.forced),) if state.forced_marks is not None else ()),
             target.may_be_brought_to,
             target.leads(now, then),
             adjusting.is_valid_after,

@@ -3,11 +3,10 @@
 from collections.abc import Sequence
 from typing import assert_never
 
-import z3
-
 from quorate.cluster import WayOfIsolated
 from quorate.counting.sets import Members, has, meets, one, some, subset
 from quorate.system import Enumeration, Instance, Term, Variable
+from quorate.system.connectives import And, If, Or
 from quorate.windows.membership.halves import of_halves
 from quorate.windows.membership.rules.disturbance import Disturbance
 from quorate.windows.membership.rules.faults import one_more_missing
@@ -34,8 +33,8 @@ def partition(state: MembershipState, quorum: Quorum) -> Disturbance:
     elif state.witness is not None and state.witness.kind.reached_over_network:
         where = state.share
         inputs.append(where)
-        kept = z3.If(where.term == INSIDE, side.term, ~side.term)
-        paths = state.paths & z3.If(where.term == BOTH, state.sets.everything, kept)
+        kept = If(where.term == INSIDE, side.term, ~side.term)
+        paths = state.paths & If(where.term == BOTH, state.sets.everything, kept)
         updates[state.witness.paths.name] = paths
         hit = hit | (state.holder & ~paths)
     world = World(state.up, paths, state.witness_up)
@@ -91,7 +90,7 @@ def isolation(state: MembershipState, quorum: Quorum) -> Disturbance:
             case WayOfIsolated.OPEN:
                 way = Variable("cloud", CLOUD_WAYS)
                 inputs.append(way)
-                paths = z3.If(way.term == 0, paths & ~node.term, paths)
+                paths = If(way.term == 0, paths & ~node.term, paths)
                 updates[state.witness.paths.name] = paths
             case _:
                 assert_never(state.witness.kind.way_of_isolated)
@@ -118,15 +117,15 @@ def link_failure(state: MembershipState, quorum: Quorum) -> Disturbance:
     """The connection between two nodes fails while both still reach the others. If they are in one
     island, it drops `node`, which may be either of them (rule M2)."""
     node, peer = state.node.term, state.peer.term
-    together = [z3.And(meets(island, node), meets(island, peer)) for island in state.islands]
+    together = [And(meets(island, node), meets(island, peer)) for island in state.islands]
     updates, paths, out = _cut(state, node, peer), paths_without(state, node, peer), node
     if state.witness is not None and state.host is not None:
         # The holder may lose the witness by that. Its island stays whole if the host is not in it.
         updates[state.witness.paths.name] = paths
         lets_go = state.holder & ~paths
-        out = state.sets.where(z3.Or(*together), node)
+        out = state.sets.where(Or(*together), node)
         pairs = zip(together, state.islands, strict=True)
-        together = [z3.Or(both, meets(island, lets_go)) for both, island in pairs]
+        together = [Or(both, meets(island, lets_go)) for both, island in pairs]
     world = World(state.up, paths, state.witness_up)
     regroup = Regroup(state, quorum, world, Split(together, [out, ~out]))
     dropped, rest = regroup.parts
@@ -153,7 +152,7 @@ def _apart(state: MembershipState, side: Members) -> dict[str, Term]:
     """Every connection between `side` and the rest fails."""
     rest = ~side
     return {
-        variable.name: reach & z3.If(has(side, index), side, rest)
+        variable.name: reach & If(has(side, index), side, rest)
         for index, (variable, reach) in enumerate(
             zip(state.reach_variables, state.reach, strict=True)
         )
@@ -164,8 +163,7 @@ def _cut(state: MembershipState, node: Members, peer: Members) -> dict[str, Term
     """The connection between two nodes fails."""
     nothing = state.sets.nothing
     return {
-        variable.name: reach
-        & ~z3.If(has(node, index), peer, z3.If(has(peer, index), node, nothing))
+        variable.name: reach & ~If(has(node, index), peer, If(has(peer, index), node, nothing))
         for index, (variable, reach) in enumerate(
             zip(state.reach_variables, state.reach, strict=True)
         )

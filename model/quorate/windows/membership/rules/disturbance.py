@@ -5,11 +5,10 @@ from dataclasses import field
 from functools import cached_property
 from itertools import combinations
 
-import z3
-
 from quorate.counting.marks import full, marks_are, one_mark_more
 from quorate.counting.sets import empty, has, some
 from quorate.system import Action, ActionKind, Formula, Instance, Term, Variable
+from quorate.system.connectives import And, Not, Or
 from quorate.values import dataclass
 from quorate.windows.membership.assumptions import UNLIMITED
 from quorate.windows.membership.rules.adjusting import unsettled
@@ -77,12 +76,12 @@ def spent_by(state: MembershipState, verb: Verb, about: str = "") -> Spending:
         # Unlimited planned stops do not wait.
         return Spending(() if verb is Verb.PLANNED_STOP else waits)
     assumed = state.assumptions
-    guard = [z3.Not(full(counter.term)), *waits]
+    guard = [Not(full(counter.term)), *waits]
     if assumed.in_order:
         guard.append(its_turn(state, spent.counters, verb, about))
     if assumed.at_most is not UNLIMITED:
         goes_on = some(state.running & ~state.isolated)
-        guard += [z3.Not(so_many(spent.counters, assumed.at_most)), goes_on]
+        guard += [Not(so_many(spent.counters, assumed.at_most)), goes_on]
     return Spending(tuple(guard), {counter.name: one_mark_more(counter.term)})
 
 
@@ -90,7 +89,7 @@ def settled(state: MembershipState) -> Iterator[Formula]:
     """The cluster has finished reacting to the last fault."""
     yield empty(state.may_take_witness)
     if state.changing is not None:
-        yield z3.Not(unsettled(state, state.changing))
+        yield Not(unsettled(state, state.changing))
 
 
 def its_turn(
@@ -99,9 +98,9 @@ def its_turn(
     """The next fault in the order is `verb`; and if the order says what each fault hits, this step
     hits that."""
     order, whom = state.assumptions.in_order, state.assumptions.whom
-    return z3.Or(
+    return Or(
         *(
-            z3.And(
+            And(
                 *(
                     marks_are(counter.term, order[:place].count(other))
                     for other, counter in counters.items()
@@ -123,7 +122,7 @@ def _befalls(
         for names in whom
         if verb is not Verb.SITE_FAILURE or about in names
     ]
-    return z3.Or(*(z3.And(*parts) for parts in found))
+    return Or(*(And(*parts) for parts in found))
 
 
 def _chosen(state: MembershipState, verb: Verb, names: Sequence[str]) -> Iterator[Formula]:
@@ -136,7 +135,7 @@ def _chosen(state: MembershipState, verb: Verb, names: Sequence[str]) -> Iterato
             yield state.node.term == state.sets.of([node])
             yield state.peer.term == state.sets.of([peer])
             # One of two sites is dropped, and a dropped site drops nobody.
-            yield z3.Or(has(state.running, state.names.index(peer)), empty(state.running))
+            yield Or(has(state.running, state.names.index(peer)), empty(state.running))
         case Verb.PARTITION:
             yield state.side.term == state.sets.of(names)
             on_network = state.witness is not None and state.witness.kind.reached_over_network
@@ -152,4 +151,4 @@ def _chosen(state: MembershipState, verb: Verb, names: Sequence[str]) -> Iterato
 def so_many(counters: Mapping[Verb, Variable], number: int) -> Formula:
     """At least `number` faults have happened, of whatever kinds."""
     marks = [has(c.term, mark) for c in counters.values() for mark in range(c.term.size())]
-    return z3.Or(*(z3.And(*chosen) for chosen in combinations(marks, number)))
+    return Or(*(And(*chosen) for chosen in combinations(marks, number)))

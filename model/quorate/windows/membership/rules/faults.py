@@ -8,6 +8,7 @@ import z3
 from quorate.cluster import Site
 from quorate.counting.sets import Members, meets, one, some, subset
 from quorate.system import Action, ActionKind, Instance, Term
+from quorate.system.connectives import Or
 from quorate.windows.membership.rules.disturbance import Disturbance, spent_by
 from quorate.windows.membership.rules.lasting import when_one_leaves
 from quorate.windows.membership.rules.leaving import Leaving
@@ -126,7 +127,7 @@ def site_failure(state: MembershipState, quorum: Quorum, site: Site) -> Disturba
     hit, witness_up, works = lost, state.witness_up, meets(state.up, lost)
     if state.witness is not None and state.cluster.site_of_witness == site.name:
         hit, witness_up = lost | state.holder, z3.BoolVal(False)
-        works = z3.Or(works, state.witness_up)
+        works = Or(works, state.witness_up)
         updates[state.witness.up.name] = witness_up
     world = World(up, state.paths, witness_up)
     regroup = Regroup(state, quorum, world, one_group(state, hit))

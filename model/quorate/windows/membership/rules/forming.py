@@ -7,6 +7,7 @@ import z3
 
 from quorate.counting.sets import Members, disjoint, empty, has, lowest, meets, some, subset
 from quorate.system import Action, ActionKind, Formula, Instance, Term
+from quorate.system.connectives import And, If, Or
 from quorate.values import dataclass
 from quorate.windows.membership.changing import Changing, Earlier, Ranks
 from quorate.windows.membership.rules.quorum import Quorum
@@ -47,14 +48,14 @@ class Forming:
         yield subset(members, state.up & state.may_belong)
         yield disjoint(members, state.running)
         for index, reach in enumerate(state.reach):
-            within = z3.And(subset(members, reach), disjoint(state.running, reach))
+            within = And(subset(members, reach), disjoint(state.running, reach))
             yield z3.Implies(has(members, index), within)
         if state.witness is not None:
             yield from arbitration(self._contenders, self.winner)
             if not state.witness.kind.keeps_configuration:
                 yield self.tag_allows
         yield self.has_quorum
-        yield z3.Or(*(empty(island) for island in state.islands))
+        yield Or(*(empty(island) for island in state.islands))
         if state.forced_marks is not None:
             yield self.is_not_prevented
 
@@ -66,7 +67,7 @@ class Forming:
     @property
     def _contenders(self) -> Members:
         state = self.state
-        free = z3.And(state.witness_up, empty(state.holder))
+        free = And(state.witness_up, empty(state.holder))
         return state.sets.where(free, self.members & state.paths)
 
     @property
@@ -82,7 +83,7 @@ class Forming:
                 latest = self.quorum.by(changing.in_force).may_form(members, holds)
                 old = self.quorum.by(earlier.in_force).may_form(members, holds)
                 newest_of_all = is_newest(self.state, earlier, members, holds)
-                return z3.If(self.is_current, latest, z3.And(newest_of_all, old))
+                return If(self.is_current, latest, And(newest_of_all, old))
             case Ranks() as ranks:
                 found = self._found(changing, ranks).votes
                 return self.quorum.by(found).may_form(members, holds)
@@ -93,8 +94,8 @@ class Forming:
         """The newest version that they have, or read from the witness."""
         state, own = self.state, newest(ranks, self.members)
         return Version(
-            z3.If(self.is_current, state.sets.nothing, own.above),
-            z3.If(self.is_current, state.current, own.same),
+            If(self.is_current, state.sets.nothing, own.above),
+            If(self.is_current, state.current, own.same),
             either(self.is_current, changing.in_force, own.votes),
         )
 
@@ -117,13 +118,13 @@ class Forming:
         marks, known = self.state.forced_marks, self.state.authoritative
         if marks is None:
             return {}
-        has_it = z3.Or(meets(self.members, known), self.is_current)
+        has_it = Or(meets(self.members, known), self.is_current)
         return {marks.authoritative.name: known | self.state.sets.where(has_it, self.members)}
 
     @property
     def tag_allows(self) -> Formula:
         """The tag, if they hold the witness, is not newer than all of their replicas."""
-        newer = z3.And(some(self.winner), self.state.witness_current)
+        newer = And(some(self.winner), self.state.witness_current)
         return z3.Implies(newer, self.own_is_current)
 
     @property
@@ -137,7 +138,7 @@ class Forming:
         witness = self.state.witness
         if witness is None or not witness.kind.keeps_configuration:
             return self.own_is_current
-        return z3.Or(self.own_is_current, z3.And(some(self.winner), self.state.witness_current))
+        return Or(self.own_is_current, And(some(self.winner), self.state.witness_current))
 
     @property
     def instances(self) -> tuple[Instance, ...]:
@@ -160,8 +161,8 @@ class Forming:
             return {}
         stored, newer = earlier.stored.term, earlier.newer.term
         return {
-            earlier.stored.name: z3.If(latest, stored & ~self.members, stored | self.members),
-            earlier.newer.name: z3.If(latest, newer | self.members, newer),
+            earlier.stored.name: If(latest, stored & ~self.members, stored | self.members),
+            earlier.newer.name: If(latest, newer | self.members, newer),
         }
 
     @property
@@ -181,7 +182,7 @@ def form(state: MembershipState, quorum: Quorum) -> Action:
     side, winner, forming = state.side, state.winner, Forming(state, quorum)
     free = first_free(state.islands)
     updates: dict[str, Term] = {
-        variable.name: z3.If(here, side.term, island)
+        variable.name: If(here, side.term, island)
         for variable, island, here in zip(state.island_variables, state.islands, free, strict=True)
     }
     updates[state.current_variable.name] = state.current | state.sets.where(
@@ -190,9 +191,7 @@ def form(state: MembershipState, quorum: Quorum) -> Action:
     if state.witness is not None:
         taken = some(forming.winner)
         updates[state.witness.holder.name] = state.holder | forming.winner
-        updates[state.witness.current.name] = z3.If(
-            taken, forming.is_current, state.witness_current
-        )
+        updates[state.witness.current.name] = If(taken, forming.is_current, state.witness_current)
     return Action.of(
         Verb.FORM,
         ActionKind.CLUSTER,

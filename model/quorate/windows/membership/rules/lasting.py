@@ -13,6 +13,7 @@ from quorate.counting.marks import marks_of
 from quorate.counting.sets import Members, at_most_one, disjoint, empty, one, some, subset
 from quorate.counting.votes import Votes, total
 from quorate.system import Formula, Instance, Lemma, Term
+from quorate.system.connectives import And, Or
 from quorate.windows.membership.assumptions import UNLIMITED
 from quorate.windows.membership.changing import Changing
 from quorate.windows.membership.rules.adjusting import Target, met_at_first
@@ -28,7 +29,7 @@ def untouched(state: MembershipState) -> Formula:
     parts = [state.up == state.sets.everything, state.islands[0] == state.first_members]
     if state.witness is not None:
         parts += [state.witness_up, state.paths == state.cabled, one(state.holder)]
-    return z3.And(*parts)
+    return And(*parts)
 
 
 def lasting_lemmas(
@@ -43,7 +44,7 @@ def lasting_lemmas(
             return
     yield Lemma(
         "nothing changes before the first fault",
-        z3.Implies(z3.And(*(term == 0 for term in counters.values())), untouched(state)),
+        z3.Implies(And(*(term == 0 for term in counters.values())), untouched(state)),
     )
     marks = [mark for verb in TAKE_A_NODE if verb in counters for mark in marks_of(counters[verb])]
     every = [mark for term in counters.values() for mark in marks_of(term)]
@@ -52,7 +53,7 @@ def lasting_lemmas(
     def while_one_may_follow(kept: Formula) -> Formula:
         """The lemma, unless the last fault has already happened: one of the last two voters then
         goes on alone, even if other nodes run."""
-        return z3.Or(kept, total(every) >= most) if few and most is not UNLIMITED else kept
+        return Or(kept, total(every) >= most) if few and most is not UNLIMITED else kept
 
     yield Lemma(
         "each crash or isolation takes one node",
@@ -83,10 +84,10 @@ def _lemmas_of_one_large_fault(
 ) -> Iterator[Lemma]:
     """A site failure or a partition takes any number of votes away at once, so these have to be
     known exactly. They are until then, and nothing fails afterwards."""
-    first = z3.And(untouched(state), met_at_first(state, changing))
-    yield Lemma("nothing changes before the fault", z3.Or(failed != 0, first))
+    first = And(untouched(state), met_at_first(state, changing))
+    yield Lemma("nothing changes before the fault", Or(failed != 0, first))
     known = state.current == state.sets.everything
-    yield Lemma("everybody knows the configuration before the fault", z3.Or(failed != 0, known))
+    yield Lemma("everybody knows the configuration before the fault", Or(failed != 0, known))
     yield Lemma("the cluster runs", some(state.running))
 
 
@@ -99,7 +100,7 @@ def _lemmas_of_few(state: MembershipState, quorum: Quorum, changing: Changing) -
     )
     yield Lemma(
         "all that run and may vote do beside a witness",
-        z3.Or(empty(state.holder), subset(_electorate(state, changing, state.running), voters)),
+        Or(empty(state.holder), subset(_electorate(state, changing, state.running), voters)),
     )
     known = both_know(state, quorum.votes, voters)
     yield Lemma("of two that vote both know the latest configuration", known)

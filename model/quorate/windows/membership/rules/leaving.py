@@ -3,10 +3,9 @@
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 
-import z3
-
 from quorate.counting.sets import Members, empty, meets, some
 from quorate.system import Formula, Instance, Term, Variable
+from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 from quorate.windows.membership.changing import Changing
 from quorate.windows.membership.rules.adjusting import Target, all_vote_but_one
@@ -38,8 +37,8 @@ class Leaving:
     def _can_hold(self) -> Formula:
         """The others hold the witness, or could take it. This is asked before any arbitration."""
         state = self.state
-        open_to = z3.Or(empty(state.holder), meets(state.holder, self.rest | state.node.term))
-        return z3.And(state.witness_up, meets(self.rest, state.paths), open_to)
+        open_to = Or(empty(state.holder), meets(state.holder, self.rest | state.node.term))
+        return And(state.witness_up, meets(self.rest, state.paths), open_to)
 
     @cached_property
     def quorum_after(self) -> Quorum:
@@ -51,7 +50,7 @@ class Leaving:
     def rest_keeps_quorum(self) -> Formula:
         """The others would have quorum without the node (rule Q9, wsfc.md 1.5)."""
         enough = self.quorum_after.may_stay(self.rest, self._can_hold)
-        return z3.And(enough, *self._rest_knows)
+        return And(enough, *self._rest_knows)
 
     @property
     def _rest_knows(self) -> Iterator[Formula]:
@@ -60,7 +59,7 @@ class Leaving:
         state, changing = self.state, self.state.changing
         if state.reads_tag and state.assumptions.stop_asks_for_changes:
             knows = meets(self.rest, state.current)
-            yield knows if changing is None else z3.Or(knows, self._changes(changing))
+            yield knows if changing is None else Or(knows, self._changes(changing))
 
     @property
     def hands_over(self) -> Iterator[Formula]:
@@ -68,8 +67,8 @@ class Leaving:
         changing = self.state.changing
         if changing is not None:
             now, then = self._now(changing), changing.chosen.in_force
-            kept = z3.And(then.voters == now.voters, then.witness == now.witness)
-            yield z3.If(self._changes(changing), self._target(changing).is_met(then), kept)
+            kept = And(then.voters == now.voters, then.witness == now.witness)
+            yield If(self._changes(changing), self._target(changing).is_met(then), kept)
 
     def _now(self, changing: Changing) -> InForce:
         return votes_of(self.state, self.island) or changing.in_force
@@ -85,13 +84,13 @@ class Leaving:
 
     def _changes(self, changing: Changing) -> Formula:
         target, state = self._target(changing), self.state
-        changes = z3.And(target.may_be_brought_to, z3.Not(target.is_met(self._now(changing))))
+        changes = And(target.may_be_brought_to, Not(target.is_met(self._now(changing))))
         if state.forced_marks is None:
             return changes
         # In the forced state, votes are ignored (rule Q16).
         islands = zip(state.islands, state.forced, strict=True)
-        forced = [z3.And(meets(island, state.node.term), mark) for island, mark in islands]
-        return z3.And(changes, z3.Not(z3.Or(*forced)))
+        forced = [And(meets(island, state.node.term), mark) for island, mark in islands]
+        return And(changes, Not(Or(*forced)))
 
     def updates(self, regroup: Regroup) -> Mapping[str, Term]:
         """What the change of the votes adds to the regrouping: the whole island has stored it, and
@@ -99,10 +98,10 @@ class Leaving:
         state, changing = self.state, self.state.changing
         if changing is None:
             return {}
-        written = z3.Or(state.holds(self.island), some(regroup.holder))
+        written = Or(state.holds(self.island), some(regroup.holder))
         if state.host is not None:
             # The machine is switched off after the stop. Until then, the others have the witness.
-            written = z3.Or(written, z3.And(self._can_hold, z3.Not(regroup.world.witness_up)))
+            written = Or(written, And(self._can_hold, Not(regroup.world.witness_up)))
         stored = dict(changed(state, self.island, self.island, written))
         votes = changing.chosen.in_force
         stored |= replaced(state, self.island, self.island, written, votes)
@@ -111,7 +110,7 @@ class Leaving:
         before = {variable.name: variable.term for variable in state.variables}
         changes = self._changes(changing)
         return {
-            name: z3.If(changes, term, regroup.updates.get(name, before[name]))
+            name: If(changes, term, regroup.updates.get(name, before[name]))
             for name, term in stored.items()
         }
 

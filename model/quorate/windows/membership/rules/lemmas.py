@@ -11,6 +11,7 @@ from quorate.counting.marks import marks_of
 from quorate.counting.sets import Members, disjoint, empty, meets, some, subset
 from quorate.counting.votes import number, total
 from quorate.system import Formula, Lemma, Term
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.membership.assumptions import UNLIMITED, CommittedBy
 from quorate.windows.membership.changing import Earlier
 from quorate.windows.membership.rules.lasting import lasting_lemmas, untouched
@@ -29,14 +30,14 @@ def lemmas(state: MembershipState, quorum: Quorum) -> Iterator[Lemma]:
     if state.forced_marks is None:
         first, *others = state.islands
         counted = quorum.by(state.in_force)
-        yield Lemma("one island runs", z3.And(*(empty(island) for island in others)))
+        yield Lemma("one island runs", And(*(empty(island) for island in others)))
         yield Lemma(
             "what runs has a majority", z3.Implies(some(first), counted.majority(first, held))
         )
     if state.witness is not None:
         yield Lemma(
             "who holds the witness runs and reaches it",
-            z3.And(
+            And(
                 subset(state.holder, state.running & state.paths),
                 z3.Implies(held, state.witness_up),
             ),
@@ -76,7 +77,7 @@ def _version_lemmas(state: MembershipState, quorum: Quorum) -> Iterator[Lemma]:
     first, *_ = state.islands
     yield Lemma(
         "what runs knows the latest configuration",
-        z3.Or(empty(first), meets(first, state.current)),
+        Or(empty(first), meets(first, state.current)),
     )
     yield Lemma(
         "the latest configuration is stored by a majority",
@@ -87,7 +88,7 @@ def _version_lemmas(state: MembershipState, quorum: Quorum) -> Iterator[Lemma]:
     if state.witness is not None:
         yield Lemma(
             "who holds the witness knows what it remembers",
-            z3.Or(
+            Or(
                 empty(state.holder),
                 state.witness_current == subset(state.holder, state.current),
             ),
@@ -107,11 +108,11 @@ def _remembered_lemmas(
     )
     yield Lemma(
         "what was replaced is not the latest",
-        z3.And(
+        And(
             subset(state.current, newer),
             z3.Implies(state.witness_current, on_witness),
             disjoint(earlier.stored.term, newer),
-            z3.Not(z3.And(earlier.witness_stored, on_witness)),
+            Not(And(earlier.witness_stored, on_witness)),
         ),
     )
 
@@ -119,13 +120,13 @@ def _remembered_lemmas(
 def forced_only_without_majority(state: MembershipState, quorum: Quorum) -> Formula:
     """An island counts as forced only while it runs without a majority (rules Q15, Q16)."""
     kept = [
-        z3.Or(
-            z3.Not(forced),
-            z3.And(some(island), z3.Not(_counted(state, quorum, place))),
+        Or(
+            Not(forced),
+            And(some(island), Not(_counted(state, quorum, place))),
         )
         for place, (forced, island) in enumerate(zip(state.forced, state.islands, strict=True))
     ]
-    return z3.And(*kept)
+    return And(*kept)
 
 
 def _counted(state: MembershipState, quorum: Quorum, place: int) -> Formula:
@@ -137,24 +138,24 @@ def _counted(state: MembershipState, quorum: Quorum, place: int) -> Formula:
 def _force_lemmas(state: MembershipState, quorum: Quorum) -> Iterator[Lemma]:
     """What remains of the argument if the operator may force quorum."""
     pairs = combinations(state.islands, 2)
-    yield Lemma("no node is in two islands", z3.And(*(disjoint(*pair) for pair in pairs)))
+    yield Lemma("no node is in two islands", And(*(disjoint(*pair) for pair in pairs)))
     yield Lemma("who is forced has no majority", forced_only_without_majority(state, quorum))
     known = state.authoritative
-    whole = [z3.Or(subset(island, known), disjoint(island, known)) for island in state.islands]
-    yield Lemma("an island has what was forced as a whole or not at all", z3.And(*whole))
+    whole = [Or(subset(island, known), disjoint(island, known)) for island in state.islands]
+    yield Lemma("an island has what was forced as a whole or not at all", And(*whole))
     latest, ranks = state.in_force, state.ranks
     if latest is not None and ranks is not None:
         counted = [
-            z3.Or(
+            Or(
                 disjoint(island, state.current),
-                z3.And(
+                And(
                     ballot.in_force.voters == latest.voters,
                     ballot.in_force.witness == latest.witness,
                 ),
             )
             for island, ballot in zip(state.islands, ranks.counted, strict=True)
         ]
-        yield Lemma("who has the latest configuration counts its votes", z3.And(*counted))
+        yield Lemma("who has the latest configuration counts its votes", And(*counted))
     yield Lemma("the latest configuration was not overruled", subset(state.current, known))
     if state.assumptions.prevents:
         yield Lemma("all that run have what was forced", subset(state.running, known))
@@ -166,7 +167,7 @@ def _budget_lemmas(state: MembershipState, quorum: Quorum, spent: Spent) -> Iter
     counters = {verb: counter.term for verb, counter in spent.counters.items()}
     yield Lemma(
         "nothing changes before the first fault",
-        z3.Implies(z3.And(*(term == 0 for term in counters.values())), untouched(state)),
+        z3.Implies(And(*(term == 0 for term in counters.values())), untouched(state)),
     )
     marks = [mark for verb in TAKE_A_NODE for mark in _marks_of(counters, verb)]
     if marks:
@@ -193,9 +194,9 @@ def _site_lemmas(state: MembershipState, quorum: Quorum, spent: Term) -> Iterato
     down = [disjoint(block, state.up) for block in blocks]
     yield Lemma(
         "a site runs as a whole or is down as a whole",
-        z3.And(
+        And(
             *(
-                z3.Or(subset(block, state.running), gone)
+                Or(subset(block, state.running), gone)
                 for block, gone in zip(blocks, down, strict=True)
             )
         ),
@@ -203,15 +204,15 @@ def _site_lemmas(state: MembershipState, quorum: Quorum, spent: Term) -> Iterato
     inside = state.cluster.nodes_in(site) if site is not None else ()
     if inside:
         gone = disjoint(state.sets.of(inside), state.up)
-        yield Lemma("the witness works while its site does", z3.Or(state.witness_up, gone))
+        yield Lemma("the witness works while its site does", Or(state.witness_up, gone))
     elif site is not None:
-        down.append(z3.Not(state.witness_up))
+        down.append(Not(state.witness_up))
     yield Lemma(
         "each site that is down has failed",
         total([number(gone) for gone in down]) <= total(marks_of(spent)),
     )
     if state.witness is not None:
-        held = z3.Or(z3.Not(state.witness_up), some(state.holder))
+        held = Or(Not(state.witness_up), some(state.holder))
         yield Lemma("a working witness is held", held)
 
 

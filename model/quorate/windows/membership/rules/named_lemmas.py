@@ -8,6 +8,7 @@ import z3
 from quorate.counting.marks import marks_are
 from quorate.counting.sets import some
 from quorate.system import Formula, Lemma
+from quorate.system.connectives import And, Or
 from quorate.windows.membership.rules.adjusting import met_at_first
 from quorate.windows.membership.rules.on_a_node import may_be_reached
 from quorate.windows.membership.state import MembershipState, Spent
@@ -17,13 +18,13 @@ from quorate.windows.membership.verbs import Verb
 def named_lemmas(state: MembershipState, spent: Spent) -> Iterator[Lemma]:
     """Who is up after each of the faults, and that the votes are those of the start."""
     stages = range(len(state.assumptions.in_order) + 1)
-    known = z3.Or(*(_after(state, spent, place) for place in stages))
+    known = Or(*(_after(state, spent, place) for place in stages))
     yield Lemma("who is gone is known", known, written_out=True)
     changing, witness = state.changing, state.witness
     if changing is not None:
         yield Lemma("no vote changes", met_at_first(state, changing), written_out=True)
     if witness is not None:
-        reached = z3.And(state.witness_up, some(state.running & state.paths))
+        reached = And(state.witness_up, some(state.running & state.paths))
         yield Lemma("who reaches the witness has it held", z3.Implies(reached, some(state.holder)))
 
 
@@ -50,7 +51,7 @@ def _after(state: MembershipState, spent: Spent, place: int) -> Formula:
         parts += [state.witness_up == z3.BoolVal(works), state.paths == paths]
     if _CUTS.isdisjoint(verbs):
         parts.append(state.islands[0] == state.first_members & up)
-    return z3.And(*parts)
+    return And(*parts)
 
 
 _CUTS = frozenset({Verb.PARTITION, Verb.LINK_FAILURE})

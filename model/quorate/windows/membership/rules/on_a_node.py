@@ -7,6 +7,7 @@ import z3
 
 from quorate.counting.sets import Members, disjoint, meets, subset
 from quorate.system import Formula, Term
+from quorate.system.connectives import And, If
 from quorate.windows.membership.state import MembershipState
 
 
@@ -14,7 +15,7 @@ def works_without(state: MembershipState, lost: Members) -> Formula:
     """The witness works, and still does when the machines of the `lost` nodes are off."""
     if state.host is None:
         return state.witness_up
-    return z3.And(state.witness_up, disjoint(state.host, lost))
+    return And(state.witness_up, disjoint(state.host, lost))
 
 
 def holds_until(state: MembershipState, lost: Members) -> Members:
@@ -35,14 +36,14 @@ def paths_left(state: MembershipState, side: Members) -> Members:
     """The remaining paths to the witness when `side` is cut off from the rest. requires: the
     witness is on a node."""
     assert state.host is not None
-    return state.paths & z3.If(meets(state.host, side), side, ~side)
+    return state.paths & If(meets(state.host, side), side, ~side)
 
 
 def paths_without(state: MembershipState, node: Members, peer: Members) -> Members:
     """The remaining paths to the witness when two nodes lose their connection."""
     if state.host is None:
         return state.paths
-    lost = z3.If(node == state.host, peer, state.sets.where(peer == state.host, node))
+    lost = If(node == state.host, peer, state.sets.where(peer == state.host, node))
     return state.paths & ~lost
 
 

@@ -7,6 +7,7 @@ import z3
 
 from quorate.counting.sets import Members, disjoint, empty, meets, one, some, subset
 from quorate.system import Action, ActionKind, Formula, Term
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.membership.rules.quorum import InForce, Quorum
 from quorate.windows.membership.rules.ranks import Version, counted_by, newest, stored_by
 from quorate.windows.membership.rules.regroup import first_free
@@ -26,11 +27,11 @@ def force(state: MembershipState, quorum: Quorum, marks: ForcedMarks) -> Action:
     updates: dict[str, Term] = {state.current_variable.name: node.term}
     free = first_free(state.islands)
     for index, variable in enumerate(state.island_variables):
-        updates[variable.name] = z3.If(free[index], node.term, state.islands[index])
+        updates[variable.name] = If(free[index], node.term, state.islands[index])
     own = _votes_of_a_copy(state, node.term)
-    weak = z3.Not(ends_force(state, quorum, own, node.term, z3.BoolVal(False)))
+    weak = Not(ends_force(state, quorum, own, node.term, z3.BoolVal(False)))
     for index, mark in enumerate(marks.variables):
-        updates[mark.name] = z3.If(free[index], weak, mark.term)
+        updates[mark.name] = If(free[index], weak, mark.term)
     updates[marks.authoritative.name] = node.term
     prevents = state.assumptions.prevents
     others = ~node.term if prevents else state.prevented & ~node.term
@@ -44,7 +45,7 @@ def force(state: MembershipState, quorum: Quorum, marks: ForcedMarks) -> Action:
             one(node.term),
             subset(node.term, state.up & ~state.running),
             disjoint(state.running, state.sets.picked(node.term, state.reach)),
-            z3.Or(*(empty(island) for island in state.islands)),
+            Or(*(empty(island) for island in state.islands)),
             *((empty(state.running),) if prevents else ()),
         ),
         updates={**updates, **_outranks(state, node.term, free)},
@@ -79,22 +80,22 @@ def give_way(state: MembershipState, marks: ForcedMarks) -> Action:
     island = chosen_members(state)
     forced_side = state.running & state.authoritative
     sees = [
-        z3.And(meets(bit, island), meets(reach, forced_side))
+        And(meets(bit, island), meets(reach, forced_side))
         for bit, reach in zip(_bits(state), state.reach, strict=True)
     ]
     updates: dict[str, Term] = {}
     for index, variable in enumerate(state.island_variables):
         gives_way = state.island.term == index
-        updates[variable.name] = z3.If(gives_way, state.sets.nothing, variable.term)
+        updates[variable.name] = If(gives_way, state.sets.nothing, variable.term)
         mark = marks.variables[index]
-        updates[mark.name] = z3.And(mark.term, z3.Not(gives_way))
+        updates[mark.name] = And(mark.term, Not(gives_way))
     updates[marks.prevented.name] = state.prevented | island
     if state.witness is not None:
         updates[state.witness.holder.name] = state.holder & ~island
     return Action.of(
         Verb.GIVE_WAY,
         ActionKind.CLUSTER,
-        guard=(some(island), disjoint(island, state.authoritative), z3.Or(*sees)),
+        guard=(some(island), disjoint(island, state.authoritative), Or(*sees)),
         updates=updates,
         inputs=(state.island,),
         subject="island",
@@ -112,6 +113,6 @@ def _first_overruled(state: MembershipState) -> Term:
     *earlier, last = map(state.island.sort.literal, range(len(state.islands)))
     place = last
     for index, members in reversed(list(zip(earlier, state.islands, strict=False))):
-        overruled = z3.And(some(members), disjoint(members, state.authoritative))
-        place = z3.If(overruled, index, place)
+        overruled = And(some(members), disjoint(members, state.authoritative))
+        place = If(overruled, index, place)
     return place

@@ -15,6 +15,7 @@ from quorate.cluster import Cluster
 from quorate.counting.sets import Members, some
 from quorate.counting.votes import Votes, weighted
 from quorate.system import Formula, Instance, Term
+from quorate.system.connectives import And
 from quorate.values import dataclass
 
 _votes = lru_cache(maxsize=64)(Votes)
@@ -82,7 +83,7 @@ class Quorum:
         if self.cluster.votes.witness == 0:
             return votes
         if self.in_force is not None:
-            holds = z3.And(holds, self.in_force.witness)
+            holds = And(holds, self.in_force.witness)
         return votes + weighted(self.cluster.votes.witness, holds)
 
     @property
@@ -117,4 +118,4 @@ class Quorum:
 
     def enough(self, members: Members, holds: Formula) -> Formula:
         """There are members, and they consider their votes enough."""
-        return z3.And(some(members), self.majority(members, holds))
+        return And(some(members), self.majority(members, holds))

@@ -11,6 +11,7 @@ import z3
 
 from quorate.counting.sets import Members, disjoint, has, meets, union
 from quorate.system import Formula, Term
+from quorate.system.connectives import And, If, Not
 from quorate.values import dataclass
 from quorate.windows.membership.changing import Ranks
 from quorate.windows.membership.rules.quorum import InForce
@@ -19,7 +20,7 @@ from quorate.windows.membership.rules.quorum import InForce
 def either(condition: Formula, one: InForce, other: InForce) -> InForce:
     """`one` if the condition holds, else `other`."""
     return InForce(
-        z3.If(condition, one.voters, other.voters), z3.If(condition, one.witness, other.witness)
+        If(condition, one.voters, other.voters), If(condition, one.witness, other.witness)
     )
 
 
@@ -41,16 +42,16 @@ def newest(ranks: Ranks, nodes: Members) -> Version:
     """The newest version that any of `nodes` has. requires: `nodes` is not empty."""
     above = reduce(
         lambda one, other: one & other,
-        [z3.If(has(nodes, i), v.term, ~(v.term & 0)) for i, v in enumerate(ranks.newer)],
+        [If(has(nodes, i), v.term, ~(v.term & 0)) for i, v in enumerate(ranks.newer)],
     )
     same = union(
         [
-            _where(z3.And(z3.Not(has(above, i)), disjoint(v.term, nodes)), nodes, i)
+            _where(And(Not(has(above, i)), disjoint(v.term, nodes)), nodes, i)
             for i, v in enumerate(ranks.newer)
         ]
     )
     theirs = nodes & same
-    voters = union([z3.If(has(theirs, i), v.term, v.term & 0) for i, v in enumerate(ranks.stored)])
+    voters = union([If(has(theirs, i), v.term, v.term & 0) for i, v in enumerate(ranks.stored)])
     votes = ranks.witness_votes
     witness = z3.BoolVal(False) if votes is None else meets(theirs, votes.term)
     return Version(above, same, InForce(voters, witness))
@@ -59,7 +60,7 @@ def newest(ranks: Ranks, nodes: Members) -> Version:
 def _where(condition: Formula, like: Members, index: int) -> Members:
     """The node with this number if the condition holds, else empty."""
     size = like.size()
-    return z3.If(condition, z3.BitVecVal(1 << index, size), z3.BitVecVal(0, size))
+    return If(condition, z3.BitVecVal(1 << index, size), z3.BitVecVal(0, size))
 
 
 def stored_by(ranks: Ranks, nodes: Members, version: Version) -> Mapping[str, Term]:
@@ -69,12 +70,12 @@ def stored_by(ranks: Ranks, nodes: Members, version: Version) -> Mapping[str, Te
     known = version.above | version.same
     for index, (stored, newer) in enumerate(zip(ranks.stored, ranks.newer, strict=True)):
         mine = has(nodes, index)
-        others = z3.If(has(known, index), newer.term & ~nodes, newer.term | nodes)
-        found[newer.name] = z3.If(mine, above, others)
-        found[stored.name] = z3.If(mine, votes.voters, stored.term)
+        others = If(has(known, index), newer.term & ~nodes, newer.term | nodes)
+        found[newer.name] = If(mine, above, others)
+        found[stored.name] = If(mine, votes.voters, stored.term)
     if ranks.witness_votes is not None:
         kept = ranks.witness_votes.term & ~nodes
-        given = z3.If(votes.witness, nodes, nodes & 0)
+        given = If(votes.witness, nodes, nodes & 0)
         found[ranks.witness_votes.name] = kept | given
     return found
 
@@ -105,4 +106,4 @@ def first(ranks: Ranks, everyone: Members, votes: InForce) -> Iterator[Formula]:
         yield stored.term == votes.voters
         yield newer.term == 0
     if ranks.witness_votes is not None:
-        yield ranks.witness_votes.term == z3.If(votes.witness, everyone, everyone & 0)
+        yield ranks.witness_votes.term == If(votes.witness, everyone, everyone & 0)

@@ -25,6 +25,7 @@ import z3
 
 from quorate.counting.sets import Members, disjoint, empty, meets, some, subset, union
 from quorate.system import Formula, Instance, Term, Variable
+from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 from quorate.windows.membership.rules.quorum import Quorum
 from quorate.windows.membership.rules.ranks import Version, either, stored_by
@@ -92,7 +93,7 @@ class Regroup:
     @cached_property
     def _forced(self) -> Formula:
         concerned = zip(self.split.concerned, self.state.forced, strict=True)
-        return z3.Or(*(z3.And(c, forced) for c, forced in concerned))
+        return Or(*(And(c, forced) for c, forced in concerned))
 
     @property
     def winner(self) -> Members:
@@ -110,9 +111,9 @@ class Regroup:
         holds = meets(self.winner, members) if has_witness else z3.BoolVal(False)
         quorate = self._counted.may_stay(members, holds)
         outdated = self._outdated(members, holds)
-        stays = quorate if z3.is_false(outdated) else z3.And(quorate, z3.Not(outdated))
+        stays = quorate if z3.is_false(outdated) else And(quorate, Not(outdated))
         if self.state.forced_marks is not None:
-            stays = z3.Or(stays, z3.And(self._forced, some(members)))
+            stays = Or(stays, And(self._forced, some(members)))
         return Part(members, holds, quorate, outdated, stays)
 
     def _outdated(self, members: Members, holds: Formula) -> Formula:
@@ -121,10 +122,10 @@ class Regroup:
         state = self.state
         if not state.reads_tag:
             return z3.BoolVal(False)
-        tag_is_newer = z3.And(holds, state.witness_current, disjoint(members, state.current))
+        tag_is_newer = And(holds, state.witness_current, disjoint(members, state.current))
         if self.informed is None:
             return tag_is_newer
-        return z3.And(tag_is_newer, z3.Not(self.informed))
+        return And(tag_is_newer, Not(self.informed))
 
     @property
     def inputs(self) -> tuple[Variable, ...]:
@@ -136,10 +137,10 @@ class Regroup:
 
     def _guard(self) -> Iterator[Formula]:
         if len(self.parts) > 1:
-            both = z3.And(*(part.stays for part in self.parts))
-            yield z3.Or(z3.Not(both), *(empty(island) for island in self.state.islands))
+            both = And(*(part.stays for part in self.parts))
+            yield Or(Not(both), *(empty(island) for island in self.state.islands))
         for one, other in combinations(self.split.concerned, 2):
-            yield z3.Not(z3.And(one, other))
+            yield Not(And(one, other))
         if self.state.witness is not None:
             yield from arbitration(self._contenders, self.winner)
 
@@ -150,12 +151,12 @@ class Regroup:
         (20 to 60 s, wsfc.md 1.6), and leaves the witness to the other."""
         sets, world = self.state.sets, self.world
         parts = [part.members for part in self.parts]
-        hopeless = [z3.Not(self._counted.may_stay(part, z3.BoolVal(True))) for part in parts]
+        hopeless = [Not(self._counted.may_stay(part, z3.BoolVal(True))) for part in parts]
         useless = union([sets.where(no, part) for no, part in zip(hopeless, parts, strict=True)])
         connected = union(parts) & world.paths
         keeps = self.state.holder & world.up & world.paths & ~useless
         useful = connected & ~useless
-        open_to = z3.If(some(keeps), keeps, z3.If(some(useful), useful, connected))
+        open_to = If(some(keeps), keeps, If(some(useful), useful, connected))
         return sets.where(world.witness_up, open_to)
 
     @cached_property
@@ -176,7 +177,7 @@ class Regroup:
         if not others:
             return sets.where(first.stays, first.members)
         (second,) = others
-        return z3.If(first.stays, first.members, sets.where(second.stays, second.members))
+        return If(first.stays, first.members, sets.where(second.stays, second.members))
 
     @cached_property
     def _second(self) -> Members:
@@ -185,7 +186,7 @@ class Regroup:
         if not others:
             return sets.nothing
         (second,) = others
-        return sets.where(z3.And(first.stays, second.stays), second.members)
+        return sets.where(And(first.stays, second.stays), second.members)
 
     @cached_property
     def _islands_after(self) -> Mapping[str, Term]:
@@ -193,11 +194,11 @@ class Regroup:
         after = dict[str, Term]()
         for index, variable in enumerate(state.island_variables):
             other = (
-                z3.If(free[index], self._second, variable.term)
+                If(free[index], self._second, variable.term)
                 if len(self.parts) > 1
                 else variable.term
             )
-            after[variable.name] = z3.If(self.split.concerned[index], self._first, other)
+            after[variable.name] = If(self.split.concerned[index], self._first, other)
         return after
 
     def _forced_after(self) -> Iterator[tuple[str, Term]]:
@@ -206,16 +207,16 @@ class Regroup:
         if marks is None:
             return
         first, *others = self.parts
-        weak, second_weak = z3.Not(self._ends_force(first)), z3.BoolVal(False)
+        weak, second_weak = Not(self._ends_force(first)), z3.BoolVal(False)
         if others:
-            second_weak = z3.Not(self._ends_force(others[0]))
-            weak = z3.If(first.stays, weak, second_weak)
+            second_weak = Not(self._ends_force(others[0]))
+            weak = If(first.stays, weak, second_weak)
         free = first_free(self.state.islands)
-        kept = z3.And(self._forced, weak, some(self._first))
+        kept = And(self._forced, weak, some(self._first))
         for index, variable in enumerate(marks.variables):
-            added = z3.And(free[index], some(self._second), self._forced, second_weak)
-            other = z3.Or(added, variable.term)
-            yield variable.name, z3.If(self.split.concerned[index], kept, other)
+            added = And(free[index], some(self._second), self._forced, second_weak)
+            other = Or(added, variable.term)
+            yield variable.name, If(self.split.concerned[index], kept, other)
 
     def _ends_force(self, part: Part) -> Formula:
         """The part has a majority that ends the forced state."""
@@ -225,7 +226,7 @@ class Regroup:
         # A part that reads the disk uses the votes it finds there from then on.
         own = either(meets(self._reader, part.members), latest, votes)
         ends = ends_force(self.state, self.quorum, own, part.members, part.holds)
-        return z3.And(some(part.members), ends)
+        return And(some(part.members), ends)
 
     @property
     def _known_after(self) -> Mapping[str, Term]:
@@ -246,7 +247,7 @@ class Regroup:
         found |= stored_by(ranks, reader, version)
         free, own = first_free(state.islands), votes_of(state, self.island) or latest
         for index, ballot in enumerate(ranks.counted):
-            moved = z3.And(free[index], some(self._second))
+            moved = And(free[index], some(self._second))
             kept = either(moved, own, ballot.in_force)
             found |= ballot.become(either(meets(reader, after[index]), latest, kept))
         return found
@@ -260,10 +261,10 @@ class Regroup:
         remembered, writes = witness.current.term, meets(self.holder, state.current)
         yield witness.holder.name, self.holder
         if state.assumptions.witness_is_read:
-            yield witness.current.name, z3.Or(remembered, writes)
+            yield witness.current.name, Or(remembered, writes)
             yield state.current_variable.name, self._current
         else:
-            yield witness.current.name, z3.If(empty(self.holder), remembered, writes)
+            yield witness.current.name, If(empty(self.holder), remembered, writes)
 
     @cached_property
     def _current(self) -> Members:
@@ -278,7 +279,7 @@ class Regroup:
         state = self.state
         if state.witness is None or not state.assumptions.witness_is_read:
             return state.sets.nothing
-        given = z3.And(state.witness_current, *(z3.Not(part.outdated) for part in self.parts))
+        given = And(state.witness_current, *(Not(part.outdated) for part in self.parts))
         if state.forced_marks is None:
             return state.sets.where(given, self.holder)
         # If another island holds the witness, its holder does not read it now.
@@ -318,13 +319,13 @@ class Regroup:
 
 def arbitration(contenders: Members, winner: Members) -> list[Formula]:
     """Any contender may win, and one does if there are any."""
-    return [subset(winner, contenders), z3.Or(some(winner), empty(contenders))]
+    return [subset(winner, contenders), Or(some(winner), empty(contenders))]
 
 
 def first_free(islands: Sequence[Members]) -> list[Formula]:
     """For each place for an island, whether it is the first free one."""
     return [
-        z3.And(empty(island), *(some(earlier) for earlier in islands[:index]))
+        And(empty(island), *(some(earlier) for earlier in islands[:index]))
         for index, island in enumerate(islands)
     ]
 

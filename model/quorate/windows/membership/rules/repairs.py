@@ -7,6 +7,7 @@ import z3
 
 from quorate.counting.sets import disjoint, has, some, subset
 from quorate.system import Action, ActionKind, Term
+from quorate.system.connectives import Not, Or
 from quorate.windows.membership.rules.on_a_node import may_be_reached, may_work_again
 from quorate.windows.membership.state import MembershipState, WitnessVariables
 from quorate.windows.membership.verbs import Verb
@@ -44,7 +45,7 @@ def heal(state: MembershipState) -> Action:
     return Action.of(
         Verb.HEAL,
         ActionKind.REPAIR,
-        guard=(z3.Or(*(new != old for new, old in zip(healed, state.reach, strict=True))),),
+        guard=(Or(*(new != old for new, old in zip(healed, state.reach, strict=True))),),
         updates={v.name: new for v, new in zip(state.reach_variables, healed, strict=True)},
         inputs=(side,),
         subject="side",
@@ -57,7 +58,7 @@ def witness_return(state: MembershipState, witness: WitnessVariables) -> Action:
     return Action.of(
         Verb.WITNESS_RETURN,
         ActionKind.REPAIR,
-        guard=(z3.Not(state.witness_up), may_work_again(state)),
+        guard=(Not(state.witness_up), may_work_again(state)),
         updates={witness.up.name: z3.BoolVal(True)},
     )
 

@@ -10,10 +10,9 @@ force, the version of every node is kept (`ranks.py`).
 from collections.abc import Iterator, Mapping
 from typing import assert_never
 
-import z3
-
 from quorate.counting.sets import Members, disjoint, meets
 from quorate.system import Formula, Instance, Term
+from quorate.system.connectives import And, If, Not, Or
 from quorate.windows.membership.changing import Changing, Earlier, Ranks
 from quorate.windows.membership.rules.quorum import InForce, Quorum
 from quorate.windows.membership.rules.ranks import (
@@ -52,7 +51,7 @@ def ends_force(
     if state.ranks is None:
         return ends
     configured = quorum.by(None).majority(members, holds)
-    return z3.If(state.ranks.by_configured.term, configured, ends)
+    return If(state.ranks.by_configured.term, configured, ends)
 
 
 def replaced(
@@ -90,14 +89,14 @@ def _remembered(
     remember = earlier.remember.term
     kept = either(remember, changing.in_force, earlier.in_force)
     yield from earlier.ballot.become(kept).items()
-    stored = z3.If(remember, state.current, earlier.stored.term) & ~acceptors
+    stored = If(remember, state.current, earlier.stored.term) & ~acceptors
     yield earlier.stored.name, stored
-    yield earlier.newer.name, z3.If(remember, acceptors, earlier.newer.term | acceptors)
+    yield earlier.newer.name, If(remember, acceptors, earlier.newer.term | acceptors)
     if earlier.on_witness is not None:
-        had = z3.If(remember, state.witness_current, earlier.witness_stored)
-        yield earlier.on_witness.stored.name, z3.And(had, z3.Not(witness))
-        older = z3.And(earlier.witness_newer, z3.Not(remember))
-        yield earlier.on_witness.newer.name, z3.Or(witness, older)
+        had = If(remember, state.witness_current, earlier.witness_stored)
+        yield earlier.on_witness.stored.name, And(had, Not(witness))
+        older = And(earlier.witness_newer, Not(remember))
+        yield earlier.on_witness.newer.name, Or(witness, older)
 
 
 def changed(
@@ -108,9 +107,9 @@ def changed(
     current, on_witness = acceptors, witness
     if state.forced_marks is not None:
         latest = meets(island, state.current)
-        current = z3.If(latest, acceptors, state.current)
-        kept = z3.And(state.witness_current, z3.Not(witness))
-        on_witness = z3.If(latest, witness, kept)
+        current = If(latest, acceptors, state.current)
+        kept = And(state.witness_current, Not(witness))
+        on_witness = If(latest, witness, kept)
     found: dict[str, Term] = {state.current_variable.name: current}
     if state.witness is not None:
         found[state.witness.current.name] = on_witness
@@ -148,8 +147,8 @@ def learnt(state: MembershipState, updates: Mapping[str, Term]) -> Mapping[str, 
     if state.witness is not None and earlier.on_witness is not None:
         written = updates.get(state.witness.current.name)
         if written is not None:
-            found[earlier.on_witness.stored.name] = z3.And(earlier.witness_stored, z3.Not(written))
-            found[earlier.on_witness.newer.name] = z3.Or(earlier.witness_newer, written)
+            found[earlier.on_witness.stored.name] = And(earlier.witness_stored, Not(written))
+            found[earlier.on_witness.newer.name] = Or(earlier.witness_newer, written)
     return found
 
 
@@ -157,9 +156,9 @@ def is_newest(state: MembershipState, earlier: Earlier, nodes: Members, holds: F
     """The remembered version is the newest that `nodes` have, or the witness if they hold it."""
     has_it = meets(nodes, earlier.stored.term)
     if state.witness is not None and state.witness.kind.keeps_configuration:
-        has_it = z3.Or(has_it, z3.And(holds, earlier.witness_stored))
-    written = z3.And(holds, earlier.witness_newer)
-    return z3.And(has_it, disjoint(nodes, earlier.newer.term), z3.Not(written))
+        has_it = Or(has_it, And(holds, earlier.witness_stored))
+    written = And(holds, earlier.witness_newer)
+    return And(has_it, disjoint(nodes, earlier.newer.term), Not(written))
 
 
 def more_know(state: MembershipState, quorum: Quorum, nodes: Members) -> Iterator[Instance]:

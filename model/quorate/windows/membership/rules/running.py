@@ -8,6 +8,7 @@ import z3
 
 from quorate.counting.sets import Members, lowest, meets, one, some, subset, union
 from quorate.system import Action, ActionKind, Formula, Instance, Term, Variable
+from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 from quorate.windows.membership.assumptions import CommittedBy
 from quorate.windows.membership.rules.quorum import InForce, Quorum
@@ -64,7 +65,7 @@ def _first_that_runs(state: MembershipState) -> Term:
     *earlier, last = map(state.island.sort.literal, range(len(state.islands)))
     place = last
     for index, members in reversed(list(zip(earlier, state.islands, strict=False))):
-        place = z3.If(some(members), index, place)
+        place = If(some(members), index, place)
     return place
 
 
@@ -84,16 +85,16 @@ def join(state: MembershipState, quorum: Quorum) -> Action:
             group = state.islands[index] | node.term
             own = votes_at(state, index)
             enough = ends_force(state, quorum, own, group, state.holds(group))
-            ends = z3.And(place.term == index, enough)
-            updates[mark.name] = z3.And(mark.term, z3.Not(ends))
+            ends = And(place.term == index, enough)
+            updates[mark.name] = And(mark.term, Not(ends))
     island = chosen_members(state)
     given = meets(island, state.current)
-    updates[state.current_variable.name] = z3.If(
+    updates[state.current_variable.name] = If(
         given, state.current | node.term, state.current & ~node.term
     )
     if state.forced_marks is not None:
         marks, known = state.forced_marks, state.authoritative
-        updates[marks.authoritative.name] = z3.If(
+        updates[marks.authoritative.name] = If(
             meets(island, known), known | node.term, known & ~node.term
         )
         updates[marks.prevented.name] = state.prevented & ~node.term
@@ -133,8 +134,8 @@ def _joining_the_remembered(state: MembershipState, given: Formula) -> Mapping[s
         return {}
     stored, newer = earlier.stored.term, earlier.newer.term
     return {
-        earlier.stored.name: z3.If(given, stored & ~node, stored | node),
-        earlier.newer.name: z3.If(given, newer | node, newer & ~node),
+        earlier.stored.name: If(given, stored & ~node, stored | node),
+        earlier.newer.name: If(given, newer | node, newer & ~node),
     }
 
 
@@ -150,8 +151,8 @@ def take_witness(state: MembershipState, quorum: Quorum, witness: WitnessVariabl
     if state.assumptions.witness_is_read:
         given = state.witness_current
         if not witness.kind.keeps_configuration:
-            given = z3.And(given, meets(own_island(state, node.term), state.current))
-        updates[witness.current.name] = z3.Or(state.witness_current, knows)
+            given = And(given, meets(own_island(state, node.term), state.current))
+        updates[witness.current.name] = Or(state.witness_current, knows)
         reader = state.sets.where(given, node.term)
         more = state.current | reader
         updates[state.current_variable.name] = more
@@ -170,8 +171,8 @@ def take_witness(state: MembershipState, quorum: Quorum, witness: WitnessVariabl
             if own is not None and state.in_force is not None:
                 own = either(some(reader), state.in_force, own)
             enough = ends_force(state, quorum, own, island, z3.BoolVal(True))
-            ends = z3.And(meets(island, node.term), enough)
-            updates[mark.name] = z3.And(mark.term, z3.Not(ends))
+            ends = And(meets(island, node.term), enough)
+            updates[mark.name] = And(mark.term, Not(ends))
     return Action.of(
         Verb.TAKE_WITNESS,
         ActionKind.CLUSTER,
@@ -210,7 +211,7 @@ class Committing:
     def forced(self) -> Formula:
         """Their island was started by force, and has had no majority since."""
         state = self.state
-        return z3.Or(*(z3.And(state.island.term == i, f) for i, f in enumerate(state.forced)))
+        return Or(*(And(state.island.term == i, f) for i, f in enumerate(state.forced)))
 
     @property
     def may(self) -> Iterator[Formula]:
@@ -224,7 +225,7 @@ class Committing:
                 yield self.acceptors == members
             case _:
                 assert_never(state.assumptions.committed_by)
-        yield self.is_valid if state.forced_marks is None else z3.Or(self.is_valid, self.forced)
+        yield self.is_valid if state.forced_marks is None else Or(self.is_valid, self.forced)
 
     def updates(self, votes: InForce | None) -> Mapping[str, Term]:
         """They store the change, with which `votes` are in force if votes can change."""
@@ -277,7 +278,7 @@ def catch_up(state: MembershipState, quorum: Quorum) -> Action:
     updates: dict[str, Term] = {state.current_variable.name: more}
     if state.witness is not None:
         held = state.holds(node.term if lacks is None else given)
-        updates[state.witness.current.name] = z3.Or(state.witness_current, held)
+        updates[state.witness.current.name] = Or(state.witness_current, held)
     behind = [subset(node.term, state.running & ~state.current), meets(island, state.current)]
     return Action.of(
         Verb.CATCH_UP,

@@ -3,12 +3,11 @@ witness, for which it needs the latest configuration (rule Q13)."""
 
 from collections.abc import Sequence
 
-import z3
-
 from quorate.counting.marks import marks_of
 from quorate.counting.sets import Members, subset
 from quorate.counting.votes import Votes
 from quorate.system import Formula, Instance
+from quorate.system.connectives import Or
 from quorate.windows.membership.assumptions import UNLIMITED
 from quorate.windows.membership.state import MembershipState
 from quorate.windows.membership.verbs import Verb
@@ -32,7 +31,7 @@ def leaves_at_most(number: int, state: MembershipState) -> bool:
 def both_know(state: MembershipState, votes: Votes, voters: Members) -> Formula:
     """Both voters have the latest configuration, if there are only two; of more, enough remain that
     have it."""
-    return z3.Or(votes.votes(voters) > 2, subset(voters, state.current))
+    return Or(votes.votes(voters) > 2, subset(voters, state.current))
 
 
 def both_accept(

@@ -8,6 +8,7 @@ import z3
 from quorate.cluster import WayOfIsolated
 from quorate.counting.sets import disjoint, some, subset
 from quorate.system import Lemma, Term
+from quorate.system.connectives import And, Not, Or
 from quorate.windows.membership.rules.on_a_node import may_be_reached
 from quorate.windows.membership.state import MembershipState
 from quorate.windows.membership.verbs import Verb
@@ -20,7 +21,7 @@ def witness_lemmas(state: MembershipState, counters: Mapping[Verb, Term]) -> Ite
     failed = [counters[v] != 0 for v in (Verb.WITNESS_FAILURE, Verb.SITE_FAILURE) if v in counters]
     if state.host is not None:
         failed.append(disjoint(state.host, state.up))
-    yield Lemma("the witness works until it fails", z3.Or(state.witness_up, *failed))
+    yield Lemma("the witness works until it fails", Or(state.witness_up, *failed))
     lost = [counters[Verb.PATH_FAILURE] != 0] if Verb.PATH_FAILURE in counters else []
     match state.witness.kind.way_of_isolated:
         case _ if state.host is not None:
@@ -33,8 +34,8 @@ def witness_lemmas(state: MembershipState, counters: Mapping[Verb, Term]) -> Ite
             there = subset(state.cabled & ~state.isolated, state.paths)
         case _:
             assert_never(state.witness.kind.way_of_isolated)
-    yield Lemma("paths are there until one is lost", z3.Or(there, *lost))
-    reached = z3.And(state.witness_up, some(state.running & state.paths))
+    yield Lemma("paths are there until one is lost", Or(there, *lost))
+    reached = And(state.witness_up, some(state.running & state.paths))
     yield Lemma("who reaches the witness has it held", z3.Implies(reached, some(state.holder)))
 
 
@@ -70,12 +71,12 @@ def _lemmas_on_a_node(state: MembershipState, *, fails: bool) -> Iterator[Lemma]
     assert state.host is not None
     if not fails:
         gone = disjoint(state.host, state.up)
-        yield Lemma("the witness works while its node does", z3.Or(state.witness_up, gone))
+        yield Lemma("the witness works while its node does", Or(state.witness_up, gone))
     if not _may(state, Verb.PATH_FAILURE):
         there = state.paths == may_be_reached(state)
         yield Lemma("whoever reaches its node reaches the witness", there)
-        held = z3.Or(z3.Not(state.witness_up), disjoint(state.running, state.paths))
-        yield Lemma("the witness is held where it is reached", z3.Or(held, some(state.holder)))
+        held = Or(Not(state.witness_up), disjoint(state.running, state.paths))
+        yield Lemma("the witness is held where it is reached", Or(held, some(state.holder)))
 
 
 def _may(state: MembershipState, fault: Verb) -> bool:
