@@ -35,6 +35,10 @@ class Fate:
         return not self.noticed and not self.idle
 
     @property
+    def title(self) -> str:
+        return f"{self.room} | {self.part.verb} | {self.part.title} | {self.words} [{self.where}]"
+
+    @property
     def words(self) -> str:
         if self.differs:
             return f"SURVIVES, differs in: {self.differs}"

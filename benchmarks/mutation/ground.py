@@ -7,7 +7,8 @@ from typing import assert_never
 
 import z3
 
-from mutation.limits import PATIENCE, PROOF
+from mutation.helpers import called_by
+from mutation.limits import PATIENCE
 from mutation.mutants import Mutant, Part, mutants
 from mutation.sites import Site, sites
 from mutation.vocabulary import vocabulary
@@ -61,6 +62,13 @@ class Ground:
         return self.model.system
 
     @cached_property
+    def called(self) -> frozenset[tuple[str, str]]:
+        """The functions that the system is made with, by module and name. It is made a second time,
+        as that of a mutant is, which does not call what the first time has left in a cache."""
+        _ = self.system
+        return called_by(lambda: self.site.circumstances.model().system)
+
+    @cached_property
     def mutants(self) -> dict[Part, list[Mutant]]:
         return by_part(mutants(self.system, vocabulary(self.model)))
 
@@ -73,10 +81,6 @@ class Ground:
             clock.restart()
             found.append(replace(self._expected(inquiry, claim), seconds=clock.elapsed()))
         return found
-
-    def seconds_for(self, claim: Claim) -> float:
-        """The time for a proof about a mutant. One that is merely slow must not count as lost."""
-        return PROOF + 4 * next(one.seconds for one in self.expected if one.claim is claim)
 
     def _expected(self, inquiry: Inquiry, claim: Claim) -> Expected:
         asked = claim.make_property(self.model)

@@ -12,12 +12,13 @@ from mutation.fates import Fate
 from mutation.ground import Ground, ground
 from mutation.helpers import Helper, helpers
 from mutation.limits import PATIENCE, PROOF, TRIES
-from mutation.proofs import PROVING, contradict
+from mutation.proofs import PROVING, contradict, is_lost
+from mutation.runs import has_no_run
 from mutation.sites import sites
 from quorate.inquiry.claim import Expectation
 from quorate.inquiry.decide import Inquiry
 from quorate.inquiry.inquire import Clock
-from quorate.system import Formula, Proved, Refuted, System
+from quorate.system import Formula, System
 
 
 def chosen(only: str) -> Sequence[int]:
@@ -27,20 +28,22 @@ def chosen(only: str) -> Sequence[int]:
 
 def helper_fate(number: int) -> Fate:
     """The fate of a mutant. It is noticed if that happens on one site, and idle if it is so on all
-    of them."""
+    that use the function. If none does, it survives."""
     started, helper = time.monotonic(), helpers()[number]
     fates = list[Fate]()
-    for place in _places(helper.room):
+    for place in _places(helper):
         fates.append(on_site(helper, ground(place)))
         if fates[-1].noticed:
             break
     return replace(_together(helper, fates), seconds=time.monotonic() - started)
 
 
-def _places(room: str) -> Sequence[int]:
-    """The numbers of the sites of the room. Sites with few claims come last."""
-    own = [place for place, site in enumerate(sites()) if site.room == room]
-    return sorted(own, key=lambda place: sites()[place].is_forced)
+def _places(helper: Helper) -> Iterator[int]:
+    """The numbers of the sites that use the function. Sites with few claims come last."""
+    own = [place for place, site in enumerate(sites()) if site.room == helper.room]
+    for place in sorted(own, key=lambda place: sites()[place].is_forced):
+        if (helper.module, helper.name) in ground(place).called:
+            yield place
 
 
 def _together(helper: Helper, fates: Sequence[Fate]) -> Fate:
@@ -50,9 +53,10 @@ def _together(helper: Helper, fates: Sequence[Fate]) -> Fate:
     busy = [one.where for one in fates if not one.idle]
     reasons = dict.fromkeys(one.idle for one in fates)
     words = "" if busy else " or ".join(reasons)
-    places = [place for place in _places(helper.room) if sites()[place].title in busy]
+    places = [place for place in _places(helper) if sites()[place].title in busy]
     differs = next(filter(None, (_difference(helper, ground(n)) for n in places[:TRIES])), "")
-    return Fate(helper.room, helper.part, idle=words, differs=differs, where=", ".join(busy))
+    where = ", ".join(busy) if fates else "no cluster uses it"
+    return Fate(helper.room, helper.part, idle=words, differs=differs, where=where)
 
 
 def on_site(helper: Helper, ground: Ground) -> Fate:
@@ -75,15 +79,14 @@ def on_site(helper: Helper, ground: Ground) -> Fate:
         return replace(unnoticed, idle="the same steps wherever a run comes")
     inquiry = Inquiry(system, clock.remaining, PROVING, ground.met)
     for claim, claimed in asked:
-        clock.seconds = ground.seconds_for(claim)
-        clock.restart()
-        if not isinstance(inquiry.decide(claimed, claim.deepest), Proved):
+        expected = next(one for one in ground.expected if one.claim is claim)
+        if is_lost(inquiry, clock, replace(expected, property=claimed)):
             return replace(unnoticed, noticed=f"no proof of {claim.name}")
     patient = Clock(PATIENCE)
     seeker = Inquiry(system, patient.remaining, met=ground.met)
     for claim, premise in premises:
         patient.restart()
-        if not isinstance(seeker.reach(premise, claim.path, claim.deepest), Refuted):
+        if has_no_run(seeker.reach(premise, claim.path, claim.deepest), patient):
             return replace(unnoticed, noticed=f"no premise of {claim.name}")
     return unnoticed
 

@@ -11,65 +11,46 @@ import ast
 import copy
 import importlib
 import inspect
+import pkgutil
+import sys
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
-from types import CodeType, FunctionType, ModuleType
+from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any
 
 from mutation.mutants import Dropped, Part
 
-_OF_GROUPS = (
-    "rules.clients",
-    "configured_group",
-    "rules.failback",
-    "rules.failing",
-    "rules.failover",
-    "rules.group_state",
-    "rules.losses",
-    "rules.migration",
-    "node_list",
-    "rules.operator",
-    "rules.placed_group",
-    "rules.required_data",
-    "rules.starting",
-    "rules.stopping",
-    "surroundings",
-    "rules.updates",
-    "rules.volumes",
-)
-_OF_MEMBERSHIP = (
-    "rules.adjusting",
-    "rules.cuts",
-    "rules.disturbance",
-    "rules.forming",
-    "rules.leaving",
-    "rules.quorum",
-    "rules.ranks",
-    "rules.regroup",
-    "rules.replicas",
-    "rules.running",
-    "state",
-)
+
+def _rules(room: str, *beside: str) -> tuple[str, ...]:
+    """Every module of the rules of a room, so that none is forgotten, and those `beside` them.
+    Lemmas are no rules: they make no step, and the judge checks them."""
+    package = importlib.import_module(f"quorate.windows.{room}.rules")
+    names = [f"rules.{one.name}" for one in pkgutil.iter_modules(package.__path__)]
+    return tuple(f"quorate.windows.{room}.{n}" for n in (*names, *beside) if "lemmas" not in n)
+
+
 MODULES = {
-    "membership": tuple(f"quorate.windows.membership.{name}" for name in _OF_MEMBERSHIP),
+    "membership": _rules("membership", "state"),
     "groups": (
-        *(f"quorate.windows.groups.{name}" for name in _OF_GROUPS),
+        *_rules("groups", "configured_group", "node_list", "surroundings"),
         "quorate.cluster.groups",
     ),
 }
 """For each room, the modules that contain its helpers."""
 NOT_RULES = {
     "bundles",
+    "ConfiguredGroup.is_ordered",
     "Group.online_at",
     "Group.avoids",
     "MembershipState.first_members",
     "MembershipState.isolated",
 }
 """Functions that choose which groups are modelled together and where a run begins, or that only
-claims use."""
+claims and broken twins use."""
 
 
 @dataclass(frozen=True)
@@ -84,7 +65,7 @@ class Helper:
 
     @property
     def part(self) -> Part:
-        return Part(self.name, Dropped.HELPER, self.words)
+        return Part(f"{self.module.rpartition('.')[2]}.{self.name}", Dropped.HELPER, self.words)
 
     @contextmanager
     def broken(self) -> Iterator[None]:
@@ -96,6 +77,22 @@ class Helper:
             yield
         finally:
             function.__code__ = whole
+
+
+def called_by(work: Callable[[], object]) -> frozenset[tuple[str, str]]:
+    """The module and the qualified name of each function that `work` calls."""
+    called = set[tuple[str, str]]()
+
+    def note(frame: FrameType, *_: object) -> None:
+        called.add((frame.f_globals.get("__name__", ""), frame.f_code.co_qualname))
+
+    before = sys.gettrace()
+    sys.settrace(note)
+    try:
+        work()
+    finally:
+        sys.settrace(before)
+    return frozenset(called)
 
 
 @cache
@@ -114,8 +111,11 @@ def _of_module(room: str, name: str) -> Iterator[Helper]:
     for qualified, function in _functions(module).items():
         if qualified in NOT_RULES or _returns(function) not in _WORTH:
             continue
+        seen = Counter[str]()
         for number, (words, _) in enumerate(_edits(_definition(_tree(module), qualified))):
-            yield Helper(room, name, qualified, number, words)
+            seen[words] += 1
+            again = f" ({seen[words]})" if seen[words] > 1 else ""
+            yield Helper(room, name, qualified, number, words + again)
 
 
 _WORTH = {

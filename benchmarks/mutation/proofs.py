@@ -14,7 +14,9 @@ import z3
 from mutation.ground import Expected, Ground
 from mutation.limits import ENOUGH, PATIENCE, PROOF
 from mutation.mutants import Mutant
+from quorate.errors import EvidenceError
 from quorate.evidence.certificate import stage_obligations, step_obligations
+from quorate.evidence.judge import Judge
 from quorate.evidence.obligation import Obligation
 from quorate.evidence.progress import progress_obligations
 from quorate.inquiry.decide import Inquiry
@@ -45,13 +47,29 @@ def lost_proofs(ground: Ground, mutant: Mutant) -> list[Expected]:
     inquiry = Inquiry(mutant.system, clock.remaining, PROVING, ground.met)
     lost = list[Expected]()
     for one in _doubtful(ground, mutant):
-        clock.seconds = ground.seconds_for(one.claim)
-        clock.restart()
-        if not isinstance(inquiry.decide(one.property, one.claim.deepest), Proved):
+        if is_lost(inquiry, clock, one):
             lost.append(one)
         if len(lost) == ENOUGH:
             break
     return lost
+
+
+def is_lost(inquiry: Inquiry, clock: Clock, one: Expected) -> bool:
+    """No proof is found, and not merely for lack of time: if the `clock` of the inquiry runs out,
+    the judge must find fault with the proof for the unbroken system."""
+    clock.seconds = PROOF + 4 * one.seconds
+    clock.restart()
+    if isinstance(inquiry.decide(one.property, one.claim.deepest), Proved):
+        return False
+    if clock.remaining() > 1:
+        return True
+    owed, patient = inquiry.bound.owed, Clock(6 * PATIENCE)
+    try:
+        due = [*owed.invariant(one.proof), *owed.claim(one.property, one.proof)]
+        Judge(inquiry.system.definitions, inquiry.met).check(due, patient.remaining)
+    except EvidenceError:
+        return patient.remaining() > 1
+    return False
 
 
 def _doubtful(ground: Ground, mutant: Mutant) -> list[Expected]:

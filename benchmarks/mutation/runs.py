@@ -13,7 +13,7 @@ from quorate.evidence.replay import replay_refutation
 from quorate.inquiry.decide import Inquiry
 from quorate.inquiry.inquire import Clock
 from quorate.inquiry.reduced_questions import searched
-from quorate.system import Always, Property, Refuted, System, Trace
+from quorate.system import Always, HoldsTo, Property, Proved, Refuted, System, Trace, Verdict
 
 
 def shows(system: System, trace: Trace, asked: Property) -> bool:
@@ -23,6 +23,11 @@ def shows(system: System, trace: Trace, asked: Property) -> bool:
     except EvidenceError:
         return False
     return True
+
+
+def has_no_run(verdict: Verdict, clock: Clock) -> bool:
+    """A search came to its end without a run, and not merely to the end of its time."""
+    return isinstance(verdict, Proved | HoldsTo) and clock.remaining() > 1
 
 
 def takes(trace: Trace, action: str) -> bool:
@@ -49,16 +54,14 @@ def missed(ground: Ground, mutant: Mutant) -> str:
         claim = one.claim
         if one.refutation is not None and takes(one.refutation, mutant.action):
             shown = shows(mutant.system, one.refutation, one.property)
-            if not shown and not isinstance(inquiry.refute(one.property, claim.deepest), Refuted):
+            if not shown and has_no_run(inquiry.refute(one.property, claim.deepest), clock):
                 return f"{claim.name} is not refuted"
         if one.premise is not None and takes(one.premise, mutant.action):
             premise = claim.make_premise(ground.model)
             if premise.name in reached:
                 continue
             shown = shows(mutant.system, one.premise, Always("never", z3.Not(premise.formula)))
-            if not shown and not isinstance(
-                inquiry.reach(premise, claim.path, claim.deepest), Refuted
-            ):
+            if not shown and has_no_run(inquiry.reach(premise, claim.path, claim.deepest), clock):
                 return f"no premise of {claim.name}"
             reached.add(premise.name)
     return ""

@@ -34,8 +34,6 @@ def score(fates: Sequence[Fate], rooms: Sequence[str], page: str) -> Iterator[st
             yield f"| {room}, {dropped.value}s | " + " | ".join(map(str, numbers)) + " |\n"
 
 
-def unnoticed(fates: Sequence[Fate]) -> Iterator[str]:
+def unnoticed(fates: Sequence[Fate]) -> list[str]:
     """The mutants that are not noticed, one on each line, with the reason if it is proved."""
-    for one in fates:
-        if not one.noticed:
-            yield f"{one.room} | {one.part.verb} | {one.part.title} | {one.words} [{one.where}]\n"
+    return sorted(f"{one.title}\n" for one in fates if not one.noticed)

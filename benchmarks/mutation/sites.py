@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cache
 
-from mutation.small_clusters import for_groups, for_membership
+from mutation.small_clusters import REFUTED, for_groups, for_membership
 from quorate.cluster import Cluster, Requirements
 from quorate.inquiry.claim import Claim, Expectation
 from quorate.inquiry.seam import Circumstances
@@ -57,7 +57,8 @@ def sites_of(room: str, title: str, cluster: Cluster, requirements: Requirements
         *claims_about_steps_of_islands(cluster),
         *claims_about_steps_of_groups(cluster),
     ):
-        if claim.expectation in {Expectation.HOLDS, Expectation.REFUTED}:
+        is_known = claim.expectation in {Expectation.HOLDS, Expectation.REFUTED}
+        if is_known and claim.name not in REFUTED.get(title, ()):
             systems.setdefault(claim.circumstances, []).append(claim)
     for number, (circumstances, claims) in enumerate(systems.items(), 1):
         if isinstance(circumstances, ROOMS[room]):

@@ -7,6 +7,7 @@ from quorate.cluster import (
     Cluster,
     DiskOnly,
     Fault,
+    Group,
     NodeAndDiskMajority,
     NodeMajority,
     Requirements,
@@ -17,6 +18,17 @@ from quorate.importers import read_cluster
 from quorate.importers.imported import Imported
 
 CLUSTERS = Path(__file__).resolve().parents[2] / "proofs" / "clusters"
+
+REFUTED = {
+    "share-on-a-node": ("planned-stop-keeps-quorum",),
+    "by-site": ("can-run-without-site",),
+    "isolated-machines, enforced": (
+        "isolated-machine-runs-once",
+        "vm-runs-once",
+        "no-dual-activity",
+    ),
+}
+"""Claims that these designs do not keep even with the rules unbroken. They notice nothing there."""
 
 
 def for_membership() -> dict[str, Imported]:
@@ -46,6 +58,10 @@ def for_membership() -> dict[str, Imported]:
             cluster=on_disk,
             requirements=Requirements(isolation=2, in_order=((Fault.CRASH, Fault.PARTITION),)),
         ),
+        "five, any two faults": replace(
+            _read("five-nodes"), requirements=Requirements(any_two=True)
+        ),
+        "share-on-a-node": _read("small/share-on-a-node"),
         **_with_dynamic_quorum(),
     }
 
@@ -65,6 +81,7 @@ def _with_dynamic_quorum() -> dict[str, Imported]:
 def for_groups() -> dict[str, Cluster]:
     booking = _read("failback-at-night").cluster
     machines = _read("hyper-v").cluster
+    isolated = _read("small/isolated-machines").cluster
     apart = _with(machines, "DC1", "DC2")
     disk = Witness("Q:", WitnessKind.DISK, booking.node_names[:2])
     return {
@@ -79,7 +96,12 @@ def for_groups() -> dict[str, Cluster]:
         "hyper-v, DC1 and DC2": apart,
         "hyper-v, DC1 and DC2, enforced": _enforced(apart),
         "print-server, enforced": _enforced(_read("print-server").cluster),
-        "isolated-machines": _with(_read("small/isolated-machines").cluster, "Mail VM"),
+        "isolated-machines": _with(isolated, "Mail VM"),
+        "isolated-machines, on a disk": _with(isolated, "Archive VM"),
+        "isolated-machines, enforced": _enforced(_as_rivals(_with(isolated, "Build VM"))),
+        "by-hand": _read("small/by-hand").cluster,
+        "start-order": _after_both(_read("small/start-order").cluster),
+        "by-site": _read("small/by-site").cluster,
     }
 
 
@@ -95,6 +117,24 @@ def _with(cluster: Cluster, *names: str) -> Cluster:
 def _enforced(cluster: Cluster) -> Cluster:
     """Groups that avoid each other are never on the same node."""
     return replace(cluster, enforced_anti_affinity=True)
+
+
+def _copy(group: Group) -> Group:
+    """requires: the group has one resource."""
+    return replace(group, name="Copy", resources=(replace(group.resources[0], name="Copied"),))
+
+
+def _as_rivals(cluster: Cluster) -> Cluster:
+    """The only group, and a copy that it avoids."""
+    group = replace(cluster.groups[0], anti_affinity=("both",))
+    return replace(cluster, groups=(group, _copy(group)))
+
+
+def _after_both(cluster: Cluster) -> Cluster:
+    """The first group starts after the second and a copy of it."""
+    (waiting, first), (awaited, own) = cluster.groups, cluster.group_sets
+    both = replace(awaited, groups=(first.name, _copy(first).name))
+    return replace(cluster, groups=(waiting, first, _copy(first)), group_sets=(both, own))
 
 
 def _on_two_nodes(cluster: Cluster) -> Cluster:

@@ -7,7 +7,7 @@ from pathlib import Path
 from mutation.ground import by_part
 from mutation.limits import PATIENCE, TEETHING
 from mutation.mutants import Mutant, Part, mutants
-from mutation.runs import shows, takes
+from mutation.runs import has_no_run, shows, takes
 from mutation.sites import ROOMS
 from mutation.vocabulary import vocabulary
 from quorate.inquiry.claim import Claim
@@ -60,8 +60,9 @@ class Tooth:
     def _is_lost(self, bite: Trace, mutant: Mutant) -> bool:
         if not takes(bite, mutant.action) or shows(mutant.system, bite, self.property):
             return False
-        inquiry = Inquiry(mutant.system, Clock(PATIENCE).remaining)
-        return not isinstance(inquiry.refute(self.property, self.claim.deepest), Refuted)
+        clock = Clock(PATIENCE)
+        inquiry = Inquiry(mutant.system, clock.remaining)
+        return has_no_run(inquiry.refute(self.property, self.claim.deepest), clock)
 
 
 @cache

@@ -92,11 +92,6 @@ class GroupState(GroupVariables):
         return self.standing(self.driven & self.local(self.owner) & ~self.given_up)
 
     @cached_property
-    def hoped_for(self) -> Members:
-        """What the operator's commands alone would have online."""
-        return self.standing(self.wanted & self.driven)
-
-    @cached_property
     def exhausted(self) -> Members:
         """The failed resources that used up their restarts (rule R6)."""
         parts = [

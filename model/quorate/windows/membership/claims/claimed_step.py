@@ -24,6 +24,13 @@ class ClaimedStep(ClaimedCluster):
     def has_disk(self) -> bool:
         return self.cluster.witness is not None and self.cluster.witness.kind is WitnessKind.DISK
 
+    @property
+    def host(self) -> Members:
+        """The node that hosts the witness; empty if none does."""
+        witness = self.cluster.witness
+        on_node = None if witness is None else witness.on_node
+        return self.state.sets.of(name for name in self.state.names if name == on_node)
+
     @cached_property
     def forced_nodes(self) -> Members:
         return union([*map(self.state.sets.where, self.state.forced, self.state.islands)])

@@ -122,15 +122,15 @@ def _meets_the_forced_side(cluster: ClaimedStep) -> Formula:
 
 
 def steps_are_possible(model: Membership) -> Always:
-    """A step can happen whenever its condition holds. So can the crash of any node that does not
-    hold the witness, which stays where it is if its island has a majority with it, and
+    """A step can happen whenever its condition holds. So can the crash of any node that neither
+    holds nor hosts the witness, which stays where it is if its island has a majority with it, and
     the planned stop of such a node if it can be spared."""
     state, cluster = model.state, claimed_step(model)
     rules = _conditions(cluster)
     if state.witness is not None:
         rest = cluster.island_of(state.holder) & ~state.node.term
         stays = And(
-            meets(state.node.term, state.up & ~state.holder),
+            meets(state.node.term, state.up & ~state.holder & ~cluster.host),
             some(state.holder),
             state.winner.term == state.holder,
         )
