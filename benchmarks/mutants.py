@@ -36,6 +36,8 @@ from mutation.score import score, unnoticed
 from mutation.sites import ROOMS, sites
 from run import replaced
 
+from quorate.inquiry.processes import start_method
+
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "benchmarks.md"
 
 JOURNAL = PAGE.parent.parent / "build" / "mutants.jsonl"
@@ -44,15 +46,15 @@ PROCESSES = 2
 
 
 def all_fates(rooms: Sequence[str], only: str, every: int, known: Sequence[Fate]) -> Iterator[Fate]:
-    """The fate of every mutant, or of one in `every`: those that are `known`, and then the others as
-    a few processes find them."""
+    """The fate of every mutant, or of one in `every`: those that are `known`, and then the others
+    as a few processes find them."""
     there = [(key, on) for key, on in parts(only).items() if key[0] in rooms][::every]
     broken = [(helpers()[n], n) for n in chosen(only) if helpers()[n].room in rooms][::every]
     tasks = {key: partial(fate_of, key[1], on) for key, on in there}
     tasks |= {(one.room, one.part): partial(helper_fate, number) for one, number in broken}
     print(f"{len(tasks)} mutants on {len(sites())} systems", file=sys.stderr)
     yield from (one for one in known if tasks.pop((one.room, one.part), None))
-    with ProcessPoolExecutor(PROCESSES, mp_context=get_context("spawn")) as pool:
+    with ProcessPoolExecutor(PROCESSES, mp_context=get_context(start_method().value)) as pool:
         try:
             for done in as_completed(map(pool.submit, tasks.values())):
                 yield done.result()

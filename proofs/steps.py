@@ -4,6 +4,7 @@ Each cluster has something that the others lack. `make mutants` asks the same of
 """
 
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 from quorate.cluster import Cluster, Fault, Requirements
@@ -60,16 +61,26 @@ def of_limits(cluster: Cluster) -> Iterator[Claim]:
         yield allowed.with_teeth(M.FIRST_NEVER_CRASHES)
 
 
+def with_own_share(cluster: Cluster) -> Cluster:
+    """The last node hosts the witness."""
+    witness = replace(cluster.witness, on_node=cluster.node_names[-1])
+    return replace(cluster, name="Share on a node", witness=witness)
+
+
 def bitten(file: str, claim: Claim) -> Claim:
     return claim.with_teeth(*TEETH.get((file, claim.name.removesuffix("-if-noticed-at-once")), ()))
 
 
-CLAIMS = tuple(
-    bitten(file, claim)
-    for files, claims_about in (
-        (OF_ISLANDS, claims_about_steps_of_islands),
-        (OF_GROUPS, claims_about_steps_of_groups),
-    )
-    for file in files
-    for claim in claims_about(cluster_of(file))
-) + tuple(claim for file in OF_LIMITS for claim in of_limits(cluster_of(file)))
+CLAIMS = (
+    *(
+        bitten(file, claim)
+        for files, claims_about in (
+            (OF_ISLANDS, claims_about_steps_of_islands),
+            (OF_GROUPS, claims_about_steps_of_groups),
+        )
+        for file in files
+        for claim in claims_about(cluster_of(file))
+    ),
+    *claims_about_steps_of_islands(with_own_share(cluster_of("two-nodes-share"))),
+    *(claim for file in OF_LIMITS for claim in of_limits(cluster_of(file))),
+)

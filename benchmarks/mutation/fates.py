@@ -9,8 +9,8 @@ from mutation.ground import Ground, ground
 from mutation.idle import idle
 from mutation.limits import TRIES
 from mutation.mutants import Mutant, Part
-from mutation.proofs import lost_proofs
-from mutation.runs import broken_run, missed
+from mutation.proofs import notice_of
+from mutation.runs import missed
 from mutation.sites import sites
 from mutation.teeth import lost_tooth
 
@@ -48,11 +48,8 @@ class Fate:
 def fate(ground: Ground, mutant: Mutant) -> Fate:
     """The fate of the mutant on this site, without asking for teeth or whether it is idle."""
     result = Fate(ground.site.room, mutant.part, where=ground.site.title)
-    lost = lost_proofs(ground, mutant)
-    if lost:
-        noticed = f"no proof of {lost[0].claim.name}"
-        return replace(result, noticed=noticed, refuted=broken_run(mutant, lost))
-    return replace(result, noticed=missed(ground, mutant))
+    noticed, refuted = notice_of(ground, mutant)
+    return replace(result, noticed=noticed or missed(ground, mutant), refuted=refuted)
 
 
 def fate_of(part: Part, numbers: Sequence[int]) -> Fate:
@@ -78,30 +75,23 @@ def fate_of(part: Part, numbers: Sequence[int]) -> Fate:
 
 def parts(only: str = "") -> dict[tuple[str, Part], list[int]]:
     """Every part that mutants can lack, by room, for the actions with `only` in their verb, and the
-    numbers of the sites that have it. Sites with forced quorum come last."""
+    numbers of the sites that have it, by their rank."""
     found: dict[tuple[str, Part], list[int]] = {}
     for number, site in enumerate(sites()):
         for part in ground(number).mutants:
             if only in part.verb:
                 found.setdefault((site.room, part), []).append(number)
-    return {part: sorted(on, key=lambda n: sites()[n].is_forced) for part, on in found.items()}
+    return {part: sorted(on, key=lambda n: sites()[n].rank) for part, on in found.items()}
 
 
 def _seen(part: Part, numbers: Iterable[int], *, whole: bool) -> Fate | None:
-    """The fate if proofs or premises notice the mutants. A run that breaks a claim is searched on
-    only a few sites. `whole` selects the mutants that lack the whole part."""
-    noticed: Fate | None = None
-    for number in numbers:
-        found = [mutant for mutant in ground(number).mutants[part] if mutant.whole is whole]
-        fates = [fate(ground(number), mutant) for mutant in found]
-        refuted = next((one for one in fates if one.refuted), None)
-        if refuted is not None:
-            return refuted
-        again = noticed is not None
-        noticed = noticed or next((one for one in fates if one.noticed), None)
-        if again:
-            break
-    return noticed
+    """The fate if proofs or premises notice the mutants. `whole` selects those that lack the whole
+    part."""
+    grounds = map(ground, numbers)
+    fates = (
+        fate(site, one) for site in grounds for one in site.mutants[part] if one.whole is whole
+    )
+    return next((one for one in fates if one.noticed), None)
 
 
 def _seen_by_teeth(part: Part, numbers: Sequence[int]) -> Fate | None:

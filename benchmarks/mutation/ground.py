@@ -74,7 +74,7 @@ class Ground:
 
     @cached_property
     def expected(self) -> list[Expected]:
-        clock = Clock(3 * PATIENCE)
+        clock = Clock(30 * PATIENCE)
         inquiry = Inquiry(self.system, clock.remaining, met=self.met)
         found = []
         for claim in self.site.claims:

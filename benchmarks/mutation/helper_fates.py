@@ -11,10 +11,11 @@ from mutation.difference import difference
 from mutation.fates import Fate
 from mutation.ground import Ground, ground
 from mutation.helpers import Helper, helpers
-from mutation.limits import PATIENCE, PROOF, TRIES
-from mutation.proofs import PROVING, contradict, is_lost
+from mutation.limits import PATIENCE, TRIES
+from mutation.proofs import contradict, is_objected_to, notice_among
 from mutation.runs import has_no_run
 from mutation.sites import sites
+from quorate.evidence.owed import Owed
 from quorate.inquiry.claim import Expectation
 from quorate.inquiry.decide import Inquiry
 from quorate.inquiry.inquire import Clock
@@ -39,9 +40,9 @@ def helper_fate(number: int) -> Fate:
 
 
 def _places(helper: Helper) -> Iterator[int]:
-    """The numbers of the sites that use the function. Sites with few claims come last."""
+    """The numbers of the sites that use the function, by their rank."""
     own = [place for place, site in enumerate(sites()) if site.room == helper.room]
-    for place in sorted(own, key=lambda place: sites()[place].is_forced):
+    for place in sorted(own, key=lambda place: sites()[place].rank):
         if (helper.module, helper.name) in ground(place).called:
             yield place
 
@@ -63,7 +64,6 @@ def on_site(helper: Helper, ground: Ground) -> Fate:
     """The fate of the mutant on one site."""
     claims = [claim for claim in ground.site.claims if claim.expectation is Expectation.HOLDS]
     unnoticed = Fate(helper.room, helper.part, where=ground.site.title)
-    clock = Clock(PROOF)
     whole = ground.system
     with helper.broken():
         try:
@@ -77,11 +77,12 @@ def on_site(helper: Helper, ground: Ground) -> Fate:
             return replace(unnoticed, noticed=f"no model: {type(error).__name__}")
     if _are_the_same(whole, system, ground):
         return replace(unnoticed, idle="the same steps wherever a run comes")
-    inquiry = Inquiry(system, clock.remaining, PROVING, ground.met)
-    for claim, claimed in asked:
-        expected = next(one for one in ground.expected if one.claim is claim)
-        if is_lost(inquiry, clock, replace(expected, property=claimed)):
-            return replace(unnoticed, noticed=f"no proof of {claim.name}")
+    owed, proofs = Owed(system), {one.claim: one for one in ground.expected}
+    again = (replace(proofs[claim], property=claimed) for claim, claimed in asked)
+    doubtful = [one for one in again if is_objected_to(ground, owed, one)]
+    noticed, refuted = notice_among(ground, system, doubtful)
+    if noticed:
+        return replace(unnoticed, noticed=noticed, refuted=refuted)
     patient = Clock(PATIENCE)
     seeker = Inquiry(system, patient.remaining, met=ground.met)
     for claim, premise in premises:

@@ -5,19 +5,21 @@ of the system, except for those about the broken action. A claim is decided agai
 these is not met.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from typing import TypeAlias, assert_never
+from typing import NamedTuple, TypeAlias, assert_never
 
 import z3
 
 from mutation.ground import Expected, Ground
-from mutation.limits import ENOUGH, PATIENCE, PROOF
+from mutation.limits import DEEPEST, NEAR, PATIENCE, PROOF
 from mutation.mutants import Mutant
+from mutation.runs import broken_run
 from quorate.errors import EvidenceError
 from quorate.evidence.certificate import stage_obligations, step_obligations
 from quorate.evidence.judge import Judge
 from quorate.evidence.obligation import Obligation
+from quorate.evidence.owed import Owed
 from quorate.evidence.progress import progress_obligations
 from quorate.inquiry.decide import Inquiry
 from quorate.inquiry.engines import Engines
@@ -33,40 +35,54 @@ from quorate.system import (
     System,
 )
 
-PROVING = Engines(searchers=Engines().searchers[1:])
+PROVING = Engines(searchers=Engines().searchers[1:], settlers=())
 """Without the bounded search, which proves nothing. Some proofs need the search of all states."""
 
 Obligations: TypeAlias = Callable[[System], Iterator[Obligation]]
 """Formulas that must be shown for a system."""
 
 
-def lost_proofs(ground: Ground, mutant: Mutant) -> list[Expected]:
-    """Claims that are proved of the unbroken system and no longer of the mutant. Those that are
-    easy to refute come first. If there are many, only a few are returned."""
-    clock = Clock(PROOF)
-    inquiry = Inquiry(mutant.system, clock.remaining, PROVING, ground.met)
-    lost = list[Expected]()
-    for one in _doubtful(ground, mutant):
-        if is_lost(inquiry, clock, one):
-            lost.append(one)
-        if len(lost) == ENOUGH:
-            break
-    return lost
+class Notice(NamedTuple):
+    """The claim that is not proved of a mutant, and the run that breaks it, in words. Both are
+    empty if all claims are proved, and the second if no run was found."""
+
+    noticed: str = ""
+    refuted: str = ""
 
 
-def is_lost(inquiry: Inquiry, clock: Clock, one: Expected) -> bool:
-    """No proof is found, and not merely for lack of time: if the `clock` of the inquiry runs out,
-    the judge must find fault with the proof for the unbroken system."""
-    clock.seconds = PROOF + 4 * one.seconds
-    clock.restart()
+def notice_of(ground: Ground, mutant: Mutant) -> Notice:
+    """A claim that is proved of the unbroken system and no longer of the mutant."""
+    return notice_among(ground, mutant.system, _doubtful(ground, mutant))
+
+
+def notice_among(ground: Ground, system: System, doubtful: Sequence[Expected]) -> Notice:
+    """The same among some claims. Short runs are searched first, because provers take long to give
+    up on what is false."""
+    for one in doubtful:
+        if run := broken_run(system, one, NEAR):
+            return Notice(f"no proof of {one.claim.name}", run)
+    for one in doubtful:
+        if _is_lost(ground, system, one):
+            return Notice(f"no proof of {one.claim.name}", broken_run(system, one, DEEPEST))
+    return Notice()
+
+
+def _is_lost(ground: Ground, system: System, one: Expected) -> bool:
+    """No proof is found, and not merely for lack of time: the judge finds fault with the proof for
+    the unbroken system."""
+    clock = Clock(PROOF + 2 * one.seconds)
+    inquiry = Inquiry(system, clock.remaining, PROVING, ground.met)
     if isinstance(inquiry.decide(one.property, one.claim.deepest), Proved):
         return False
-    if clock.remaining() > 1:
-        return True
-    owed, patient = inquiry.bound.owed, Clock(6 * PATIENCE)
+    return is_objected_to(ground, Owed(system), one)
+
+
+def is_objected_to(ground: Ground, owed: Owed, one: Expected) -> bool:
+    """The proof for the unbroken system is none for that of the obligations `owed`."""
+    patient = Clock(6 * PATIENCE)
     try:
         due = [*owed.invariant(one.proof), *owed.claim(one.property, one.proof)]
-        Judge(inquiry.system.definitions, inquiry.met).check(due, patient.remaining)
+        Judge(owed.system.definitions, ground.met).check(due, patient.remaining)
     except EvidenceError:
         return patient.remaining() > 1
     return False

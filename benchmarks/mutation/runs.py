@@ -1,11 +1,9 @@
 """Runs of mutants: those that break a claim, and those that are missing."""
 
-from collections.abc import Sequence
-
 import z3
 
 from mutation.ground import Expected, Ground
-from mutation.limits import DEEPEST, PATIENCE, SEARCH
+from mutation.limits import PATIENCE, SEARCH
 from mutation.mutants import Mutant
 from quorate.engines import bmc
 from quorate.errors import EvidenceError
@@ -34,13 +32,13 @@ def takes(trace: Trace, action: str) -> bool:
     return any(step.action == action for step in trace.steps)
 
 
-def broken_run(mutant: Mutant, lost: Sequence[Expected]) -> str:
-    """The claim that a run of the mutant breaks, and the number of steps, if one is found."""
-    for one in lost:
-        deepest, seconds = min(DEEPEST, one.claim.deepest), Clock(SEARCH).remaining
-        found = searched(bmc.search, mutant.system, one.property, deepest, seconds)
-        if isinstance(found, Refuted) and shows(mutant.system, found.trace, one.property):
-            return f"{one.claim.name} in {len(found.trace)}"
+def broken_run(system: System, one: Expected, steps: int) -> str:
+    """The claim and the length of a run of at most so many steps that breaks it; empty if none is
+    found."""
+    deepest, seconds = min(steps, one.claim.deepest), Clock(SEARCH).remaining
+    found = searched(bmc.search, system, one.property, deepest, seconds)
+    if isinstance(found, Refuted) and shows(system, found.trace, one.property):
+        return f"{one.claim.name} in {len(found.trace)}"
     return ""
 
 

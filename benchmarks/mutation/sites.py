@@ -36,10 +36,14 @@ class Site:
         return self.claims[0].circumstances
 
     @property
-    def is_forced(self) -> bool:
-        """Whether something is refuted there, for example because quorum may be forced. Then few
-        claims are left."""
-        return any(claim.expectation is Expectation.REFUTED for claim in self.claims)
+    def rank(self) -> tuple[bool, int]:
+        """Sites are tried in this order, since one that notices a mutant is enough. If quorum may
+        be forced, proofs take long, and if something is refuted, few claims are left."""
+        match self.circumstances:
+            case MembershipCircumstances(cluster, assumptions) if assumptions.force:
+                return cluster.votes_change, len(cluster.nodes)
+            case _:
+                return False, any(claim.expectation is Expectation.REFUTED for claim in self.claims)
 
 
 @cache

@@ -9,6 +9,7 @@ from quorate.cluster import (
     Fault,
     Group,
     NodeAndDiskMajority,
+    NodeAndFileShareMajority,
     NodeMajority,
     Requirements,
     Witness,
@@ -61,9 +62,17 @@ def for_membership() -> dict[str, Imported]:
         "five, any two faults": replace(
             _read("five-nodes"), requirements=Requirements(any_two=True)
         ),
-        "share-on-a-node": _read("small/share-on-a-node"),
+        "share-on-a-node": _with_own_share(_read("three-nodes")),
         **_with_dynamic_quorum(),
     }
+
+
+def _with_own_share(read: Imported) -> Imported:
+    """The last node hosts the witness, so that only the loss of the witness alone is survived."""
+    nodes = read.cluster.node_names
+    share = Witness("share", WitnessKind.FILE_SHARE, nodes, on_node=nodes[-1])
+    cluster = replace(read.cluster, rule=NodeAndFileShareMajority(), witness=share)
+    return replace(read, cluster=cluster, requirements=Requirements(crash=0, isolation=0))
 
 
 def _with_dynamic_quorum() -> dict[str, Imported]:

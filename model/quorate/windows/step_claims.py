@@ -72,7 +72,7 @@ _ORDERED = Proviso("versions of the configuration are ordered", "versions-are-or
 
 def claims_about_steps_of_islands(cluster: Cluster) -> Iterator[Claim]:
     """With an operator who may force quorum, and where faults are counted, so that not all are
-    possible. requires: the cluster is small, has at least two nodes, and hosts no witness."""
+    possible. requires: the cluster is small and has at least two nodes."""
     forcing = membership.MembershipCircumstances(cluster, membership.Assumptions(force=True))
     once = membership.Assumptions(membership.Faults(crash=1, isolation=1))
     counting = membership.MembershipCircumstances(cluster, once)
