@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 from typing import Protocol, TypeAlias
 
-from quorate.system import Always, Lemma, Proved, System, Unknown, Verdict
+from quorate.system import Always, LeadsTo, Lemma, Proved, Refuted, System, Unknown, Verdict
 
 Remaining: TypeAlias = Callable[[], float]
 """The seconds that are left."""
@@ -32,6 +32,15 @@ class Searcher(Protocol):
         """Refuted with such a run of at most `deepest` steps; HoldsTo the depth that was finished;
         Proved where every state that can be reached was seen; Unknown if not even the initial
         states were. `known` are invariants that it may lean on."""
+
+
+class Settler(Protocol):
+    """Looks for a run of any length that stands still before the goal of the claim."""
+
+    def __call__(
+        self, system: System, claim: LeadsTo, remaining_seconds: Remaining
+    ) -> Refuted | Unknown:
+        """Unknown if it finds none, which says nothing."""
 
 
 class Houdini(Protocol):

@@ -1,23 +1,13 @@
-"""Explicit-state search, breadth first, on the plain interpreter, without a solver.
+"""Explicit-state search, breadth first, and runs along given paths. Neither needs a solver."""
 
-Guards and updates are compiled to Python once. The inputs of an action are chosen one after the
-other, and each part of the guard is checked as soon as the inputs that it reads are chosen. So most
-combinations are never formed.
-"""
-
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
-from math import prod
-
-import z3
 
 from quorate.engines.contract import Remaining
-from quorate.engines.diagram import diagram
+from quorate.engines.graph import MOST_TRIED, Graph, Packed, is_of_few
 from quorate.system import (
     Action,
     Always,
-    Bits,
-    Formula,
     HoldsTo,
     Lemma,
     Proved,
@@ -28,28 +18,15 @@ from quorate.system import (
     Trace,
     Unknown,
     Value,
-    Variable,
 )
 from quorate.system.evaluate import evaluator
-from quorate.system.given import given_values
-from quorate.system.interpreter import Interpreter
-from quorate.system.terms import constants
 from quorate.values import dataclass
 
 ENGINE = "explicit"
 
 _MOST_CHOICES = 1 << 16
 
-_MOST_TRIED = 10_000
-"""How many values are tried to find initial states."""
-
-_MANY = 24
-"""If a set can have at least this many members, there are too many possible sets, so a path is
-followed only with likely ones. For smaller sets, a solver chooses, which finds the simplest run."""
-
 _MOST_STEPS = 300
-
-_Packed = tuple[Value, ...]
 
 
 def search(  # noqa: PLR0917 - as every searcher, and how many states are too many
@@ -63,11 +40,11 @@ def search(  # noqa: PLR0917 - as every searcher, and how many states are too ma
     """As `Searcher` says. Proved if every reachable state was seen; the set of these states is the
     invariant. Gives up if there are more than `most_states` of them, or if an action has more than
     `_MOST_CHOICES` combinations of inputs."""
-    graph = _Graph(system)
+    graph = Graph(system)
     if most_states is not None and graph.choices > _MOST_CHOICES:
         return Unknown("there may be too many choices to try", ENGINE)
     holds = evaluator([claim.formula], system.definitions)
-    came_from: dict[_Packed, tuple[_Packed, str, Mapping[str, Value]] | None] = {}
+    came_from: dict[Packed, tuple[Packed, str, Mapping[str, Value]] | None] = {}
     frontier = []
     for state in graph.initial():
         packed = graph.pack(state)
@@ -106,8 +83,8 @@ class Paths:
     system: System
 
     @cached_property
-    def _graph(self) -> "_Graph":
-        return _Graph(self.system)
+    def _graph(self) -> Graph:
+        return Graph(self.system)
 
     def follow(
         self, claim: Always, path: Sequence[str], remaining_seconds: Remaining
@@ -117,16 +94,16 @@ class Paths:
         is preferred, since paths are usually about one thing.
 
         Gives up on actions that choose a small set of nodes, on initial states that are not among
-        the first `_MOST_TRIED` values, and after `_MOST_STEPS` steps. A solver is better at these.
+        the first `MOST_TRIED` values, and after `_MOST_STEPS` steps. A solver is better at these.
         Of large sets only likely ones are tried.
         """
         actions = [self.system.action[name] for name in path]
-        if any(map(_is_of_few, (v for action in actions for v in action.inputs))):
+        if any(map(is_of_few, (v for action in actions for v in action.inputs))):
             return Unknown("an action of the path chooses a set", ENGINE)
         holds = evaluator([claim.formula], self.system.definitions)
         for same in (True, False):
             walk = _Walk(self._graph, actions, lambda state: not holds(state)[0], same)
-            for initial in self._graph.initial(_MOST_TRIED):
+            for initial in self._graph.initial(MOST_TRIED):
                 found = walk.led(initial, (), {}, remaining_seconds)
                 if found is not None:
                     return Refuted(Trace(initial, found), ENGINE, shortest=False)
@@ -138,7 +115,7 @@ class _Walk:
     """Tries the choices of `actions`, one after the other; only such as are the `same` for all
     actions that have them, or any."""
 
-    graph: "_Graph"
+    graph: Graph
     actions: Sequence[Action]
     arrived: Callable[[State], bool]
     same: bool
@@ -166,179 +143,3 @@ class _Walk:
             if found is not None:
                 return found
         return None
-
-
-@dataclass(frozen=True)
-class _Graph:
-    """The states of a system and the steps between them."""
-
-    system: System
-
-    @cached_property
-    def _names(self) -> tuple[str, ...]:
-        return tuple(variable.name for variable in self.system.variables)
-
-    def pack(self, state: State) -> _Packed:
-        return tuple(state[name] for name in self._names)
-
-    def unpack(self, packed: _Packed) -> State:
-        return dict(zip(self._names, packed, strict=True))
-
-    def one_of(self, states: Collection[_Packed]) -> Lemma:
-        """That the state is one of these."""
-        return Lemma(
-            f"one of {len(states)} states",
-            diagram(self.system.variables, states),
-            written_out=bool(self.system.definitions),
-        )
-
-    @property
-    def choices(self) -> int:
-        """How many are tried at most for the first states, or for one step."""
-        return max(one.count for one in (self._start, *self._choices.values()))
-
-    def initial(self, most: int | None = None) -> Iterator[State]:
-        """The initial states: all of them, or only those that are found with at most `most` values,
-        which are the likely ones for large sets."""
-        return self._start.made({}, most=most, likely=most is not None)
-
-    @cached_property
-    def _start(self) -> "_Choices":
-        return _Choices(self.system, self.system.variables, self.system.full_initial)
-
-    @cached_property
-    def _choices(self) -> Mapping[str, "_Choices"]:
-        return {
-            action.name: _Choices(self.system, action.inputs, action.full_guard)
-            for action in self.system.actions
-        }
-
-    @cached_property
-    def _interpreter(self) -> Interpreter:
-        return Interpreter(self.system)
-
-    def steps(self, state: State) -> Iterator[tuple[str, Mapping[str, Value], State]]:
-        """Every step from `state`: the action, its inputs, the state after it."""
-        for action in self.system.actions:
-            for inputs, after in self.steps_by(action, state):
-                yield action.name, inputs, after
-
-    def steps_by(
-        self,
-        action: Action,
-        state: State,
-        chosen: Mapping[str, Value] | None = None,
-        *,
-        likely: bool = False,
-    ) -> Iterator[tuple[Mapping[str, Value], State]]:
-        """Every step by one action, with the inputs that are `chosen` already: its inputs, the
-        state after it. With `likely`, only likely values of large sets are tried."""
-        for inputs in self._choices[action.name].made(state, chosen or {}, likely=likely):
-            yield inputs, self._interpreter.after(action, state, inputs)
-
-    def trace(
-        self,
-        last: _Packed,
-        came_from: Mapping[_Packed, tuple[_Packed, str, Mapping[str, Value]] | None],
-    ) -> Trace:
-        steps: list[Step] = []
-        here = last
-        while (origin := came_from[here]) is not None:
-            before, action, inputs = origin
-            steps.append(Step(action, inputs, self.unpack(here)))
-            here = before
-        return Trace(self.unpack(here), tuple(reversed(steps)))
-
-
-@dataclass(frozen=True)
-class _Choices:
-    """The values of `variables` that satisfy `guard`, in a given state."""
-
-    system: System
-    variables: Sequence[Variable]
-    guard: Sequence[Formula]
-
-    @cached_property
-    def _stages(self) -> Sequence[Callable[..., tuple[Value, ...]]]:
-        """For each number of choices made, what can be asked of the guard then."""
-        names = [variable.name for variable in self.variables]
-        parts: list[list[Formula]] = [[] for _ in range(len(names) + 1)]
-        for formula in self.guard:
-            reads = constants(formula)
-            parts[max((names.index(n) + 1 for n in reads if n in names), default=0)].append(formula)
-        return [evaluator(stage, self.system.definitions) for stage in parts]
-
-    @cached_property
-    def _fixed(self) -> Mapping[str, Value]:
-        """Variables that the guard simply gives a value, which then need not be tried out."""
-        return given_values(self.guard)
-
-    @property
-    def count(self) -> int:
-        """How many choices there are at most."""
-        free = (v for v in self.variables if v.name not in self._fixed)
-        return prod(1 << v.term.size() if z3.is_bv(v.term) else 2 for v in free)
-
-    def made(
-        self,
-        state: State,
-        chosen: Mapping[str, Value] | None = None,
-        most: int | None = None,
-        *,
-        likely: bool = False,
-    ) -> Iterator[dict[str, Value]]:
-        """Each choice that agrees with those `chosen` already, in order, as far as `most` values
-        lead, tried all in all: one variable is chosen after the other, as long as the guard may
-        still hold; of large sets only the `likely` ones, if that is said. A loop, since there may
-        be more variables than Python has room for calls."""
-        known, names = dict(state), [variable.name for variable in self.variables]
-        if not all(self._stages[0](known)):
-            return
-        if not names:
-            yield {}
-            return
-        before = chosen or {}
-
-        def values(variable: Variable) -> Iterator[Value]:
-            if variable.name in before:
-                return iter([before[variable.name]])
-            if variable.name in self._fixed:
-                return iter([self._fixed[variable.name]])
-            if likely and _is_large(variable):
-                return _likely(variable, known.values())
-            return iter(variable.sort.values())
-
-        trying, tried = [values(self.variables[0])], 0
-        while trying and (most is None or tried < most):
-            made = len(trying)
-            value = next(trying[-1], None)
-            if value is None:
-                trying.pop()
-                continue
-            tried += 1
-            known[names[made - 1]] = value
-            if not all(self._stages[made](known)):
-                continue
-            if made == len(names):
-                yield {name: known[name] for name in names}
-            else:
-                trying.append(values(self.variables[made]))
-
-
-def _is_of_few(variable: Variable) -> bool:
-    """It is a set of so few members that a solver is asked for it."""
-    return isinstance(variable.sort, Bits) and not _is_large(variable)
-
-
-def _is_large(variable: Variable) -> bool:
-    return isinstance(variable.sort, Bits) and len(variable.sort.names) >= _MANY
-
-
-def _likely(variable: Variable, known: Iterable[Value]) -> Iterator[Value]:
-    """Sets that a step or an initial state often chooses: everybody, each set that is already
-    known, its complement, and each of these without its first member."""
-    everybody = (1 << variable.term.size()) - 1
-    sets = {everybody: None, **{int(members) & everybody: None for members in known}}
-    for members in dict.fromkeys(part for some in sets for part in (some, everybody & ~some)):
-        yield members
-        yield members & (members - 1) if members else 0

@@ -94,15 +94,19 @@ class Inquiry:
             return self._judged(claim, found)
         return self._decided(claim, deepest)
 
-    def find_out(self, claim: Property, deepest: int) -> Verdict:
+    def find_out(self, claim: Property, deepest: int, path: Sequence[str] = ()) -> Verdict:
         """As `decide`, for a claim that may or may not hold. If the offered lemmas are no proof,
-        short runs are searched, without lemmas, before any engine is asked for a proof."""
+        `path` is tried and short runs are searched, without lemmas,
+        before any engine is asked for a proof."""
         unreadable = self._unreadable(claim)
         if unreadable is not None:
             return unreadable
         offered = self._offered_proof(claim)
         if isinstance(offered, Proved):
             return offered
+        led = self._followed(claim, path)
+        if led is not None:
+            return self._shortest(claim, led)
         half = self._share_of_time(1 / 2)
         near = self._searched(claim, min(deepest, NEAR), (), remaining_seconds=half)
         if isinstance(near, Refuted | Proved):
@@ -185,6 +189,12 @@ class Inquiry:
     def _not_offered(self, claim: Property, deepest: int, offered: EvidenceError | None) -> Verdict:
         """What provers and searchers say if the offered lemmas are no proof; `offered` is what is
         wrong with them."""
+        settled = self._settled(claim)
+        if settled is not None:
+            steps, soon = min(deepest, len(settled.trace)), self._share_of_time(1 / 4)
+            found = self._searched(claim, steps, (), self.engines.searchers[:1], soon)
+            shortest = self._judged(claim, found)
+            return shortest if isinstance(shortest, Refuted) else settled
         proof = self._asked_for_proof(claim)
         if isinstance(proof, Proved):
             return self._judged(claim, proof)
@@ -193,6 +203,15 @@ class Inquiry:
             why = proof.reason if isinstance(claim, Always) else offered
             return Unknown(f"{why}; {searched.reason}", searched.engine)
         return self._judged(claim, searched)
+
+    def _settled(self, claim: Property) -> Refuted | None:
+        """A run that stands still before the goal of the claim, if one is found soon."""
+        if isinstance(claim, LeadsTo):
+            for settle in self.engines.settlers:
+                found = self._judged(claim, settle(self.system, claim, self._share_of_time(1 / 4)))
+                if isinstance(found, Refuted):
+                    return found
+        return None
 
     def _offered_proof(self, claim: Property) -> Proved | EvidenceError | None:
         """A proof made only of what the author of the model offers, lemmas and perhaps a measure.

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 import z3
 
 from quorate.engines import induction
-from quorate.engines.contract import Houdini, Prover, Remaining, Searcher, Sufficiency
-from quorate.system import Always, Lemma, System, Unknown, Variable, Verdict
+from quorate.engines.contract import Houdini, Prover, Remaining, Searcher, Settler, Sufficiency
+from quorate.system import Always, LeadsTo, Lemma, Refuted, System, Unknown, Variable, Verdict
 from quorate.values import dataclass
 
 
@@ -50,6 +50,14 @@ def _all_states(
     )
 
 
+def _settled(system: System, claim: LeadsTo, remaining_seconds: Remaining) -> Refuted | Unknown:
+    from quorate.engines import settling  # noqa: PLC0415
+
+    if not system.is_finite:
+        return Unknown("there are infinitely many states", settling.ENGINE)
+    return settling.search(system, claim, remaining_seconds)
+
+
 def _bits(variable: Variable) -> int:
     """Of a variable that has finitely many values."""
     return variable.term.size() if z3.is_bv(variable.term) else 1
@@ -58,9 +66,11 @@ def _bits(variable: Variable) -> int:
 @dataclass(frozen=True)
 class Engines:
     """The engines to ask: each prover, and then each searcher, until one has an answer. They answer
-    only always-questions; other questions are reduced to these first."""
+    only always-questions; other questions are reduced to these first. Only `settlers` are
+    asked about the goal of a claim as it is."""
 
     sufficient: Sufficiency = induction.sufficient
     invariants: Houdini = induction.inductive
     provers: tuple[Prover, ...] = (induction.prove,)
     searchers: tuple[Searcher, ...] = (_bmc, _all_states)
+    settlers: tuple[Settler, ...] = (_settled,)

@@ -1,0 +1,129 @@
+"""Looks for a run that comes to rest before its goal: disturb the system, and let it settle.
+
+A group of n resources stops and starts again in 4n steps, in more orders than a search by depth can
+look at. But where it comes to rest seldom depends on the order. So only one order is followed here,
+on the plain interpreter. Runs that are found may be long, and none being found says nothing.
+"""
+
+from collections import deque
+from collections.abc import Callable, Iterator
+from dataclasses import field
+from functools import cached_property
+from itertools import islice
+from typing import NamedTuple
+
+from quorate.engines.contract import Remaining
+from quorate.engines.graph import MOST_TRIED, Graph
+from quorate.system import (
+    Action,
+    ActionKind,
+    LeadsTo,
+    Refuted,
+    State,
+    Step,
+    System,
+    Trace,
+    Unknown,
+    Value,
+)
+from quorate.system.evaluate import evaluator
+from quorate.values import dataclass
+
+ENGINE = "settling"
+
+_MOST_STATES = 2_000
+
+
+def search(system: System, claim: LeadsTo, remaining_seconds: Remaining) -> Refuted | Unknown:
+    """A run that stands still without having reached the goal, after few disturbances. These are
+    the steps that are not calm; each happens while the system is at rest."""
+    settling = _Settling(system, claim, remaining_seconds)
+    waiting = deque([settling.initial()])
+    while waiting and settling.may_go_on:
+        for rest in settling.rests(waiting.popleft()):
+            if rest.is_waiting:
+                return Refuted(rest.for_ever, ENGINE, shortest=False)
+            waiting.append(settling.disturbed(rest))
+    return Unknown("the system came to rest only at the goal", ENGINE)
+
+
+class _Run(NamedTuple):
+    """A run so far. It `is_waiting` if the trigger has held since the last disturbance, and the
+    goal has not since then. `taken` are the actions since that disturbance."""
+
+    initial: State
+    steps: tuple[Step, ...] = ()
+    is_waiting: bool = False
+    taken: frozenset[str] = frozenset()
+
+    @property
+    def state(self) -> State:
+        return self.steps[-1].state if self.steps else self.initial
+
+    @property
+    def for_ever(self) -> Trace:
+        return Trace(self.initial, self.steps, len(self.steps))
+
+
+@dataclass(frozen=True)
+class _Settling:
+    system: System
+    claim: LeadsTo
+    remaining_seconds: Remaining
+    _seen: set[object] = field(default_factory=set)
+
+    @property
+    def may_go_on(self) -> bool:
+        return len(self._seen) < _MOST_STATES and self.remaining_seconds() > 0
+
+    def initial(self) -> Iterator[_Run]:
+        return map(_Run, self._graph.initial(MOST_TRIED))
+
+    def disturbed(self, run: _Run) -> Iterator[_Run]:
+        """Faults come first, since a run without the operator is easier to believe."""
+        others = [action for action in self.system.actions if action.name not in self.claim.calm]
+        for action in sorted(others, key=lambda action: action.kind is not ActionKind.FAULT):
+            yield from (_Run(run.initial, (*run.steps, step)) for step in self._steps(action, run))
+
+    def rests(self, runs: Iterator[_Run]) -> Iterator[_Run]:
+        """The runs, continued until no fair step is possible, as far as their states are new."""
+        stack = [runs]
+        while stack and self.may_go_on:
+            run = next(stack[-1], None)
+            if run is None:
+                stack.pop()
+                continue
+            triggered, arrived = self._asked(run.state)
+            run = run._replace(is_waiting=(run.is_waiting or bool(triggered)) and not arrived)
+            place = self._graph.pack(run.state), run.is_waiting
+            if place not in self._seen:
+                self._seen.add(place)
+                following = self._continued(run)
+                if not following:
+                    yield run
+                stack.append(iter(following))
+
+    def _continued(self, run: _Run) -> list[_Run]:
+        """By the first fair action that is possible. Its first step since the disturbance is tried
+        with every choice, such as each node that may take over. Later ones only change the
+        order."""
+        for action in (self.system.action[name] for name in self.claim.fair):
+            steps = [*islice(self._steps(action, run), 1 if action.name in run.taken else None)]
+            if steps:
+                taken = run.taken | {action.name}
+                return [run._replace(steps=(*run.steps, step), taken=taken) for step in steps]
+        return []
+
+    def _steps(self, action: Action, run: _Run) -> Iterator[Step]:
+        if self._graph.choices_of(action) > MOST_TRIED:
+            return iter(())
+        found = self._graph.steps_by(action, run.state, likely=True)
+        return (Step(action.name, inputs, after) for inputs, after in found)
+
+    @cached_property
+    def _graph(self) -> Graph:
+        return Graph(self.system)
+
+    @cached_property
+    def _asked(self) -> Callable[[State], tuple[Value, ...]]:
+        return evaluator([self.claim.trigger, self.claim.goal], self.system.definitions)
