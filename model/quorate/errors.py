@@ -10,6 +10,14 @@ class QuorateError(Exception):
     """The base class of everything that a caller of the library may want to catch."""
 
 
+class Ended(BaseException):
+    """A signal asked the program to end."""
+
+    def __init__(self, number: int) -> None:
+        super().__init__(number)
+        self.number = number
+
+
 @dataclass(frozen=True)
 class Place:
     """A place in something that the user wrote.

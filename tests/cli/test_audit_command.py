@@ -14,7 +14,7 @@ from running import quorate, refused
 from quorate.cli import auditing
 from quorate.cli.kept_audits import KeptAudits
 from quorate.cli.results_schema import results_schema
-from quorate.cli.rim import Ended
+from quorate.errors import Ended
 from quorate.importers.fleet import FleetFile
 from quorate.inquiry.run import run
 

@@ -6,7 +6,10 @@ import pytest
 from troubles import claim_file
 
 from quorate.errors import InputError
+from quorate.inquiry.finding import questions_about
+from quorate.inquiry.inquire import inquire
 from quorate.inquiry.load import load_claims
+from quorate.system import Unknown
 
 FILES = [
     ("CLAIMS = ()", "CLAIMS is empty, so nothing would be decided"),
@@ -20,6 +23,7 @@ FILES = [
     ("def f():\n    raise KeyError('a')\nf()", "does not run: KeyError: 'a' (in f, {file}:2)"),
     ("CLAIMS = (", "does not run: SyntaxError: '(' was never closed (claims.py, line 1)"),
     ("CLAIMS = (", "claims.py, line 1"),
+    ("raise BaseException(1)", "does not run: BaseException: 1 (in <module>, {file}:1)"),
 ]
 
 
@@ -66,3 +70,27 @@ def test_what_cannot_be_compared_is_refused(tmp_path, part):
     file.write_text(file.read_text(encoding="utf-8").replace("CLAIMS =", unhashable), "utf-8")
     with pytest.raises(InputError, match="cannot be compared"):
         list(load_claims(file))
+
+
+@pytest.mark.parametrize(
+    ("part", "said"),
+    [("teeth=(1)", "are no tuple"), ("circumstances=Server('a')", "make no model")],
+)
+def test_a_part_of_another_type_is_named(tmp_path, part, said):
+    with pytest.raises(InputError, match=said):
+        list(load_claims(claim_file(tmp_path, f"replace(SOUND, {part})")))
+
+
+@pytest.mark.parametrize(
+    ("part", "said"),
+    [
+        ("make_premise=SOUND.make_property", "make_premise must return a Sometimes, not Always"),
+        ("make_property=SOUND.make_premise", "LeadsTo or Ceases, not Sometimes"),
+        ("make_property=lambda model: True", "LeadsTo or Ceases, not bool"),
+    ],
+)
+def test_a_property_and_a_premise_do_not_pass_for_each_other(tmp_path, part, said):
+    (claim,) = load_claims(claim_file(tmp_path, f"replace(SOUND, {part})"))
+    found = inquire(questions_about(claim, thorough=False), 60.0, certify=False)
+    (unknown,) = (one.answer for one in found if isinstance(one.answer, Unknown))
+    assert said in unknown.reason

@@ -12,21 +12,13 @@ from types import FrameType
 import click
 
 from quorate.cli.streams import complain, give_up_output, prepare
-from quorate.errors import InputError, QuorateError
+from quorate.errors import Ended, InputError, QuorateError
 
 NOT_USABLE = 2
 """The input cannot be used, the output cannot be written, or quorate has a bug."""
 
 SIGNALS = ("SIGINT", "SIGTERM", "SIGHUP", "SIGBREAK")
 """After these signals, all processes are ended and drafts removed. No system has all of them."""
-
-
-class Ended(BaseException):
-    """A signal asked the program to end."""
-
-    def __init__(self, number: int) -> None:
-        super().__init__(number)
-        self.number = number
 
 
 class Closed(Exception):

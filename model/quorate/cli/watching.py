@@ -13,11 +13,11 @@ from quorate.asking.comparing import Differences
 from quorate.briefing.results import outcome_of
 from quorate.cli import check_report
 from quorate.cli.output import Output
-from quorate.cli.rim import NOT_USABLE, Ended
+from quorate.cli.rim import NOT_USABLE
 from quorate.cli.streams import complain
 from quorate.drawing.grammar import number_of
 from quorate.drawing.names import escaped
-from quorate.errors import QuorateError
+from quorate.errors import Ended, QuorateError
 from quorate.importers import Imported
 from quorate.inquiry.finding import Asked, Finding
 from quorate.results import Outcome

@@ -7,6 +7,7 @@ language has the operators that models use; anything else is refused.
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field
+from typing import assert_never
 
 import z3
 
@@ -78,9 +79,13 @@ class WellFormed:
                 self._check_instances("the property", claim.instances, variables)
                 self._check_measure(claim.measure)
                 self._check_actions((*claim.calm, *claim.fair))
+                _check_among(claim.fair, claim.calm, "fair", "calm")
             case Ceases():
                 self._check_measure(claim.measure)
                 self._check_actions((*claim.allowed, *claim.counted))
+                _check_among(claim.counted, claim.allowed, "counted", "allowed")
+            case _:
+                assert_never(claim)
 
     def _check_action(self, action: Action) -> None:
         place, variables = f"the action {action.name!r}", self.system.variables
@@ -157,6 +162,13 @@ class WellFormed:
 
     def _check_read(self, place: str, terms: Iterable[Term], known: Iterable[Variable]) -> None:
         _check_read(self.system.definitions, place, tuple(terms), tuple(known))
+
+
+def _check_among(some: Iterable[str], others: Sequence[str], these: str, those: str) -> None:
+    """Otherwise no run could break the claim, whatever the system does."""
+    for name in some:
+        if name not in others:
+            raise EvidenceError(f"the action {name!r} is {these}, so it must be {those} too")
 
 
 def _check_definition(definition: Definition) -> None:

@@ -92,10 +92,18 @@ def _unknown(what: str, error: BaseException) -> Unknown:
 
 def _asked(model: Model, question: Question) -> Property | Sometimes:
     """What is claimed, or the situation that a premise asks for. It is made only once, because that
-    takes longer than some answers."""
-    claim = question.claim
-    is_premise = question.asked is Asked.PREMISE
-    return claim.make_premise(model) if is_premise else claim.make_property(model)
+    takes longer than some answers. Raises `TypeError` for the one in place of the other, which
+    would mean the opposite."""
+    if question.asked is Asked.PREMISE:
+        premise = question.claim.make_premise(model)
+        if not isinstance(premise, Sometimes):
+            raise TypeError(f"make_premise must return a Sometimes, not {type(premise).__name__}")
+        return premise
+    claimed = question.claim.make_property(model)
+    if not isinstance(claimed, Property):
+        kinds = "an Always, EachStep, LeadsTo or Ceases"
+        raise TypeError(f"make_property must return {kinds}, not {type(claimed).__name__}")
+    return claimed
 
 
 def _verdict(inquiry: Inquiry, question: Question, asked: Property | Sometimes) -> Verdict:
@@ -106,7 +114,7 @@ def _verdict(inquiry: Inquiry, question: Question, asked: Property | Sometimes) 
         case Expectation.REFUTED:
             return inquiry.refute(asked, claim.deepest, claim.shown_along)
         case Expectation.OPEN:
-            return inquiry.find_out(asked, claim.deepest)
+            return inquiry.find_out(asked, claim.deepest, claim.shown_along)
         case Expectation.HOLDS | Expectation.NEVER_HAPPENS:
             return inquiry.decide(asked, claim.deepest, claim.shown_along)
         case _:

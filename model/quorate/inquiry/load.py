@@ -6,7 +6,7 @@ import runpy
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from quorate.errors import InputError, QuorateError
+from quorate.errors import Ended, InputError, QuorateError
 from quorate.inquiry.claim import Claim
 from quorate.inquiry.finding import Question, questions_about
 from quorate.inquiry.raised import what_and_where
@@ -67,9 +67,9 @@ def _together(claims: Iterable[Claim]) -> Iterator[Claim]:
 def _claims_in(file: Path) -> tuple[Claim, ...]:
     try:
         scope = runpy.run_path(str(file))
-    except QuorateError:
+    except (QuorateError, KeyboardInterrupt, Ended):
         raise
-    except (Exception, SystemExit) as error:
+    except BaseException as error:
         raise InputError(
             f"the claim file does not run: {what_and_where(error)}", str(file)
         ) from error
@@ -84,7 +84,8 @@ def _claims_in(file: Path) -> tuple[Claim, ...]:
 
 
 def _refuse_unusable(claim: Claim, file: Path) -> None:
-    """Claims are compared, and grouped by what they are about: what they hold must be hashable."""
+    """Claims are compared, and grouped by what they are about: what they hold must be hashable.
+    Nobody checks the types in a claim file, so the usual slips are named here."""
     for what, value in (
         ("its circumstances", claim.circumstances),
         ("one of its teeth", claim.teeth),
@@ -98,3 +99,11 @@ def _refuse_unusable(claim: Claim, file: Path) -> None:
                 f"({error}); use frozen dataclasses, and tuples for lists",
                 str(file),
             ) from error
+    if not isinstance(claim.teeth, tuple):
+        raise InputError(f"the teeth of {claim.name!r} are no tuple; write (TOOTH,)", str(file))
+    if not all(hasattr(claim.circumstances, part) for part in ("sentences", "model")):
+        raise InputError(
+            f"the circumstances of {claim.name!r} make no model; for a cluster, write "
+            "MembershipCircumstances(cluster)",
+            str(file),
+        )
