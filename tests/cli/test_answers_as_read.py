@@ -143,7 +143,7 @@ def test_rivals_that_share_one_node_do_not_excuse_a_group_from_its_promises(chec
 
 
 def test_a_name_at_the_start_of_a_sentence_keeps_its_spelling(check):
-    assert "End: app stays failed" in check(PAIR + NEVER_RESTARTED, "not-left-failed").stdout
+    assert "End: app has failed" in check(PAIR + NEVER_RESTARTED, "not-left-failed").stdout
 
 
 @pytest.mark.parametrize(("restart", "is_said"), [("none", False), ("restart", True)])

@@ -1,5 +1,6 @@
 """The cluster: one immutable value that everything else reads."""
 
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import fields, replace
 from functools import cached_property
@@ -226,6 +227,13 @@ class Cluster:
             more = {other.name for name in found for other in self._bundle_of[name]}
             waiting += sorted(more - chosen)
         return self.groups_named(chosen)
+
+    @cached_property
+    def overfull_names(self) -> tuple[str, ...]:
+        """The enforced names of anti-affinity that more groups have than there are nodes."""
+        sizes = Counter(name for group in self.groups for name in group.anti_affinity)
+        full = (name for name, size in sizes.items() if size > len(self.nodes))
+        return tuple(full) if self.enforced_anti_affinity else ()
 
     def rivals(self, group: Group) -> tuple[Group, ...]:
         """The groups that this one avoids (rule G6)."""

@@ -33,6 +33,7 @@ HANGS_ON_RULES = (
     "comes-back-after-failure",
     "not-left-failed",
     "can-be-drained",
+    "can-run-without-site",
 )
 """The claims that a rule may affect: where a group goes, why, and whether it is online in the end.
 All other claims hold with the rule as well. It may send a group to another node than the model

@@ -51,7 +51,8 @@ def _may_run_twice(cluster: Cluster, group: Group) -> bool:
     machines = group.of_kind(ResourceKind.VIRTUAL_MACHINE)
     locked = any(set(machine.writes_to) & set(cluster.volumes) for machine in machines)
     reserved = locked or bool(group.of_kind(ResourceKind.DISK))
-    return not (reserved or cluster.fencing or group.stateless)
+    several = len(group.possible_owners(cluster.may_belong)) > 1
+    return several and not (reserved or cluster.fencing or group.stateless)
 
 
 def _migrates_no_machine(_: Cluster, group: Group) -> bool:
@@ -177,11 +178,10 @@ def _crowded_classes(cluster: Cluster) -> Iterator[Remark]:
         return
     sizes = Counter(name for group in cluster.groups for name in group.anti_affinity)
     nodes = len(cluster.nodes)
-    too_many = [name for name, size in sizes.items() if size > max(1, nodes)]
     crowded = [name for name, size in sizes.items() if size == max(2, nodes)]
     for names, so in (
         (
-            too_many,
+            cluster.overfull_names,
             "are used by more groups than there are nodes, so one of the groups is always offline "
             "(drains and failures of their resources are not checked)",
         ),

@@ -42,6 +42,8 @@ FAILOVER_MODE = UnreadType(
         "comes-back-after-failure",
         "not-left-failed",
         "can-be-drained",
+        "can-run-without-site",
+        "data-in-reach",
     ),
 )
 """Affects claims about where the group goes, and about the end of a run. For all other claims, a

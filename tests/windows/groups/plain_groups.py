@@ -69,7 +69,8 @@ class PlainGroup:
 
     The other nodes: `stale` has pairs of a node and a resource that runs there although the cluster
     does not run it. `stale_owners` are nodes that were cut off and believe that they own the group,
-    and `stale_starting` the resources that are still coming online there.
+    and `stale_starting` the resources that are still coming online there. Of a group that waits for
+    the operator, only the `stale_driven` among them start anything.
     """
 
     owner: str
@@ -84,6 +85,7 @@ class PlainGroup:
     stale: frozenset[tuple[str, str]] = frozenset()
     stale_owners: Names = NONE
     stale_starting: Names = NONE
+    stale_driven: Names = NONE
     unwritten: Names = NONE
     lost: Names = NONE
     saved: Names = NONE
@@ -655,8 +657,10 @@ class PlainGroups:
         running = {name for where, name in state.stale if where == node}
         elsewhere = any(what == resource.name for _, what in state.stale)
         taken = elsewhere or resource.name in state.active
+        by_itself = any(group.auto_start and resource in group.resources for group in self.groups)
         return (
             resource.name in state.wanted
+            and (by_itself or node in state.stale_driven)
             and resource.name not in running
             and self.fits(resource, node)
             and resource.depends_on.satisfied_by(running - state.stale_starting)
@@ -933,6 +937,12 @@ class PlainGroups:
                         stale=state.stale | still,
                         stale_owners=stale_owners,
                         stale_starting=starting,
+                        stale_driven=state.stale_driven
+                        | (
+                            {state.owner}
+                            if state.driven and not self.groups[place].auto_start
+                            else NONE
+                        ),
                     )
                 if not self.eventual and state.owner not in dead:
                     kept = state.online & self.keeps(self.groups[place])
@@ -951,6 +961,7 @@ class PlainGroups:
         for place, state in enumerate(now.groups):
             stale = frozenset(pair for pair in state.stale if pair[0] != node)
             off = replace(state, stale=stale, stale_owners=state.stale_owners - {node})
+            off = replace(off, stale_driven=state.stale_driven - {node})
             if state.owner == node:
                 off = replace(off, unmonitored=NONE)
             then = then.put(place, off)

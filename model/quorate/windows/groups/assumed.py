@@ -69,7 +69,10 @@ class _Assumed:
         if self.cluster.may_belong != self.cluster.node_names:
             who = "the nodes that can reach the disk are"
         member = "a member" if who == "every node is" else "members"
-        yield f"at the start, {who} {member}, and each group is online where it belongs"
+        where = "where it belongs"
+        if self.assumptions.begins_anywhere:
+            where = "on any node that can run it, apart from the groups that it avoids"
+        yield f"at the start, {who} {member}, and each group is online {where}"
         yield "at most one island runs the cluster (see no-split-brain)"
         if self._several and not self.cluster.rule.needs_witness_to_belong:
             yield self._who_goes_on
@@ -101,6 +104,11 @@ class _Assumed:
     def _about_incidents(self) -> Iterator[str]:
         if self.assumptions.incident is not None:
             yield from sentences_of(self.assumptions.incident)
+            if self.assumptions.begins_anywhere:
+                yield "nothing else fails, and the operator does nothing"
+                return
+            yield "before that the operator moves groups to where all of them can be online"
+            yield "nothing else fails, and the operator does nothing else"
             return
         yield "at any moment, nodes may fail and return, and the cluster may stop and form again"
         yield "any resource may fail at any moment, any number of times"

@@ -48,3 +48,9 @@ class Assumptions:
     incident: Incident | None = None
     strict: bool = False
     anywhere: bool = False
+
+    @property
+    def begins_anywhere(self) -> bool:
+        """Groups begin on any nodes that keep them apart. Earlier events may have left them so, and
+        there is neither an operator nor a fault that could bring them there before the incident."""
+        return self.incident is not None and not self.operator

@@ -31,10 +31,12 @@ class Memory:
 @dataclass(frozen=True)
 class StaleRun:
     """With eventual detection: `owners` are the nodes that wrongly believe that they own the group,
-    `starting` the resources that are only coming online there."""
+    `starting` the resources that are only coming online there. In a group that does not start
+    by itself, `driven` are the owners on which the operator had brought something online."""
 
     owners: Variable
     starting: Variable
+    driven: Variable | None
 
 
 @dataclass(frozen=True)
@@ -144,7 +146,8 @@ class GroupVariables(ConfiguredGroup):
     def stale_run(self) -> StaleRun | None:
         if not self.assumptions.detection.leaves_stale_nodes:
             return None
-        return StaleRun(self._nodes("stale_owners"), self._resources("stale_starting"))
+        driven = None if self.group.auto_start else self._nodes("stale_driven")
+        return StaleRun(self._nodes("stale_owners"), self._resources("stale_starting"), driven)
 
     @cached_property
     def writes(self) -> Writes | None:
@@ -193,6 +196,7 @@ class GroupVariables(ConfiguredGroup):
         yield from self.stale_activity_variables
         if self.stale_run is not None:
             yield from (self.stale_run.owners, self.stale_run.starting)
+            yield from filter(None, [self.stale_run.driven])
         if self.writes is not None:
             yield from (self.writes.unwritten, self.writes.lost)
         if self.memory is not None:

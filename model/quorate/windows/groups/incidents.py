@@ -65,8 +65,6 @@ def sentences_of(incident: Incident) -> Iterator[str]:
             yield "the operator drains one node while no group is on its way, and resumes none"
         case _:
             assert_never(incident)
-    yield "before that the operator moves groups to where all of them can be online"
-    yield "nothing else fails, and the operator does nothing else"
 
 
 def verb_of(incident: Incident) -> Verb:

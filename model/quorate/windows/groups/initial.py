@@ -1,11 +1,15 @@
-"""The start of a run: every node is a member, and each group is online where it belongs."""
+"""The start of a run: every node is a member, and each group is online where it belongs. If
+only one incident happens and no operator moves groups before it, they may begin on other nodes too.
+"""
 
 from collections.abc import Iterator, Sequence
+from itertools import combinations
 
 import z3
 
 from quorate.cluster import Cluster, Group
 from quorate.system import Formula
+from quorate.system.connectives import If
 from quorate.values import dataclass
 from quorate.windows.groups.rules.clients import addresses
 from quorate.windows.groups.rules.group_state import GroupState
@@ -46,8 +50,7 @@ def _owners(cluster: Cluster, groups: Sequence[Group]) -> list[str]:
         group = groups[place]
         others = [(groups[at], owner) for at, owner in owned.items()]
         taken = {owner for other, owner in others if other.avoids(group)}
-        shared = [(other.disks & group.data) | (group.disks & other.data) for other, _ in others]
-        together = {owner for (_, owner), disks in zip(others, shared, strict=True) if disks}
+        together = {owner for other, owner in others if _share_a_disk(group, other)}
         best = [node for node in listed[place] if node in together] or listed[place]
         owned[place] = next((node for node in best if node not in taken), best[0])
     return [owned[place] for place in range(len(groups))]
@@ -102,15 +105,48 @@ def initial_formulas(state: GroupsState, begun: Sequence[Beginning]) -> Iterator
     if state.volumes is not None:
         there = state.volumes.variable.term
         yield there == ~z3.BitVecVal(0, there.size())
-    for group, beginning in zip(state.groups, begun, strict=True):
-        yield from _of_group(group, beginning)
+    placed = list(zip(state.groups, begun, strict=True))
+    is_free = state.assumptions.begins_anywhere
+    for group, beginning in placed:
+        others = _elsewhere(state.cluster, group.group, beginning) if is_free else ()
+        yield from _of_group(group, (beginning, *others))
+    if is_free:
+        yield from _as_related(placed)
 
 
-def _of_group(group: GroupState, beginning: Beginning) -> Iterator[Formula]:
-    """All other variables are zero. Only the nodes that a threshold counts are left open."""
-    up = group.sets.of(beginning.online)
+def _elsewhere(cluster: Cluster, group: Group, usual: Beginning) -> Iterator[Beginning]:
+    """The other nodes that the group may have been moved to. One that does not work where it
+    belongs stays there."""
+    online = {node.name: group.online_at(node, frozenset()) for node in cluster.nodes}
+    if usual.online == online[usual.owner]:
+        others = (node for node in _listed(cluster, group) if node != usual.owner)
+        yield from (Beginning(node, online[node]) for node in others)
+
+
+def _as_related(placed: Sequence[tuple[GroupState, Beginning]]) -> Iterator[Formula]:
+    """Groups are apart, or beside the disks that they share, if they are so where they belong."""
+    for (one, here), (other, there) in combinations(placed, 2):
+        if here.owner != there.owner and one.group.avoids(other.group):
+            yield one.owner != other.owner
+        if here.owner == there.owner and _share_a_disk(one.group, other.group):
+            yield one.owner == other.owner
+
+
+def _share_a_disk(one: Group, other: Group) -> bool:
+    return bool((one.disks & other.data) | (other.disks & one.data))
+
+
+def _of_group(group: GroupState, beginnings: Sequence[Beginning]) -> Iterator[Formula]:
+    """One of the beginnings. All other variables are zero. Only the nodes that a threshold counts
+    are left open."""
+    first, *others = beginnings
+    owner, up = group.nodes.of([first.owner]), group.sets.of(first.online)
+    for other in others:
+        there = group.nodes.of([other.owner])
+        owner = If(group.owner == there, there, owner)
+        up = If(group.owner == there, group.sets.of(other.online), up)
     begun = {
-        group.owner_variable: group.nodes.of([beginning.owner]),
+        group.owner_variable: owner,
         group.phase_variable: group.phase_value(Phase.SERVING),
         group.wanted_variable: group.sets.everything,
         group.online_variable: up,

@@ -55,13 +55,13 @@ def pages_about(cluster: Cluster, group: Group, bundle: tuple[Group, ...]) -> It
     yield availability_pages.completes(cluster, group)
     yield from availability_pages.availability_pages(cluster, group)
     if _goes_back(cluster, group, bundle):
-        yield pages.FAILBACK_HAPPENS
+        yield availability_pages.failback_happens(cluster, group)
         yield from (pages.FAILBACK_POLICY, pages.RETURNS)
     if any(group.avoids(other) for other in bundle if other != group):
         yield _KEPT_APART if cluster.enforced_anti_affinity else pages.ANTI_AFFINITY
     yield from _machine_pages(group, several=len(places) > 1)
     if group.of_kind(ResourceKind.NETWORK_NAME):
-        yield start_pages.served(cluster, group)
+        yield availability_pages.served(cluster, group)
     yield from _memory_pages(cluster, group, bundle)
     apart = tuple(ownership_pages_about(cluster, group))
     if apart and _may_be_isolated(cluster, group):

@@ -79,8 +79,8 @@ NEVER_TOGETHER = Page(
 )
 APART_IN_CRASH = replace(
     NEVER_TOGETHER,
-    sentence="{group} does not run on the same node as a group that it avoids, even after the "
-    "crash of one node (after more crashes, one node may have to run both)",
+    sentence="wherever they run apart, {group} and the groups that it avoids are still apart after "
+    "the crash of one node (after more crashes, one node may have to run both)",
     expectation=Expectation.OPEN,
     operator=False,
     incident=Crashes(1),
@@ -88,21 +88,23 @@ APART_IN_CRASH = replace(
 
 
 def availability_pages(cluster: Cluster, group: Group) -> Iterator[Page]:
-    """The claims that say something about the group. If enforced anti-affinity leaves it no node
-    even while all nodes work, there are none about failures and drains. If it does not start
+    """The claims that say something about the group. If more groups exclude each other than there
+    are nodes, a note says so, and there are none about failures and drains. If it does not start
     automatically, somebody has to bring it back, so only staying apart is claimed."""
     places = group.possible_owners(cluster.may_belong)
     promised = group.promises if group.auto_start else _by_hand(group.promises)
-    crowded = _is_crowded(cluster, group)
+    crowded = not set(group.anti_affinity).isdisjoint(cluster.overfull_names)
     crashes = min(promised.crash, len(cluster.may_belong))
     if crashes:
         after = AFTER_CRASH if crashes == 1 else _after_crashes(crashes)
-        yield _on_condition(after, crashes, tuple(_has_to_run_on(cluster, group)))
+        one_is_left = crashes < len(cluster.may_belong)
+        needed = tuple(_has_to_run_on(cluster, group)) if one_is_left else ()
+        yield _on_condition(after, crashes, needed)
     if promised.failure and not crowded:
         yield _after_failure(cluster, group)
     if promised.node_fault and len(places) > 1:
         yield _not_left_failed(cluster, group)
-    if promised.drain and len(cluster.may_belong) > 1 and not crowded:
+    if promised.drain and len(cluster.nodes) > 1 and not crowded:
         yield DRAINED
     if cluster.rivals(group) and promised.apart is not False:
         apart = NEVER_TOGETHER if cluster.enforced_anti_affinity else APART_IN_CRASH
@@ -176,7 +178,8 @@ def _has_to_run_on(cluster: Cluster, group: Group) -> Iterator[str]:
     pool has a quorum that only the model of membership counts."""
     if cluster.votes_change:
         yield "the cluster"
-    if cluster.pool is not None and _needs_volumes(cluster, group):
+    needed = cluster.with_providers((group,)) if cluster.start_conditions(group.name) else (group,)
+    if cluster.pool is not None and any(_needs_volumes(cluster, one) for one in needed):
         yield "the storage pool"
 
 
@@ -194,30 +197,60 @@ def completes(cluster: Cluster, group: Group) -> Page:
     nodes work also stand beside the verdict."""
     confined = any(resource.subnet is not None for resource in group.resources)
     never = [r.name for r in group.resources if r.restart is RestartAction.NONE]
-    excuses = ["every node that may own it is lost or paused", "its owner is paused"]
-    if _needs_volumes(cluster, group):
-        excuses.append("a shared volume with its data is lost")
-    if cluster.enforced_anti_affinity and cluster.rivals(group):
-        excuses.append("the groups that it avoids leave no node for it")
-    if not group.auto_start:
-        excuses.append("it waits to be started by hand")
-    if cluster.start_conditions(group.name):
-        excuses.append(f"it waits for groups that are not online: {first_in_words(cluster, group)}")
     where = " on its node" if confined else ""
     what = f"every resource of {{group}} that should be online{where} comes online"
     if never:
         is_, them = agreeing(never, "is", "are"), agreeing(never, "it", "them")
         what += f" (except {few(never)}, which {is_} never restarted, and what depends on {them})"
     aside = [f"{few(never)} (never restarted) may stay failed"] if never else []
-    aside += ["it may wait for a free node"] if _is_crowded(cluster, group) else []
-    aside += [] if group.auto_start else ["it may wait to be started by hand"]
-    *others, last = excuses
-    return replace(
-        pages.COMPLETES,
-        sentence=f"once nothing fails any more and the operator does nothing, {what}, unless "
-        f"{', '.join(others)} or {last}",
-        provided=Proviso(enumerated(aside)) if aside else None,
+    return _excused(
+        cluster,
+        group,
+        replace(
+            pages.COMPLETES,
+            sentence=f"once nothing fails any more and the operator does nothing, {what}",
+        ),
+        aside,
     )
+
+
+def served(cluster: Cluster, group: Group) -> Page:
+    """As `completes`. Clients need only the names and addresses."""
+    taken = "the operator took a name or an address offline, or what it depends on"
+    return _excused(cluster, group, pages.SERVED, (), taken)
+
+
+def failback_happens(cluster: Cluster, group: Group) -> Page:
+    """Names what may keep the group where it is."""
+    return _unless(pages.FAILBACK_HAPPENS, [*_nowhere(cluster, group)])
+
+
+def _excused(cluster: Cluster, group: Group, page: Page, aside: Sequence[str], *own: str) -> Page:
+    """The page of a group that should come online, with the exceptions that all of these have after
+    its `own`. `aside` and what else keeps it down while all nodes work stand beside the verdict."""
+    excuses, beside = [*own, *_nowhere(cluster, group)], [*aside]
+    if _is_crowded(cluster, group):
+        beside.append("it may wait for a free node")
+    if not group.auto_start:
+        excuses.append("it waits to be started by hand")
+        beside.append("it may wait to be started by hand")
+    if cluster.start_conditions(group.name):
+        excuses.append(f"it waits for groups that are not online: {first_in_words(cluster, group)}")
+    return replace(_unless(page, excuses), provided=Proviso(enumerated(beside)) if beside else None)
+
+
+def _nowhere(cluster: Cluster, group: Group) -> Iterator[str]:
+    """The reasons for which claims take the group to have no node to run on."""
+    yield from ("every node that may own it is lost or paused", "its owner is paused")
+    if _needs_volumes(cluster, group):
+        yield "a shared volume with its data is lost"
+    if cluster.enforced_anti_affinity and cluster.rivals(group):
+        yield "the groups that it avoids leave no node for it"
+
+
+def _unless(page: Page, excuses: Sequence[str]) -> Page:
+    *others, last = excuses
+    return replace(page, sentence=f"{page.sentence}, unless {', '.join(others)} or {last}")
 
 
 def _not_left_failed(cluster: Cluster, group: Group) -> Page:

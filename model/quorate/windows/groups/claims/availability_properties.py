@@ -69,10 +69,10 @@ def comes_back_after_failure(model: Groups, name: str) -> LeadsTo:
 
 
 def can_be_drained(model: Groups, name: str) -> LeadsTo:
-    """After a node was drained, the complete group is online on another one."""
+    """After a node was drained, the complete group is online on another one, with its data."""
     placed = claimed(model, name)
     paused = placed.state.paused
-    goal = And(_is_up(placed), disjoint(placed.group.owner, paused))
+    goal = And(_is_up(placed), disjoint(placed.group.owner, paused), *_has_its_data(placed))
     return _in_the_end(model, "can-be-drained", some(paused), goal)
 
 

@@ -1,6 +1,6 @@
 """The list of claims about groups, made from the pages that apply to each group."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from functools import cached_property
 from itertools import combinations
@@ -30,7 +30,7 @@ from quorate.windows.groups.verbs import Verb
 def claims_about_groups(cluster: Cluster, about: str | None = None) -> Iterator[Claim]:
     """Every claim about a group of `cluster`, group by group. With `about`, only the claims about
     this group and those that have to be examined together with it."""
-    strict = _read_strictly(cluster)
+    strict = strict_reading(cluster)
     for bundle in bundles(cluster.groups):
         if about is not None and all(group.name != about for group in bundle):
             continue
@@ -42,7 +42,7 @@ def claims_about_groups(cluster: Cluster, about: str | None = None) -> Iterator[
             yield from _if_strict(cluster, strict, bundle)
 
 
-def _read_strictly(cluster: Cluster) -> Cluster | None:
+def strict_reading(cluster: Cluster) -> Cluster | None:
     """The cluster with strict affinity rules. None if there is only one reading, because no rule
     keeps groups apart, or because names are enforced. It is made once for all groups, because a new
     cluster is checked completely."""
@@ -76,14 +76,30 @@ def _if_strict(cluster: Cluster, strict: Cluster, bundle: tuple[Group, ...]) -> 
     named = strict.groups_named(group.name for group in bundle)
     together = _Together(cluster, cluster.with_providers(bundle), strict=True)
     for group, as_named in zip(bundle, named, strict=True):
-        if any(group.is_ruled_apart_from(other) for other in bundle if other != group):
+        if is_bound_by_rule(cluster, group):
             for page in pages_about(strict, as_named, named):
                 if page.name in _PLACED or isinstance(page.incident, Crashes):
-                    yield together.claim(group, _strictly(page))
+                    yield together.claim(group, _strictly(page, together.bundle))
 
 
-def _strictly(page: Page) -> Page:
-    kept = "an affinity rule keeps a group offline rather than let it run beside another"
+def is_bound_by_rule(cluster: Cluster, group: Group) -> bool:
+    """An affinity rule keeps it apart from another group, or one that it waits for at its start."""
+    waits = bool(cluster.start_conditions(group.name))
+    bound = cluster.with_providers((group,)) if waits else (group,)
+    return any(one.is_ruled_apart_from(other) for one in bound for other in cluster.rivals(one))
+
+
+def claim_if_strict(cluster: Cluster, group: Group, page: Page) -> Claim:
+    """The claim that a page makes about a group, if affinity rules are strict."""
+    together = _Together(cluster, _together(cluster, group).bundle, strict=True)
+    return together.claim(group, _strictly(page, together.bundle))
+
+
+def _strictly(page: Page, together: Sequence[Group]) -> Page:
+    """The model has one switch for rules and names, so names become strict too."""
+    named = any(group.anti_affinity for group in together)
+    what = "an affinity rule or a name of anti-affinity" if named else "an affinity rule"
+    kept = f"{what} keeps a group offline rather than let it run beside another"
     return replace(
         page,
         name=f"{page.name}{STRICT}",

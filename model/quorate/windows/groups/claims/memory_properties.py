@@ -201,18 +201,17 @@ def stale_remembered(model: Groups, name: str) -> EachStep:
             for i, v in enumerate(group.variables.stale_activity_variables)
         ]
         owners = run.owners.next == run.owners.term | with_group
+        if run.driven is not None:
+            told = If(some(group.driven), with_group, nowhere)
+            active.append(run.driven.next == run.driven.term | told)
         return And(owners, run.starting.next == run.starting.term | coming, *active)
 
-    def ends() -> Formula:
-        active = [v.next == v.term & ~node for v in group.variables.stale_activity_variables]
+    def ends(nodes: Members) -> Formula:
+        """Also if they return, which only isolated nodes do while they still run something."""
+        owners = filter(None, (run.owners, run.driven))
+        own = (*group.variables.stale_activity_variables, *owners)
         unchanged = run.starting.next == run.starting.term
-        return And(run.owners.next == run.owners.term & ~node, unchanged, *active)
-
-    def returned(nodes: Members) -> Formula:
-        """Only isolated nodes return while they still run something."""
-        active = [v.next == v.term & ~nodes for v in group.variables.stale_activity_variables]
-        unchanged = run.starting.next == run.starting.term
-        return And(run.owners.next == run.owners.term & ~nodes, unchanged, *active)
+        return And(unchanged, *(v.next == v.term & ~nodes for v in own))
 
     begun = [
         v.next == v.term | If(has(chosen, i), node, nowhere)
@@ -223,8 +222,8 @@ def stale_remembered(model: Groups, name: str) -> EachStep:
         Verb.CUT_OFF: goes_on(lost, nowhere),
         Verb.CRASH: goes_on(lost, node),
         Verb.OUTAGE: goes_on(lost, nowhere),
-        Verb.NOTICE: ends(),
-        Verb.FENCE: ends(),
+        Verb.NOTICE: ends(node),
+        Verb.FENCE: ends(node),
         Verb.START_CUT_OFF: And(run.starting.next == run.starting.term | chosen, *begun),
         Verb.COME_ONLINE_CUT_OFF: And(
             run.starting.next == run.starting.term & ~chosen,
@@ -234,8 +233,8 @@ def stale_remembered(model: Groups, name: str) -> EachStep:
     if state.isolated_variable is not None:
         rules |= {
             Verb.ISOLATE: _left_alone(group, node),
-            Verb.RETURN: returned(node),
-            Verb.FORM: returned(state.members_variable.next),
+            Verb.RETURN: ends(node),
+            Verb.FORM: ends(state.members_variable.next),
         }
     return _kept("stale-remembered", model, place, _stale(group), rules)
 

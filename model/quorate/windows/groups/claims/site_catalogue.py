@@ -4,7 +4,12 @@ from collections.abc import Iterator
 
 from quorate.cluster import Cluster, Group, bundles
 from quorate.inquiry.claim import Claim, Proviso
-from quorate.windows.groups.claims.catalogue import claim_of_page
+from quorate.windows.groups.claims.catalogue import (
+    claim_if_strict,
+    claim_of_page,
+    is_bound_by_rule,
+    strict_reading,
+)
 from quorate.windows.groups.claims.pages import Page
 from quorate.windows.groups.claims.site_properties import (
     a_site_is_lost,
@@ -34,6 +39,7 @@ def claims_about_sites(cluster: Cluster, original: Cluster | None = None) -> Ite
         return
     both = filter(None, (cluster, original))
     limited = {group.name for one in both for group in one.groups if _is_limited(one, group)}
+    strict = strict_reading(cluster) if inhabited else None
     for bundle in bundles(cluster.groups):
         for group in bundle:
             if not group.promises.site:
@@ -42,6 +48,9 @@ def claims_about_sites(cluster: Cluster, original: Cluster | None = None) -> Ite
                 yield claim_of_page(cluster, group, _of_data(cluster, group, sites))
             if inhabited and group.name in limited:
                 yield claim_of_page(cluster, group, _of_owners(cluster, group, sites))
+            if strict is not None and is_bound_by_rule(cluster, group):
+                (as_named,) = strict.groups_named([group.name])
+                yield claim_if_strict(cluster, group, _of_owners(strict, as_named, sites))
 
 
 def _has_placed_data(cluster: Cluster, group: Group) -> bool:
@@ -61,7 +70,8 @@ def _of_others(cluster: Cluster, group: Group) -> Iterator[str]:
     if cluster.enforced_anti_affinity and cluster.rivals(group):
         yield "the groups that it avoids leave it such a node"
     if cluster.start_conditions(group.name):
-        yield "the groups that it starts after have a node and their data"
+        free = "free " if cluster.enforced_anti_affinity else ""
+        yield f"the groups that it starts after have a {free}node and their data"
 
 
 def _of_owners(cluster: Cluster, group: Group, sites: tuple[str, ...]) -> Page:

@@ -56,11 +56,19 @@ def can_run_without_site(model: Groups, name: str) -> Always:
 
 
 def _can_run(place: ClaimedPlace, site: str) -> Formula:
-    sets, able = place.state.sets, _able(place, site)
-    rivals = place.rivals if place.is_kept_apart else ()
+    starts = And(some(_free(place, site)), _has_providers(place, site, {}))
+    return And(some(_able(place, site)), Or(_stays(place, site), starts))
+
+
+def _stays(place: ClaimedPlace, site: str) -> Formula:
+    return subset(place.group.owner, _outside(place, site))
+
+
+def _free(place: ClaimedPlace, site: str) -> Members:
+    """The `_able` nodes that enforced anti-affinity leaves to the group."""
+    sets, rivals = place.state.sets, place.rivals if place.is_kept_apart else ()
     taken = union([sets.nothing, *(sets.where(some(one.active), one.owner) for one in rivals)])
-    starts = And(some(able & ~taken), _has_providers(place, site, {}))
-    return And(some(able), Or(subset(place.group.owner, _outside(place, site)), starts))
+    return _able(place, site) & ~taken
 
 
 def _has_providers(place: ClaimedPlace, site: str, known: dict[str, Formula]) -> Formula:
@@ -71,7 +79,8 @@ def _has_providers(place: ClaimedPlace, site: str, known: dict[str, Formula]) ->
         for one in groups:
             if one.key not in known:
                 its = place.of(one)
-                alone = some(_able(its, site)), _keeps_data(its, site)
+                has_room = Or(_stays(its, site), some(_free(its, site)))
+                alone = some(_able(its, site)), has_room, _keeps_data(its, site)
                 known[one.key] = And(*alone, _has_providers(its, site, known))
         enough = combinations([known[one.key] for one in groups], wanted)
         found.append(Or(*(And(*those) for those in enough)))
@@ -158,7 +167,8 @@ def _are_most(cluster: Cluster, site: str, left: list[str]) -> bool:
 def _may_be_most(cluster: Cluster, site: str, left: list[str], rule: DynamicVotes) -> bool:
     """If nodes are lost one after another, and the witness too if it is in this site, each takes
     its vote with it (rules Q10 to Q14). So any remaining node with a vote may have the last one.
-    The exception is the node that is the first to lose its vote, if no witness is left."""
+    The exception is the node that is the first to lose its vote, if no witness is left and it
+    ever shared the votes."""
     voters = [node.name for node in cluster.nodes if node.name in left and node.votes]
     witness = cluster.witness
     if (
@@ -167,7 +177,8 @@ def _may_be_most(cluster: Cluster, site: str, left: list[str], rule: DynamicVote
         and not set(left).isdisjoint(witness.reached_by)
     ):
         return bool(voters)
-    return bool(voters) and voters != [rule.lower_priority]
+    is_alone = sum(cluster.votes.nodes.values()) + cluster.votes.witness == 1
+    return bool(voters) and (is_alone or voters != [rule.lower_priority])
 
 
 def what_is_lost(cluster: Cluster, group: Group) -> str:

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from quorate.cluster import Cluster, Group, StartCondition
 from quorate.drawing.names import enumerated
-from quorate.windows.groups.claims import exact_premises, pages, step_properties
+from quorate.windows.groups.claims import exact_premises, step_properties
 from quorate.windows.groups.claims.pages import Page
 from quorate.windows.groups.verbs import Verb
 from quorate.windows.groups.violations import Violation
@@ -31,17 +31,6 @@ def starts_in_turn(cluster: Cluster, group: Group) -> Page:
         sentence="if no resource of {group} runs or has failed yet, the group does not begin to "
         f"start before these groups are online: {first_in_words(cluster, group)}",
     )
-
-
-def served(cluster: Cluster, group: Group) -> Page:
-    """Names the exceptions if the group waits for others or for the operator."""
-    excuses = [] if group.auto_start else ["it waits to be started by hand"]
-    if cluster.start_conditions(group.name):
-        excuses.append(f"it waits for groups that are not online: {first_in_words(cluster, group)}")
-    if not excuses:
-        return pages.SERVED
-    excused = f"unless {' or '.join(excuses)}"
-    return replace(pages.SERVED, sentence=f"{pages.SERVED.sentence}, {excused}")
 
 
 def first_in_words(cluster: Cluster, group: Group) -> str:

@@ -197,9 +197,10 @@ def _of_cut_off_nodes(place: ClaimedPlace) -> _Rules:
     has_files = gathered(
         [And(*(_is_in_reach(place, name) for name in r.writes_to)) for r in group.resources]
     )
+    starters = run.owners if group.group.auto_start else there(run.driven)
     return {
         Verb.START_CUT_OFF: And(
-            meets(node, run.owners.term & place.state.unaware),
+            meets(node, starters.term & place.state.unaware),
             meets(chosen, ready),
             disjoint(chosen, _locked(group) & anywhere),
             disjoint(chosen, _machines(group) & ~has_files),

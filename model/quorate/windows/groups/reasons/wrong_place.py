@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from quorate.cluster import ResourceKind
+from quorate.cluster import Group, ResourceKind
 from quorate.cluster.needs import awaited_in_vain, data_lost_with, left_without
 from quorate.windows.groups.reasons.facts import Fact, Kind
 from quorate.windows.groups.reasons.seen import NAMING, Seen
@@ -200,12 +200,24 @@ def _no_start(seen: Seen, site: str) -> Fact | None:
         return None
     if awaited := awaited_in_vain(cluster, site, seen.group):
         return seen.fact(Kind.PROVIDERS_LOST, (), owner, groups=awaited, sites=(site,))
-    able = tuple(node for node in cluster.runs_whole(seen.group) if node in left)
-    rivals = map(seen.end.group, _rivals(seen)) if cluster.enforced_anti_affinity else ()
-    there = {rival.name: rival.owner for rival in rivals if rival.active and rival.owner in able}
-    if {*able} <= {*there.values()}:
-        return seen.fact(Kind.NODES_TAKEN, (), owner, others=able, groups=(*there,), sites=(site,))
+    if there := _in_its_way(seen, seen.group, left):
+        able = tuple(node for node in cluster.runs_whole(seen.group) if node in left)
+        return seen.fact(Kind.NODES_TAKEN, (), owner, others=able, groups=there, sites=(site,))
+    others = (one for one in cluster.with_providers((seen.group,)) if one != seen.group)
+    if blocked := tuple(one.name for one in others if _in_its_way(seen, one, left)):
+        return seen.fact(Kind.PROVIDERS_LOST, (), owner, groups=blocked, sites=(site,))
     return None
+
+
+def _in_its_way(seen: Seen, group: Group, left: tuple[str, ...]) -> tuple[str, ...]:
+    """The rivals that take all nodes `left` on which a group could run that has lost its own."""
+    cluster = seen.account.cluster
+    if not cluster.enforced_anti_affinity or seen.end.group(group.name).owner in left:
+        return ()
+    able = {*cluster.runs_whole(group)} & {*left}
+    rivals = (seen.end.group(rival.name) for rival in cluster.rivals(group))
+    there = {rival.name: rival.owner for rival in rivals if rival.active and rival.owner in able}
+    return (*there,) if able <= {*there.values()} else ()
 
 
 _LOOKS = {

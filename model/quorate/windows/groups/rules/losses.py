@@ -58,6 +58,9 @@ class Loss:
             updates[owners.name] = owners.term | self.goes_on(group)
             coming = group.sets.where(some(self.goes_on(group)), group.starting)
             updates[starting.name] = starting.term | coming
+            if (driven := group.stale_run.driven) is not None:
+                told = group.nodes.where(some(group.driven), self.goes_on(group))
+                updates[driven.name] = driven.term | told
         updates |= called_again(group, self.lost, self.members)
         target_lost = And(group.is_in(Phase.MIGRATING), meets(group.target, self.lost))
         cut_short = And(Not(group.is_in(Phase.SERVING)), Or(hit, target_lost))

@@ -43,7 +43,7 @@ def _start(placed: PlacedGroup, run: StaleRun) -> Action:
         ActionKind.CLUSTER,
         guard=(
             one(node.term),
-            subset(node.term, run.owners.term),
+            subset(node.term, (run.driven or run.owners).term),
             one(resource.term),
             *(subset(resource.term, members) for members in may),
             *unaware,

@@ -48,7 +48,7 @@ def gone(group: GroupState, nodes: Members) -> dict[str, Term]:
     """Nothing of the group that was left on `nodes` is active any more."""
     variables = [*group.stale_activity_variables]
     if group.stale_run is not None:
-        variables.append(group.stale_run.owners)
+        variables += filter(None, (group.stale_run.owners, group.stale_run.driven))
     return {variable.name: variable.term & ~nodes for variable in variables}
 
 

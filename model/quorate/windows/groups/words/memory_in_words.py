@@ -27,8 +27,8 @@ def in_words(w: FactWords) -> str:
         case Kind.RETURN_FORGOTTEN:
             return f"{w.nodes}, which {w.group} prefers, is available again, but this is forgotten"
         case Kind.LEFT_FAILED:
-            free = f", although {w.others} could take {w.group}" if fact.others else ""
-            return f"{w.things} stays failed on {w.nodes} for ever{free}"
+            free = f", although {w.others} could take it" if fact.others else ""
+            return f"{w.things} has failed on {w.nodes}, and {w.group} never moves{free}"
         case Kind.COUNTED_FOR_OTHERS:
             failed = w.needs or "another resource"
             return f"The failure of {failed} is also counted for {w.things}"

@@ -9,7 +9,7 @@ from quorate.values import dataclass
 from quorate.windows.groups.reasons.account import Account
 from quorate.windows.groups.reasons.caveats import caveats
 from quorate.windows.groups.reasons.entries import Entry, entries
-from quorate.windows.groups.reasons.facts import Fact
+from quorate.windows.groups.reasons.facts import Fact, Kind
 from quorate.windows.groups.reasons.hindrances import hindrances
 from quorate.windows.groups.reasons.resting import chosen, resting
 from quorate.windows.groups.reasons.seen import Seen
@@ -161,7 +161,9 @@ class Telling:
         start, steps = self.account.loop_start, self.account.steps
         if start is None:
             return
-        if self.account.stands_still:
+        if self.account.stands_still and any(f.kind is Kind.RETRIED for f in self.rests_on):
+            yield "From here on, nothing happens but these attempts."
+        elif self.account.stands_still:
             yield "From here on, nothing changes any more."
         elif start + 1 == steps:
             yield f"From here on, step {steps} repeats for ever."

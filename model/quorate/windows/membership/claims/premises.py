@@ -136,10 +136,10 @@ def all_faults_happened(model: Membership) -> Sometimes:
     spent, most = model.state.spent, model.assumptions.at_most
     counters = spent.counters if spent is not None else {}
     used_up = [full(counter.term) for counter in counters.values()]
-    return Sometimes(
-        "all these faults have happened",
-        And(*used_up) if most is UNLIMITED else claimed(model).so_many_faults(most),
-    )
+    if most is UNLIMITED:
+        return Sometimes("all these faults have happened", And(*used_up))
+    said = f"{most} of these faults have happened, each while the cluster was running"
+    return Sometimes(said, claimed(model).so_many_faults(most))
 
 
 def healed_and_nothing_runs(model: Membership) -> Sometimes:

@@ -306,6 +306,8 @@ def _survives_any_two(
     besides = enumerated(left_out)
     verbs = [KINDS[fault].verb for fault in faults]
     first_two = [verb for verb in (Verb.PLANNED_STOP, Verb.CRASH) if verb in verbs]
+    # Other runs as short may just take every node away, which no design survives.
+    usual = (Verb.WITNESS_FAILURE, Verb.CRASH)
     return replace(
         _survives(cluster, faults, at_most=2, lasting_sites=sites),
         name=ANY_TWO if promised else f"{TWO_HARMLESS}{'-but-of-sites' if long else ''}",
@@ -318,6 +320,7 @@ def _survives_any_two(
         make_property=properties.survives if promised else properties.survives_together,
         expectation=Expectation.HOLDS if promised else Expectation.OPEN,
         path=_path(*first_two) if len(first_two) > 1 else (),
+        shown_along=_path(*usual) if not promised and {*usual} <= {*verbs} else (),
         deepest=4,
     )
 

@@ -219,7 +219,9 @@ def _link_failed(names: ClusterNames, event: Event, entry: Entry) -> str:
     node, peer = names.node(event.node), names.node(event.peer)
     island = entry.before.island_of(event.node) or frozenset()
     stays = event.peer not in island or len(island) < 3 or island in entry.after.islands
-    dropped = "" if stays else f": {node} drops out of the island"
+    is_alone = frozenset([event.node]) in entry.after.islands
+    parts = "is parted from the other members" if is_alone else "drops out of the island"
+    dropped = "" if stays else f": {node} {parts}"
     return f"The connection between {node} and {peer} fails{dropped}."
 
 
