@@ -85,8 +85,11 @@ def _syntax_error(message: str, text: str, source: str) -> InputError:
     known = position is not None and position["line"] is not None
     lines = text.split("\n")
     number = int(position["line"]) if position and known else text.rstrip().count("\n") + 1
+    at = int(position["column"]) - 1 if position and known else None
+    if (begun := _where_it_begins(problem, lines[:number])) < number:
+        number, at = begun, None
     line = lines[number - 1].rstrip("\r")
-    at = int(position["column"]) - 1 if position and known else len(line)
+    at = len(line) if at is None else at
     meant = mistake(Stop(line, at, problem)) if len(line) <= _READ else None
     key = _key_in(lines[: number - 1], line)
     if meant is None:
@@ -98,6 +101,17 @@ def _syntax_error(message: str, text: str, source: str) -> InputError:
     if meant.line is not None:
         mended = "\n".join([*lines[: number - 1], meant.line, *lines[number:]])
     return NotTomlError(f"this is not TOML: {meant.what}", Place(source, number, key), mended)
+
+
+def _where_it_begins(problem: str, lines: list[str]) -> int:
+    """The number of the line with the mistake, if `tomllib` noticed it only in the last of the
+    `lines`: at the end of a value whose key was given before, or of a text in single quotes."""
+    numbered = list(enumerate(lines, start=1))
+    if "overwrite" in problem and not re.match(r"[ \t]*\[+[\w.]+\]", lines[-1]):
+        return next((n for n, line in reversed(numbered) if re.match(_KEY, line)), len(lines))
+    if problem == 'Expected "\'"':
+        return next((n for n, line in reversed(numbered) if "'" in line), len(lines))
+    return len(lines)
 
 
 def _key_in(before: list[str], line: str) -> str:

@@ -68,11 +68,13 @@ def _backslash(stop: Stop) -> Mistake | None:
 
 
 def _given_twice(stop: Stop) -> Mistake | None:
-    if not any(sign in stop.problem for sign in ("overwrite", "twice", "Duplicate")):
+    if not any(sign in stop.problem for sign in ("overwrite", "twice", "Duplicate", "immutable")):
         return None
     header, entry = _HEADER.fullmatch(_bare(stop.line)), _ENTRY.match(stop.line)
     if header is not None:
         name = header["name"]
+        if "immutable" in stop.problem:
+            return Mistake(f"{name!r} is given twice, with = and with this header; keep one form")
         if any(key.path.replace("[]", "") == name and key.shape is Shape.TABLES for key in KEYS):
             return Mistake(f"there may be several of these; write [[{name}]] above each of them")
         return Mistake(f"the table [{name}] occurs twice; write all of its keys below the first")
@@ -86,7 +88,9 @@ def _given_twice(stop: Stop) -> Mistake | None:
 
 
 def _open_quote(stop: Stop) -> Mistake | None:
-    if not any(sign in stop.problem for sign in (r"character '\n'", "Unterminated")):
+    if not any(
+        sign in stop.problem for sign in (r"character '\n'", "Unterminated", 'Expected "\'"')
+    ):
         return None
     entry = _ENTRY.match(stop.line)
     if entry is None or '"""' in stop.line or "'''" in stop.line:
@@ -162,6 +166,8 @@ def _unquoted(stop: Stop) -> Mistake | None:
         return None
     if not word:
         return Mistake("a value is missing here; write it, or remove the key")
+    if alone and word[-1] in "\"'" and word.count(word[-1]) == 1:
+        return _written("the opening quote is missing", f"{before}{word[-1]}{rest}")
     if set(word) & set("\"'[]{}="):
         return None
     after = rest[len(text[0].rstrip()) :] if text is not None else ""
