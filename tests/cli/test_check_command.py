@@ -53,9 +53,10 @@ def test_the_closing_line_speaks_of_late_detection_only_where_a_claim_has_it(tmp
     assert late not in said
     file = tmp_path / "shop.toml"
     file.write_text(SHOP)
-    both = ("--claim", "acyclic", "--claim", "no-dual-activity")
+    both = ("--claim", "right-owner", "--claim", "no-dual-activity")
     assert late in quorate("check", file, *both).stdout
     assert at_once not in quorate("check", file, *both[2:]).stdout
+    assert at_once not in quorate("check", file, "--claim", "acyclic").stdout
 
 
 def test_that_a_quarantine_ends_is_assumed_where_windows_has_it_and_said_with_the_claim(tmp_path):

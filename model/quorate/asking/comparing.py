@@ -10,7 +10,7 @@ from quorate.cluster import Cluster, Requirements
 from quorate.drawing.names import enumerated, escaped
 from quorate.importers import Unmodelled
 from quorate.inquiry.finding import Asked, Finding, Question, questions_about, with_premises
-from quorate.telling.verdicts import verdict_text, verdict_word
+from quorate.telling.verdicts import is_undecided, verdict_text, verdict_word
 from quorate.values import dataclass
 from quorate.windows.membership.claims.catalogue import claims_about_membership
 from quorate.windows.other_versions import OtherRules, other_rules
@@ -37,7 +37,14 @@ class OnlyHere:
     here: Finding
 
 
-Difference: TypeAlias = ChangedVerdict | OnlyThere | OnlyHere
+@dataclass(frozen=True)
+class NotCompared:
+    """The claim is decided under neither of the rules."""
+
+    there: Finding
+
+
+Difference: TypeAlias = ChangedVerdict | OnlyThere | OnlyHere | NotCompared
 
 
 @dataclass(frozen=True)
@@ -50,6 +57,10 @@ class Differences:
     @property
     def changed(self) -> list[Finding]:
         return [one.there for one in self.found if isinstance(one, ChangedVerdict)]
+
+    @property
+    def not_compared(self) -> list[Finding]:
+        return [one.there for one in self.found if isinstance(one, NotCompared)]
 
     @property
     def only_there(self) -> list[Finding]:
@@ -115,13 +126,15 @@ def _differences(here: dict[str, Finding], there: dict[str, Finding]) -> Iterato
             yield OnlyHere(own)
         elif verdict_word(other) != verdict_word(own):
             yield ChangedVerdict(other)
+        elif is_undecided(other):
+            yield NotCompared(other)
     yield from (OnlyThere(other) for name, other in there.items() if name not in here)
 
 
 def in_words(differences: Sequence[Differences], cluster: Cluster) -> Iterator[str]:
     """A sentence for each other set of rules, and one about what was not asked."""
     for one in differences:
-        parts = [*_changed(one), *_made_there(one), *_not_made_there(one)]
+        parts = [*_changed(one), *_made_there(one), *_not_made_there(one), *_undecided(one)]
         what = "; ".join(parts) if parts else "every verdict about votes would be the same"
         yield f"With {one.rules.title}: {what}."
     if differences and cluster.groups:
@@ -146,6 +159,12 @@ def _not_made_there(one: Differences) -> Iterator[str]:
     named = [_title(finding) for finding in one.only_here]
     if named:
         yield f"{enumerated(named)} would not be checked"
+
+
+def _undecided(one: Differences) -> Iterator[str]:
+    named = [_title(finding) for finding in one.not_compared]
+    if named:
+        yield f"{enumerated(named)} would not be decided either"
 
 
 def _title(finding: Finding) -> str:

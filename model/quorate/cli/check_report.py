@@ -184,7 +184,7 @@ def by_name(cluster: Cluster) -> Iterator[str]:
 def detection(found: Sequence[Finding]) -> Iterator[str]:
     """When a lost node notices that it is lost: at once, or late in some of the claims."""
     late = dict.fromkeys(f.question.claim.name for f in found if notices_late(f.question.claim))
-    others = [f for f in found if not notices_late(f.question.claim)]
+    others = [f for f in found if not notices_late(f.question.claim) and f.question.assumptions]
     if not others:
         return
     but = f" (except {enumerated(list(late))})" if late else ""
@@ -197,16 +197,15 @@ def detection(found: Sequence[Finding]) -> Iterator[str]:
 def besides(found: Sequence[Finding]) -> Iterator[str]:
     """What proved claims assume, and which of their steps are refused. Refuted claims mention their
     assumptions in the explanation of the run."""
-    leaning: dict[str, list[str]] = {}
+    leaning: dict[str, list[Finding]] = {}
     for finding in found:
         claim = finding.question.claim
         given = claim.assuming if finding.is_met else claim.given
         if given and isinstance(finding.answer, ProofFound):
-            leaning.setdefault(given, []).append(claim.name)
-    for assumed, names in leaning.items():
-        listed = list(dict.fromkeys(names))
-        verb = "assumes" if len(listed) == 1 else "assume"
-        yield f"In addition, {enumerated(listed)} {verb} that {assumed}."
+            leaning.setdefault(given, []).append(finding)
+    for assumed, those in leaning.items():
+        verb = "assumes" if len({f.question.claim.name for f in those}) == 1 else "assume"
+        yield f"In addition, {titles(those)} {verb} that {assumed}."
     for finding in found:
         if finding.refused:
             title = finding.question.title

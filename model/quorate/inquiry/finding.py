@@ -215,7 +215,8 @@ class Finding:
             case Refuted():
                 return wanted in {Expectation.REFUTED, Expectation.OPEN}
             case NeverHappens():
-                return True if wanted in {Expectation.NEVER_HAPPENS, Expectation.OPEN} else None
+                claimed = self.question.claim.expectation
+                return True if claimed in {Expectation.NEVER_HAPPENS, Expectation.OPEN} else None
             case HoldsTo() | Unknown():
                 return None
             case _:

@@ -25,7 +25,8 @@ def exit_code(findings: Sequence[Finding]) -> int:
 
 def _says_nothing(finding: Finding) -> bool:
     """The claim is about something that never happens, and that was not expected."""
-    return finding.as_expected is None and isinstance(finding.answer, NeverHappens)
+    is_claim = finding.question.asked is Asked.CLAIM
+    return is_claim and finding.as_expected is None and isinstance(finding.answer, NeverHappens)
 
 
 FEW = 2
@@ -113,8 +114,7 @@ def summary(findings: Sequence[Finding]) -> str:
     wrong = [finding for finding in findings if finding.as_expected is False]
     met += f", {len(wrong)} not: {_named(wrong)}" if wrong else ""
     undecided = sum(map(is_undecided, findings))
-    # A claim and its premise are one row of the table.
-    silent = len({id(finding.question.claim) for finding in findings if _says_nothing(finding)})
+    silent = sum(map(_says_nothing, findings))
     rest = [f"{undecided} not decided"] if undecided else []
     rest += [f"{silent} NEVER HAPPENS"] if silent else []
     # After names, a comma would look like part of their list.

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from quorate.drawing.grammar import number_of
 from quorate.drawing.names import enumerated, escaped
 from quorate.inquiry.claim import Claim
-from quorate.inquiry.finding import Finding
+from quorate.inquiry.finding import Finding, NeverHappens
 from quorate.telling.attempts import Failed, attempted
 from quorate.telling.verdicts import verdict_text, why
 from quorate.telling.wrapping import flowing
@@ -82,10 +82,10 @@ def _text(finding: Finding) -> str:
 
 
 def reason_lines(findings: Sequence[Finding]) -> Iterator[str]:
-    """Why questions were not decided. Questions with the same reason share a line."""
+    """Why questions were not decided, or never arise. Those with the same reason share a line."""
     alike: dict[tuple[str, str], list[str]] = {}
     for finding in findings:
-        if finding.as_expected is None:
+        if finding.as_expected is None or isinstance(finding.answer, NeverHappens):
             question = finding.question
             same = escaped(question.claim.subject.name), escaped(why(finding) or "")
             alike.setdefault(same, []).append(escaped(question.title))
