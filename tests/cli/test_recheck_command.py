@@ -6,10 +6,13 @@ import os
 import shutil
 import sys
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from running import CLUSTERS, quorate, refused
+
+from quorate.evidence.manifest import manifest_of
 
 sys.path.append(str(Path(__file__).parents[1] / "evidence"))
 from forging import list_contents, redigest
@@ -199,3 +202,35 @@ def test_only_what_is_not_confirmed_is_printed_quietly(certificates, copied):
 def test_no_time_is_no_confirmation(certificates):
     run = quorate("recheck", certificates, "--seconds", "0.1")
     assert run.returncode in (0, 3)
+
+
+@pytest.mark.parametrize(
+    ("faults", "said"),
+    [(1, "what it proves is 'survives-crash(1)'"), (2, "its system is not that of the cluster")],
+)
+def test_a_new_title_is_noticed_without_the_cluster_file_whatever_the_digests(copied, faults, said):
+    (path,) = copied.rglob("survives-crash-1.json")
+    manifest = manifest_of(path.read_text(encoding="utf-8"))
+    circumstances = manifest.statement.circumstances
+    circumstances["assumptions"]["faults"]["crash"] = faults
+    forged = replace(manifest.statement, claim="survives-crash(2)", circumstances=circumstances)
+    path.write_bytes(replace(manifest, statement=forged).text().encode())
+    redigest(copied)
+    run = quorate("recheck", copied)
+    assert (run.returncode, said in run.stdout) == (1, True)
+
+
+def test_a_name_that_no_file_can_have_costs_no_other_certificate(copied):
+    replaced(copied / "contents.json", "survives-crash-1.json", "x" * 300 + ".json")
+    run = quorate("recheck", copied, "--json")
+    assert (run.returncode, results(run)["survives-witness(1)", "z3"]) == (1, True)
+
+
+def test_an_export_of_any_name_is_read_with_its_supplement(tmp_path):
+    exports = Path(__file__).parents[1] / "testdata" / "windows"
+    export = shutil.copy(exports / "exchange-dag.json", tmp_path / "export.out")
+    more = tmp_path / "more.toml"
+    more.write_text("failover.fencing = true", encoding="utf-8")
+    quorate("check", export, "--with", more, "--claim", "no-split-brain", "-o", tmp_path)
+    against = ("recheck", tmp_path / "certificates", "--against", export)
+    assert [quorate(*against, *beside).returncode for beside in ((), ("--with", more))] == [1, 0]

@@ -13,7 +13,7 @@ from quorate.evidence.texts import file_sha256, json_text
 from quorate.inquiry.certify import Certifier
 from quorate.system import Lemma, Property, Proved, System
 
-SUBJECT = Statement("Städte", "a claim", "never is it so", ("nothing fails",), {"of": "a toy"})
+SUBJECT = Statement("Städte", "a claim", "never is it so", ("nothing fails",), {"own": "a toy"})
 
 
 def certify(

@@ -33,9 +33,9 @@ class Claims:
     _built: dict[Circumstances, tuple[Model, Bound]] = field(default_factory=dict)
 
     @classmethod
-    def of(cls, files: Iterable[Path]) -> "Claims":
-        """Raises `InputError` for a file without claims."""
-        return cls(tuple(claim for file in files for claim in _claims_in(file)))
+    def of(cls, files: Iterable[Path], beside: Path | None = None) -> "Claims":
+        """`beside` is the supplement of exports. Raises `InputError` for a file without claims."""
+        return cls(tuple(claim for file in files for claim in _claims_in(file, beside)))
 
     def objections(self, manifest: Manifest) -> Iterator[str]:
         """Reasons why the certificate belongs to none of the claims."""
@@ -122,9 +122,9 @@ def _difference(then: object, now: object, key: str = "") -> str:
     return f"{key.lstrip('.')} was {was} and is {is_}"
 
 
-def _claims_in(file: Path) -> Iterable[Claim]:
+def _claims_in(file: Path, beside: Path | None) -> Iterable[Claim]:
     if not _holds_claims(file):
-        read = read_cluster(file)
+        read = read_cluster(file, beside)
         lacking = Lacking(read.cluster, read.requirements, read.unmodelled)
         claims = (
             *claims_about(read.cluster, read.requirements),
@@ -139,7 +139,7 @@ def _holds_claims(file: Path) -> bool:
     """Whether this is a claim file or a folder of them, and not a cluster file."""
     if file.is_dir():
         return any(file.rglob("*.py")) or not any(file.iterdir())
-    return file.suffix.lower() not in {".toml", ".json", ".txt", ".log"}
+    return file.suffix.lower() == ".py"
 
 
 def _circumstances(claim: Claim) -> str:

@@ -4,9 +4,12 @@ cores."""
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, replace
 from functools import lru_cache
+from os.path import isfile
 from pathlib import Path
 from typing import Any
 
+from quorate.artifacts.against import Claims
+from quorate.artifacts.relabelled import contradictions
 from quorate.drawing.grammar import number_of
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.contents import Wrong, audit
@@ -24,9 +27,17 @@ UNKNOWN = "unknown"
 _CHANGED = "one of its files was changed after the proof"
 
 UNBOUND = (
-    "Each is confirmed for the formulas that it contains. To confirm that these are what its title "
-    "says about your cluster, add --against FILE."
+    "Each is confirmed for the system and the claim that it contains. To confirm that these are "
+    "about your cluster, add --against FILE."
 )
+
+
+@dataclass(frozen=True)
+class Against:
+    """The `files` whose claims the certificates must belong to, and the supplement of an export."""
+
+    files: tuple[Path, ...] = ()
+    beside: Path | None = None
 
 
 @dataclass(frozen=True)
@@ -66,7 +77,7 @@ class Result:
         return {**asdict(self), "folder": str(self.folder)}
 
 
-def rechecked(directory: Path, against: Sequence[Path], limits: Limits) -> list[Result]:
+def rechecked(directory: Path, against: Against, limits: Limits) -> list[Result]:
     """The results, in the order of the certificates. Raises `InputError` if the folder has none, or
     if the claims in `against` cannot be read."""
     if not directory.is_dir():
@@ -74,9 +85,8 @@ def rechecked(directory: Path, against: Sequence[Path], limits: Limits) -> list[
     found = audit(directory)
     if not found.listed and not found.wrong:
         raise InputError("this folder contains no certificate of quorate", str(directory))
-    files = tuple(against)
-    _claims(files)
-    checked = _checked(found.manifests, files, limits)
+    _claims(against)
+    checked = _checked(found.manifests, against, limits)
     changed = {wrong.path for wrong in found.wrong}
     checked = [
         replace(one, objections=one.objections or (_CHANGED,)) if one.files & changed else one
@@ -117,7 +127,7 @@ class _Group:
 
     folder: Path
     names: tuple[str, ...]
-    against: tuple[Path, ...]
+    against: Against
 
 
 @dataclass(frozen=True)
@@ -144,9 +154,7 @@ def _unused(listed: Sequence[Path], checked: Sequence[_Checked]) -> Iterator[Wro
             yield Wrong(path, "the certificate that this file belongs to is missing")
 
 
-def _checked(
-    manifests: Sequence[Path], against: tuple[Path, ...], limits: Limits
-) -> list[_Checked]:
+def _checked(manifests: Sequence[Path], against: Against, limits: Limits) -> list[_Checked]:
     folders: dict[Path, list[str]] = {}
     for path in manifests:
         folders.setdefault(path.parent, []).append(path.name)
@@ -168,7 +176,7 @@ def _made_again(group: _Group) -> list[_Checked]:
     return [_one(folder, name, group.against) for name in group.names]
 
 
-def _one(folder: Folder, name: str, against: tuple[Path, ...]) -> _Checked:
+def _one(folder: Folder, name: str, against: Against) -> _Checked:
     try:
         manifest = folder.manifest(name)
     except EvidenceError as error:
@@ -181,19 +189,16 @@ def _one(folder: Folder, name: str, against: tuple[Path, ...]) -> _Checked:
     return _Checked(folder.path, said.name, said.claim, manifest.owed, wrong, said.also, files)
 
 
-def _strange(manifest: Manifest, against: tuple[Path, ...]) -> Iterator[str]:
-    """Why the certificate belongs to none of the claims in these files. Nothing if no files are
-    given."""
-    if against:
-        yield from _claims(against).objections(manifest)
+def _strange(manifest: Manifest, against: Against) -> Iterator[str]:
+    """Why the certificate belongs to none of the claims in these files. If none are given, why it
+    is not about what it says itself."""
+    return _claims(against).objections(manifest) if against.files else contradictions(manifest)
 
 
 @lru_cache(maxsize=1)
-def _claims(against: tuple[Path, ...]) -> Any:
+def _claims(against: Against) -> Claims:
     """The claims of the files, read once in each process."""
-    from quorate.artifacts.against import Claims  # noqa: PLC0415 - only then models are made
-
-    return Claims.of(against)
+    return Claims.of(against.files, against.beside)
 
 
 @dataclass(frozen=True)
@@ -230,7 +235,7 @@ def _answers(checked: Sequence[_Checked], limits: Limits) -> _Answers:
 
 
 def _holds(path: Path, digest: str) -> bool:
-    return path.is_file() and file_sha256(path) == digest
+    return isfile(path) and file_sha256(path) == digest
 
 
 def _asked(question: _Question) -> str:

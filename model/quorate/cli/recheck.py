@@ -18,6 +18,7 @@ from quorate.cli import options
     metavar="FILE",
     help="Accept only claims that FILE makes: a cluster file, claim file or folder; repeatable.",
 )
+@options.supplement
 @options.seconds
 @options.processes
 @options.as_json
@@ -25,6 +26,7 @@ from quorate.cli import options
 def recheck(  # noqa: PLR0917 - click passes each option by its name
     directory: Path,
     files: tuple[Path, ...],
+    beside: Path | None,
     seconds: float,
     jobs: int | None,
     as_json: bool,
@@ -36,11 +38,13 @@ def recheck(  # noqa: PLR0917 - click passes each option by its name
     obligation is then decided from its file in a fresh z3, and in cvc5 if that is installed. No
     engine of quorate takes part.
     """
-    from quorate.artifacts.rechecking import UNBOUND, code, rechecked, summary  # noqa: PLC0415
+    if beside is not None and len(files) != 1:
+        raise click.UsageError("--with belongs to a single export; name that with --against")
+    from quorate.artifacts.rechecking import UNBOUND, Against, code, rechecked, summary  # noqa: PLC0415
     from quorate.inquiry.run import Limits  # noqa: PLC0415
 
     limits = Limits(seconds, jobs) if jobs else Limits(seconds)
-    found = rechecked(directory, files, limits)
+    found = rechecked(directory, Against(files, beside), limits)
     if as_json:
         data = [result.data() for result in found]
         click.echo(json.dumps(data, indent=2, ensure_ascii=False))

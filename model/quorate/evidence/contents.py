@@ -6,6 +6,7 @@ removed. The list is a file at the top of the folder.
 
 from collections.abc import Iterable, Mapping
 from dataclasses import field
+from os.path import isfile  # unlike that of Path, it does not raise for a name that is too long
 from pathlib import Path, PurePosixPath
 
 from quorate.errors import EvidenceError
@@ -122,12 +123,12 @@ def _audited(root: Path, folder: Path) -> Audit:
         for path in sorted(folder.rglob("*"))
         if path.is_file() and path not in listed and not _is_nobodys(path, root)
     )
-    there = tuple(path for path in listed if is_manifest(path.name) and path.is_file())
+    there = tuple(path for path in listed if is_manifest(path.name) and isfile(path))
     return Audit(there, tuple(wrong), tuple(listed))
 
 
 def _what_is_wrong(path: Path, digest: str) -> str | None:
-    if not path.is_file():
+    if not isfile(path):
         return "this file is missing"
     return "this file was changed" if file_sha256(path) != digest else None
 

@@ -1,0 +1,59 @@
+"""Checks whether a certificate is about what it says itself, if no file says more.
+
+A manifest contains its cluster and assumptions, so its system can be made again. Whether that
+cluster is the user's, and what a claim of the user's own says, only their files can tell.
+"""
+
+from collections.abc import Iterator, Mapping
+from functools import lru_cache
+
+from quorate.errors import InputError
+from quorate.evidence.binding import UNREADABLE, Bound
+from quorate.evidence.manifest import Manifest
+from quorate.evidence.texts import json_object, json_text, sha256
+from quorate.inquiry.finding import Question, questions_about
+from quorate.system.writing import property_data
+from quorate.telling.archive import Families
+from quorate.windows.claim_names import OF_GROUPS, is_of_membership
+
+
+def contradictions(manifest: Manifest) -> Iterator[str]:
+    """Its system is not that of its circumstances, or its title not that of its property."""
+    said = manifest.statement
+    if "own" in said.circumstances:
+        return
+    try:
+        system, questions = _made_again(json_text(said.circumstances))
+    except (InputError, *UNREADABLE) as error:
+        yield f"its cluster or its assumptions cannot be read: {error}"
+        return
+    if system != manifest.system_sha256:
+        yield "its system is not that of the cluster and the assumptions that it names"
+    elif said.claim in questions:
+        if not _is_asked_by(questions[said.claim], manifest):
+            yield f"what it proves is not {said.claim!r}"
+    elif _is_of_the_catalogue(said.claim):
+        proved = (title for title, one in questions.items() if _is_asked_by(one, manifest))
+        if title := next(proved, ""):
+            yield f"what it proves is {title!r}, not {said.claim!r}"
+
+
+@lru_cache(maxsize=1)
+def _made_again(written: str) -> tuple[str, Mapping[str, Question]]:
+    """The digest of the system, and what the catalogue asks about it by title. Certificates about
+    one system come one after another."""
+    families = Families()
+    circumstances, _ = families.read(json_object(written))
+    claims = families.claims(circumstances)
+    questions = {q.title: q for claim in claims for q in questions_about(claim, thorough=False)}
+    return sha256(Bound(circumstances.model().system).text), questions
+
+
+def _is_asked_by(question: Question, manifest: Manifest) -> bool:
+    return bool(property_data(question.asks(question.model())) == manifest.claim)
+
+
+def _is_of_the_catalogue(title: str) -> bool:
+    """Users may give a claim of the catalogue another name, but not that of another one."""
+    name = title.partition(" of ")[0].partition("(")[0].removesuffix(", premise")
+    return is_of_membership(name) or name in OF_GROUPS
