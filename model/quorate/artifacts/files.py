@@ -3,6 +3,7 @@
 import contextlib
 import os
 import tempfile
+from collections.abc import Iterable
 from pathlib import Path
 
 from quorate.errors import InputError
@@ -24,6 +25,22 @@ def refuse_unwritable(folder: Path) -> None:
         raise _refused(error, folder) from error
 
 
+def refuse_unwritable_file(path: Path, inputs: Iterable[Path | None]) -> None:
+    """The same for a file, which must not be one of the `inputs` either."""
+    if path.is_dir():
+        raise InputError("this is a folder; name a file to write", str(path))
+    if _is_stream(path):
+        return
+    if path.exists() and any(one and one.exists() and one.samefile(path) for one in inputs):
+        raise InputError("this file is read, and would be replaced; write elsewhere", str(path))
+    refuse_unwritable(path.parent)
+
+
+def _is_stream(path: Path) -> bool:
+    """A device or a pipe, such as /dev/stdout."""
+    return path.exists() and not (path.is_file() or path.is_dir())
+
+
 def remove(path: Path) -> None:
     """Removes the file if it exists. Raises `InputError` if that is not permitted."""
     try:
@@ -37,8 +54,12 @@ def remove(path: Path) -> None:
 
 def write(path: Path, text: str) -> None:
     """Replaces the file in one step, and creates its folders. A file with the same text is left
-    alone. Raises `InputError` if the file cannot be written."""
+    alone, and so is a link to the file. Raises `InputError` if the file cannot be written."""
     try:
+        if _is_stream(path):
+            path.write_text(text, encoding="utf-8", newline="\n")
+            return
+        path = Path(os.path.realpath(path)) if path.is_symlink() else path
         path.parent.mkdir(parents=True, exist_ok=True)
         if path.is_file() and path.read_text(encoding="utf-8", errors="replace") == text:
             return

@@ -6,7 +6,8 @@ from functools import partial
 from pathlib import Path
 
 from quorate.artifacts.files import write
-from quorate.artifacts.pictures import Pictures, remove_picture
+from quorate.artifacts.pictures import Pictures
+from quorate.artifacts.seals import refuse_foreign, remove_sealed, write_sealed
 from quorate.artifacts.story import best, story
 from quorate.artifacts.writer import Written
 from quorate.drawing.grammar import number_of
@@ -48,8 +49,9 @@ def write_gallery(
     """Writes the best pictures, or `every` one, with the page that shows them and a file with their
     runs. Adds them to `written`. Removes pictures that the previous page showed and this one does
     not. Raises `InputError` if a file cannot be written."""
+    refuse_others_page(gallery.path)
     page = gallery.path / PAGE
-    before = _LINK.findall(_text(page)) if page.is_file() else []
+    before = _LINK.findall(page.read_text(encoding="utf-8")) if page.is_file() else []
     unfolded = Folded(findings).unfolded
     refuted = [finding for finding in unfolded if finding.counterexample is not None]
     chosen = list(explained(refuted if every else best(refuted)))
@@ -59,16 +61,17 @@ def write_gallery(
         written.add(picture)
     kept = {path.stem for path in written.drawn}
     drawn = [one for one in chosen if pictures.name(one) in kept]
-    write(page, page_of(drawn, pictures))
+    write_sealed(page, page_of(drawn, pictures))
     write(gallery.path / RUNS, runs(drawn, pictures))
     for name in set(before) - kept:
         for suffix in (".svg", ".dot"):
-            remove_picture(gallery.path / f"{name}{suffix}")
+            remove_sealed(gallery.path / f"{name}{suffix}")
 
 
-def _text(page: Path) -> str:
-    """The text of the page, even if another program wrote it and it is not valid UTF-8."""
-    return page.read_text(encoding="utf-8", errors="replace")
+def refuse_others_page(folder: Path) -> None:
+    """Raises `InputError` if a gallery in the folder would replace a file of the user."""
+    for name in (PAGE, RUNS):
+        refuse_foreign(folder / name, by=folder / PAGE)
 
 
 def page_of(drawn: Sequence[Finding], pictures: Pictures) -> str:

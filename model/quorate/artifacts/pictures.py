@@ -4,10 +4,9 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
 
-from quorate.artifacts.files import remove, write
 from quorate.artifacts.renderer import Render
+from quorate.artifacts.seals import remove_sealed, write_sealed
 from quorate.cluster import CycleError
-from quorate.drawing.signature import is_own
 from quorate.explaining.because import account_of
 from quorate.inquiry.finding import Asked, Finding
 from quorate.inquiry.naming import slug
@@ -40,7 +39,7 @@ class Pictures:
         """Writes a `.dot` and a `.svg` file for each counterexample, and yields the path of the
         latter, or why it is missing. If many findings differ only in names, only one is drawn. If a
         claim has no picture now, an old one is removed, because it would contradict the answer.
-        Raises `InputError` if a file cannot be written."""
+        Raises `InputError` if a file cannot be written, or one of the user is in the way."""
         drawn = {id(finding) for finding in Folded(findings).unfolded}
         for finding in findings:
             if finding.counterexample is not None and id(finding) in drawn:
@@ -74,14 +73,14 @@ class Pictures:
         path = self.folder / f"{name}.svg"
         source = attempted(picture)
         if isinstance(source, Failed):
-            remove_picture(path)
+            remove_sealed(path)
             return Failed(f"{path.name} is not drawn: {source.why}")
-        write(path.with_suffix(".dot"), source)
+        write_sealed(path.with_suffix(".dot"), source)
         drawn = attempted(lambda: self.render(source))
         if isinstance(drawn, Failed):
-            remove_picture(path)
+            remove_sealed(path)
             return Failed(f"{path.name} is not drawn: {drawn.why}")
-        write(path, drawn)
+        write_sealed(path, drawn)
         return path
 
     def _forget(self, finding: Finding) -> None:
@@ -91,20 +90,7 @@ class Pictures:
         names.append(f"acyclic--{slug(claim.about)}" if claim.name == "acyclic" else name)
         for one in names:
             for suffix in (".dot", ".svg"):
-                remove_picture(self.folder / f"{one}{suffix}")
-
-
-def remove_picture(path: Path) -> None:
-    """Removes a picture or its source, unless somebody else made the file."""
-    if path.is_file() and not _is_foreign(path):
-        remove(path)
-
-
-def _is_foreign(path: Path) -> bool:
-    try:
-        return path.is_file() and not is_own(path.read_bytes())
-    except OSError:
-        return True
+                remove_sealed(self.folder / f"{one}{suffix}")
 
 
 def _picture(finding: Finding) -> str:

@@ -47,6 +47,7 @@ class ArtifactWriter:
         """Raises `InputError` if the folder cannot be written."""
         if self.folder is not None:
             refuse_unwritable(self.folder)
+            refuse_unwritable(self.folder / CERTIFICATES)
 
     def write(self, found: Sequence[Finding], called: Called, *, everything: bool) -> Written:
         """Writes the files of these findings. `everything` says that all claims about each subject

@@ -7,6 +7,7 @@ from time import monotonic
 
 from quorate import __version__
 from quorate.artifacts.files import refuse_unwritable, write
+from quorate.artifacts.seals import refuse_foreign, write_sealed
 from quorate.asking.choosing import Choice
 from quorate.asking.fleet_questions import DerivedFinding, FleetQuestions
 from quorate.cli import audit_report
@@ -33,6 +34,9 @@ def audit_folder(folder: Path, output: Path, limits: Limits, form: Output) -> in
     """The exit code, after everything was printed and written to `output`. Raises `InputError` if
     there is no cluster below `folder`, or if a file cannot be written."""
     refuse_unwritable(output)
+    data, page = output / "audit.json", output / "index.html"
+    for path in (data, page):
+        refuse_foreign(path, by=page)
     fleet = find_fleet(folder, without=output)
     if not fleet.files:
         raise InputError(
@@ -47,10 +51,10 @@ def audit_folder(folder: Path, output: Path, limits: Limits, form: Output) -> in
     printer = Printer(leaves_files=True)
     for line in [said] if form is Output.JSON else audit_report.lines(audit, form):
         printer.line(line)
-    write(output / "audit.json", said + "\n")
-    write(output / "index.html", fleet_page(audit))
+    write_sealed(page, fleet_page(audit))
+    write(data, said + "\n")
     if form is Output.TEXT:
-        printer.line(f"Page: {shown(output / 'index.html')}")
+        printer.line(f"Page: {shown(page)}")
     printer.end()
     return audit_report.exit_code(ranked)
 

@@ -43,7 +43,7 @@ def check_files(  # noqa: PLR0917 - what, how far, where to
     Raises `InputError` if the input cannot be used, and, after everything was printed, if a file
     could not be written."""
     writer.ready()
-    formats.ready()
+    formats.ready([*files, beside])
     with formats.telling_mistakes():
         read = _read(files, writer, beside)
     choices = [Choice(one.cluster, one.requirements, tuple(names), one.unmodelled) for one in read]

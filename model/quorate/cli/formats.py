@@ -1,12 +1,12 @@
 """The files that `check` and `verify` write for other programs, and the annotations for GitHub."""
 
 import os
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from quorate.artifacts.files import refuse_unwritable, write
+from quorate.artifacts.files import refuse_unwritable_file, write
 from quorate.cli.streams import announce
 from quorate.errors import InputError
 from quorate.values import dataclass
@@ -34,12 +34,11 @@ class Formats:
     def wanted(self) -> bool:
         return self.annotated or any((self.junit, self.sarif, self.markdown))
 
-    def ready(self) -> None:
-        """Raises `InputError` if a file cannot be written, before any work is done for it."""
+    def ready(self, inputs: Sequence[Path | None]) -> None:
+        """Raises `InputError` if a file cannot be written or is one of the `inputs`, before any
+        work is done for it."""
         for path in filter(None, (self.junit, self.sarif, self.markdown)):
-            if path.is_dir():
-                raise InputError("this is a folder; name a file to write", str(path))
-            refuse_unwritable(path.parent)
+            refuse_unwritable_file(path, inputs)
 
     @contextmanager
     def telling_mistakes(self) -> Iterator[None]:

@@ -7,7 +7,8 @@ from itertools import chain
 from pathlib import Path
 from typing import Any
 
-from quorate.artifacts.files import write
+from quorate.artifacts.files import refuse_unwritable_file, write
+from quorate.artifacts.seals import refuse_foreign, write_sealed
 from quorate.artifacts.writer import ArtifactWriter, Written, as_far_as_possible
 from quorate.asking.choosing import Choice
 from quorate.asking.comparing import Comparison, Differences
@@ -53,6 +54,8 @@ def review_files(
     writer.ready()
     read = read_all(files, beside)
     called = labels(imported.cluster for imported in read)
+    for name in called.values():
+        _refuse_to_replace(folder / f"{name}.html", [*files, beside])
     everything, refusals = list[Finding](), list[InputError]()
     printer = Printer(leaves_files=True)
     for file, imported in zip(files, read, strict=True):
@@ -104,6 +107,13 @@ def review_files(
     return check_report.exit_code(everything)
 
 
+def _refuse_to_replace(page: Path, inputs: Sequence[Path | None]) -> None:
+    """An export is often called what its cluster is, and so are the answers as data."""
+    for path in (page, *map(page.with_suffix, (".json", ".junit.xml", ".sarif"))):
+        refuse_unwritable_file(path, inputs)
+        refuse_foreign(path, by=page)
+
+
 def _write_page(reviewed: Reviewed, path: Path, printer: Printer, _: Written) -> None:
     """Writes the page and prints its answers. Without a page, prints what `check` prints."""
     review = attempted(reviewed.review)
@@ -117,7 +127,7 @@ def _write_page(reviewed: Reviewed, path: Path, printer: Printer, _: Written) ->
         complain(f"missing on the page: {missing}")
     for line in _summary(review):
         printer.line(line)
-    write(path, page(review))
+    write_sealed(path, page(review))
     printer.line(f"Page: {shown(path)}")
 
 

@@ -52,7 +52,7 @@ def verify(  # noqa: PLR0917 - click passes each option by its name
     """
     from quorate.artifacts import gallery  # noqa: PLC0415
     from quorate.artifacts.certificates import write_certificates  # noqa: PLC0415
-    from quorate.artifacts.files import refuse_unwritable, write  # noqa: PLC0415
+    from quorate.artifacts.files import write  # noqa: PLC0415
     from quorate.artifacts.writer import Written, as_far_as_possible  # noqa: PLC0415
     from quorate.cli.formats import Formats  # noqa: PLC0415
     from quorate.cli.output import Output  # noqa: PLC0415
@@ -65,11 +65,9 @@ def verify(  # noqa: PLR0917 - click passes each option by its name
     from quorate.telling import report  # noqa: PLC0415
     from quorate.telling.labels import labels  # noqa: PLC0415
 
-    for folder in (output, certificates, rows.parent if rows is not None else None):
-        if folder is not None:
-            refuse_unwritable(folder)
+    _refuse_unusable(path, output, certificates, rows)
     formats = Formats.here(junit, sarif, markdown)
-    formats.ready()
+    formats.ready([path])
     with formats.telling_mistakes():
         questions = questions_of(load_claims(path))
     called = labels(question.claim.subject for question in questions).__getitem__
@@ -112,3 +110,18 @@ def verify(  # noqa: PLR0917 - click passes each option by its name
         refusals += formats.leave(report_of(claimed_subjects(found, path)))
     printer.end(refusals)
     raise SystemExit(report.exit_code(found))
+
+
+def _refuse_unusable(
+    claims: Path, gallery: Path | None, certificates: Path | None, rows: Path | None
+) -> None:
+    """Raises `InputError` for a place that cannot be written, before any work is done for it."""
+    from quorate.artifacts import files  # noqa: PLC0415
+    from quorate.artifacts.gallery import refuse_others_page  # noqa: PLC0415
+
+    for folder in filter(None, (gallery, certificates)):
+        files.refuse_unwritable(folder)
+    if gallery is not None:
+        refuse_others_page(gallery)
+    if rows is not None:
+        files.refuse_unwritable_file(rows, [claims])

@@ -5,7 +5,6 @@ import re
 import shutil
 import subprocess
 
-from quorate.drawing.signature import SVG_ROOT
 from quorate.errors import QuorateError
 
 SECONDS = 60.0
@@ -92,7 +91,7 @@ def _plain(picture: str, description: str) -> str:
     title = _TITLE.search(picture)
     named = title[0].strip() + "\n" if title is not None else ""
     said = f"<desc>{html.escape(description, quote=False)}</desc>\n" if description else ""
-    picture = _ROOT.sub(SVG_ROOT, _TITLE.sub("", picture), count=1)
+    picture = _ROOT.sub('<svg role="img" lang="en" xml:lang="en"', _TITLE.sub("", picture), count=1)
     if not named + said:
         return picture
     return _ROOT_END.sub(rf"\1\n{_literal(named + said)}", picture, count=1)
