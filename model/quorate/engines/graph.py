@@ -71,7 +71,7 @@ class Graph:
 
     def choices_of(self, action: Action) -> int:
         """How many are tried at most for a step of the action, if only likely sets are."""
-        return prod(len([*v.sort.values()]) for v in action.inputs if not _is_large(v))
+        return prod(_size(variable) for variable in action.inputs if not _is_large(variable))
 
     def initial(self, most: int | None = None) -> Iterator[State]:
         """The initial states: all of them, or only those that are found with at most `most` values,
@@ -199,6 +199,12 @@ class _Choices:
                 yield {name: known[name] for name in names}
             else:
                 trying.append(values(self.variables[made]))
+
+
+def _size(variable: Variable) -> int:
+    """How many values it has."""
+    sort = variable.sort
+    return 1 << len(sort.names) if isinstance(sort, Bits) else sum(1 for _ in sort.values())
 
 
 def is_of_few(variable: Variable) -> bool:

@@ -9,7 +9,6 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from dataclasses import field
 from functools import cached_property
-from itertools import islice
 from typing import NamedTuple
 
 from quorate.engines.contract import Remaining
@@ -49,12 +48,11 @@ def search(system: System, claim: LeadsTo, remaining_seconds: Remaining) -> Refu
 
 class _Run(NamedTuple):
     """A run so far. It `is_waiting` if the trigger has held since the last disturbance, and the
-    goal has not since then. `taken` are the actions since that disturbance."""
+    goal has not since then."""
 
     initial: State
     steps: tuple[Step, ...] = ()
     is_waiting: bool = False
-    taken: frozenset[str] = frozenset()
 
     @property
     def state(self) -> State:
@@ -83,7 +81,8 @@ class _Settling:
         """Faults come first, since a run without the operator is easier to believe."""
         others = [action for action in self.system.actions if action.name not in self.claim.calm]
         for action in sorted(others, key=lambda action: action.kind is not ActionKind.FAULT):
-            yield from (_Run(run.initial, (*run.steps, step)) for step in self._steps(action, run))
+            for step in self._steps(action, run.state):
+                yield _Run(run.initial, (*run.steps, step))
 
     def rests(self, runs: Iterator[_Run]) -> Iterator[_Run]:
         """The runs, continued until no fair step is possible, as far as their states are new."""
@@ -104,20 +103,29 @@ class _Settling:
                 stack.append(iter(following))
 
     def _continued(self, run: _Run) -> list[_Run]:
-        """By the first fair action that is possible. Its first step since the disturbance is tried
-        with every choice, such as each node that may take over. Later ones only change the
-        order."""
-        for action in (self.system.action[name] for name in self.claim.fair):
-            steps = [*islice(self._steps(action, run), 1 if action.name in run.taken else None)]
-            if steps:
-                taken = run.taken | {action.name}
-                return [run._replace(steps=(*run.steps, step), taken=taken) for step in steps]
+        """By the first fair action that is possible. If it is possible again after its first
+        choice, the others only change the order. Otherwise each is tried, such as each node that
+        may take over."""
+        for action in self._in_turn(run):
+            steps = self._steps(action, run.state)
+            first = next(steps, None)
+            if first is not None:
+                others = () if any(self._steps(action, first.state)) else steps
+                return [run._replace(steps=(*run.steps, step)) for step in (first, *others)]
         return []
 
-    def _steps(self, action: Action, run: _Run) -> Iterator[Step]:
+    def _in_turn(self, run: _Run) -> Iterator[Action]:
+        """The fair actions, beginning after the last one that was taken. So what was begun is
+        finished next, which is easier to follow."""
+        fair = self.claim.fair
+        last = run.steps[-1].action if run.steps else None
+        after = fair.index(last) + 1 if last in fair else 0
+        return (self.system.action[name] for name in (*fair[after:], *fair[:after]))
+
+    def _steps(self, action: Action, state: State) -> Iterator[Step]:
         if self._graph.choices_of(action) > MOST_TRIED:
             return iter(())
-        found = self._graph.steps_by(action, run.state, likely=True)
+        found = self._graph.steps_by(action, state, likely=True)
         return (Step(action.name, inputs, after) for inputs, after in found)
 
     @cached_property

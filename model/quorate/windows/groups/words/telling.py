@@ -10,7 +10,7 @@ from quorate.windows.groups.reasons.account import Account
 from quorate.windows.groups.reasons.caveats import caveats
 from quorate.windows.groups.reasons.entries import Entry, entries
 from quorate.windows.groups.reasons.facts import Fact, Kind
-from quorate.windows.groups.reasons.hindrances import hindrances
+from quorate.windows.groups.reasons.hindrances import Keeps, hindrances
 from quorate.windows.groups.reasons.resting import chosen, resting
 from quorate.windows.groups.reasons.seen import Seen
 from quorate.windows.groups.reasons.transition import Transition
@@ -128,8 +128,9 @@ class Telling:
         said = [self.names.sentence(self._said(fact)) for fact in self.rests_on]
         if self.wrong is None:
             said += self._end()
-        kept = [hindrance_in_words(self.names, found) for found in hindrances(self.account)]
-        return [*said, *kept]
+        is_said = any(fact.kind is Kind.SUBNET for fact in self.rests_on)
+        kept = (h for h in hindrances(self.account) if not (is_said and h.keeps is Keeps.NO_SUBNET))
+        return [*said, *(hindrance_in_words(self.names, found) for found in kept)]
 
     def _end(self) -> Iterator[str]:
         end = self.account.end
