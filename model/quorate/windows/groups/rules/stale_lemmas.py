@@ -21,6 +21,8 @@ def stale_lemmas(placed: PlacedGroup, run: StaleRun) -> Iterator[Lemma]:
     active = [subset(nodes, owners) for nodes in group.stale_activity]
     only_stale = And(subset(owners, state.stale), *active)
     yield named("only who was cut off goes on", only_stale)
+    if run.driven is not None:
+        yield named("only owners are driven", subset(run.driven.term, owners))
     if state.needs_everyone:
         alone = Or(empty(owners), And(empty(state.members), owners == group.owner))
         yield named("who goes on is the owner, and no cluster runs", alone)
