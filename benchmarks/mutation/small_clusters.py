@@ -22,6 +22,7 @@ CLUSTERS = Path(__file__).resolve().parents[2] / "proofs" / "clusters"
 
 REFUTED = {
     "share-on-a-node": ("planned-stop-keeps-quorum",),
+    "by-hand": ("no-dual-activity",),
     "by-site": ("can-run-without-site",),
     "isolated-machines, enforced": (
         "isolated-machine-runs-once",
@@ -91,6 +92,7 @@ def for_groups() -> dict[str, Cluster]:
     booking = _read("failback-at-night").cluster
     machines = _read("hyper-v").cluster
     isolated = _read("small/isolated-machines").cluster
+    by_hand = _read("small/by-hand").cluster
     apart = _with(machines, "DC1", "DC2")
     disk = Witness("Q:", WitnessKind.DISK, booking.node_names[:2])
     return {
@@ -108,7 +110,7 @@ def for_groups() -> dict[str, Cluster]:
         "isolated-machines": _with(isolated, "Mail VM"),
         "isolated-machines, on a disk": _with(isolated, "Archive VM"),
         "isolated-machines, enforced": _enforced(_as_rivals(_with(isolated, "Build VM"))),
-        "by-hand": _read("small/by-hand").cluster,
+        "by-hand": replace(by_hand, groups=(replace(by_hand.groups[0], stateless=False),)),
         "start-order": _after_both(_read("small/start-order").cluster),
         "by-site": _read("small/by-site").cluster,
     }
