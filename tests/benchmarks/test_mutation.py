@@ -8,7 +8,7 @@ from mutation.difference import difference
 from mutation.fates import Fate, fate
 from mutation.ground import Ground
 from mutation.helper_fates import on_site
-from mutation.helpers import MODULES, Helper, helpers
+from mutation.helpers import Helper, helpers
 from mutation.idle import idle
 from mutation.matching import ELSEWHERE, has_them_anyway
 from mutation.mutants import Dropped, Mutant, Part, mutants
@@ -206,10 +206,9 @@ def test_a_helper_is_whole_again():
 
 
 @swept
-def test_every_module_of_helpers_has_some_and_each_can_be_broken():
-    assert {(one.room, one.module) for one in helpers()} == {
-        (room, module) for room, modules in MODULES.items() for module in modules
-    }
+def test_every_helper_is_used_on_some_site_and_can_be_broken():
+    called = frozenset().union(*(Ground(site).called for site in sites()))
+    assert {(one.module, one.name) for one in helpers()} <= called
     for one in helpers():
         with one.broken():
             pass

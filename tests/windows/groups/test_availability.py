@@ -407,7 +407,9 @@ def test_a_run_that_stands_still_says_what_keeps_the_group(
     account = refuted.account()
     assert account is not None
     end = account.text().rpartition("End: ")[2]
-    assert f" {reason} From here on, nothing changes any more." in end
+    is_retried = "tries app again" in end
+    then = "nothing happens but these attempts" if is_retried else "nothing changes any more"
+    assert f" {reason} From here on, {then}." in end
     told = account.data()["conclusion"]["hindrances"]
     assert [one["sentence"] for one in told] == [reason]
 
