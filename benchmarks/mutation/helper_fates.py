@@ -21,6 +21,8 @@ from quorate.inquiry.decide import Inquiry
 from quorate.inquiry.inquire import Clock
 from quorate.system import Formula, System
 
+_NO_MODEL = ValueError, LookupError, AttributeError, TypeError, RecursionError, z3.Z3Exception
+
 
 def chosen(only: str) -> Sequence[int]:
     """The numbers of the helpers with `only` in their name."""
@@ -73,7 +75,7 @@ def on_site(helper: Helper, ground: Ground) -> Fate:
                 return replace(unnoticed, idle="every step is built as it was")
             asked = [(claim, claim.make_property(model)) for claim in claims]
             premises = [(claim, claim.make_premise(model)) for claim in claims]
-        except (ValueError, LookupError, AttributeError, TypeError, z3.Z3Exception) as error:
+        except _NO_MODEL as error:
             return replace(unnoticed, noticed=f"no model: {type(error).__name__}")
     if _are_the_same(whole, system, ground):
         return replace(unnoticed, idle="the same steps wherever a run comes")

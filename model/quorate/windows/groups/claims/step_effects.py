@@ -174,8 +174,12 @@ def _return(place: ClaimedPlace, nodes: Members) -> _Effects:
     yield from _gains(own.returned, nodes & group.preferred)
     yield from _nothing_is_kept(place, nodes)
     on_volumes_only = group.group.data <= {*place.volumes_used}
-    if own.unmonitored is not None and on_volumes_only and not place.is_kept_apart:
+    if own.unmonitored is not None:
+        yield empty(own.online_variable.next & ~group.online & ~group.desired)
+    if own.unmonitored is not None and on_volumes_only:
+        kept = (rival.variables.unmonitored for rival in place.rivals if place.is_kept_apart)
         is_untouched = And(
+            *(empty(theirs.term) for theirs in kept if theirs is not None),
             meets(group.owner, nodes),
             own.unmonitored.term == group.desired,
             *map(place.volume_is_there, place.volumes_used),
