@@ -49,7 +49,8 @@ def _conditions(place: ClaimedPlace) -> _Rules:
 def steps_are_possible(model: Groups, name: str) -> Always:
     """A step can happen whenever its condition holds."""
     place = claimed(model, name)
-    conditions = place.each_step("steps-are-possible", model, _conditions(place)).formulas
+    rules = {**_conditions(place), **_of_takeovers(place)}
+    conditions = place.each_step("steps-are-possible", model, rules).formulas
     return possible_whenever("steps-are-possible", model.system, conditions)
 
 
@@ -218,6 +219,17 @@ def _is_in_reach(place: ClaimedPlace, store: str) -> Formula:
             is_active = meets(place.state.node.term, other.stale_activity[disk])
             return And(is_active, Not(has(run.starting.term, disk)))
     return place.volume_is_there(store)
+
+
+def _of_takeovers(place: ClaimedPlace) -> _Rules:
+    """Without preferred owners, every heir can take the group over once nobody has to wait for the
+    lost owner (rules F2, M4). `next-owner` says which heir it is otherwise."""
+    run = place.group.variables.stale_run
+    if place.group.group.preferred_owners:
+        return {}
+    fenced = [empty(run.owners.term)] if run is not None and place.state.cluster.fencing else []
+    is_heir = meets(place.state.node.term, place.heirs)
+    return {Verb.TAKE_OVER: And(place.owner_is_lost, is_heir, Not(_is_waited_for(place)), *fenced)}
 
 
 def _is_waited_for(place: ClaimedPlace) -> Formula:
