@@ -11,12 +11,17 @@ from quorate.errors import EvidenceError
 Z3, CVC5 = "z3", "cvc5"
 
 _CVC5_OPTIONS: Sequence[Mapping[str, str]] = (
-    {"bv-solver": "bitblast-internal", "decision": "internal"},
+    {
+        "bv-solver": "bitblast-internal",
+        "decision": "internal",
+        "sat-solver": "cadical",
+        "incremental": "false",
+    },
     {},
 )
-"""Ways in which cvc5 is asked, one after the other until it knows. With sets as bits in the solver
-that sees the rest as well it needs a second at most for what is about 64 nodes; in its usual way,
-which is the better one for little else, minutes."""
+"""The ways in which cvc5 is asked, until it knows. With the first, one SAT solver sees the bits of
+sets and everything else, and obligations about 64 nodes take seconds. With the defaults, they take
+minutes."""
 
 
 def solvers() -> tuple[str, ...]:
