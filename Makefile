@@ -70,7 +70,7 @@ wheel: $(READY)
 
 # Confirms the certificates of make verify with every installed solver, against the claims.
 recheck: $(READY)
-	$(VENV)/bin/quorate recheck proofs/certificates --against proofs -q
+	$(VENV)/bin/quorate recheck proofs/certificates --against proofs --complete -q
 
 bench: $(READY)
 	$(VENV)/bin/python benchmarks/run.py $(BENCH)

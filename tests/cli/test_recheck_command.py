@@ -21,6 +21,16 @@ pytestmark = pytest.mark.usefixtures("asked_once")
 
 SHARE = CLUSTERS / "two-nodes-share.toml"
 CLAIMS = ("survives-crash(1)", "survives-witness(1)")
+TWO_PROMISES = f"""
+from pathlib import Path
+
+from quorate.importers import read_cluster
+from quorate.windows.catalogue import claims_about
+
+read = read_cluster(Path({str(SHARE)!r}))
+claims = claims_about(read.cluster, read.requirements)
+CLAIMS = [claim.with_teeth() for claim in claims if claim.title in {CLAIMS}]
+"""
 
 
 @pytest.fixture(scope="module")
@@ -169,6 +179,44 @@ def test_a_certificate_that_was_struck_off_the_list_is_missed(copied):
     run = quorate("recheck", copied)
     assert run.returncode == 1
     assert "the certificate that this file belongs to is missing" in run.stdout
+
+
+def test_a_certificate_that_was_removed_without_a_trace_is_missed_on_demand(tmp_path):
+    claims = tmp_path / "claims.py"
+    claims.write_text(TWO_PROMISES, encoding="utf-8")
+    folder = tmp_path / "certificates"
+    assert quorate("verify", claims, "--certificates", folder).returncode == 0
+    asked = ("recheck", folder, "--against", claims)
+    assert quorate(*asked, "--complete").returncode == 0
+    shutil.rmtree(next(folder.rglob("survives-crash-1.json")).parent)
+    list_contents(folder)
+    assert "add --complete" in quorate(*asked).stdout
+    run = quorate(*asked, "--complete", "-q")
+    assert run.returncode == 1
+    assert run.stdout.startswith("NOT CONFIRMED  survives-crash(1)")
+    assert run.stdout.count("no certificate") == 1
+
+
+def test_a_cluster_file_demands_certificates_of_what_check_asks_and_should_hold(certificates):
+    found = results(quorate("recheck", certificates, "--against", SHARE, "--complete", "--json"))
+    missed = {claim for (claim, _), confirmed in found.items() if not confirmed}
+    assert "no-split-brain" in missed
+    assert missed.isdisjoint({*CLAIMS, "no-split-brain-if-forced"})
+
+
+def test_completeness_is_not_checked_without_claims(certificates):
+    run = quorate("recheck", certificates, "--complete")
+    assert (run.returncode, "--against" in run.stderr) == (2, True)
+
+
+def test_the_name_of_another_cluster_is_noticed_without_the_cluster_file(copied):
+    (path,) = copied.rglob("survives-crash-1.json")
+    manifest = manifest_of(path.read_text(encoding="utf-8"))
+    forged = replace(manifest.statement, name="Payroll")
+    path.write_bytes(replace(manifest, statement=forged).text().encode())
+    redigest(copied)
+    run = quorate("recheck", copied)
+    assert (run.returncode, "not 'Payroll'" in run.stdout) == (1, True)
 
 
 def test_a_changed_manifest_is_not_called_confirmed(copied):

@@ -1,6 +1,7 @@
 """Checks whether a certificate belongs to a claim that given files make today."""
 
 import json
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from functools import cached_property
@@ -14,7 +15,7 @@ from quorate.evidence.texts import json_text, sha256
 from quorate.importers import read_cluster
 from quorate.inquiry.alike import are_one
 from quorate.inquiry.certify import statement
-from quorate.inquiry.claim import Claim
+from quorate.inquiry.claim import Claim, Expectation
 from quorate.inquiry.finding import Question, questions_about
 from quorate.inquiry.load import load_claims
 from quorate.inquiry.seam import Circumstances, Model
@@ -27,15 +28,32 @@ from quorate.windows.membership.claims.catalogue import asked_by_name
 
 @dataclass
 class Claims:
-    """The claims that cluster files and claim files make."""
+    """The claims that cluster files and claim files make: the `usual` ones, and those that are
+    asked only `by_name`."""
 
-    known: tuple[Claim, ...]
+    usual: tuple[Claim, ...]
+    by_name: tuple[Claim, ...] = ()
     _built: dict[Circumstances, tuple[Model, Bound]] = field(default_factory=dict)
 
     @classmethod
     def of(cls, files: Iterable[Path], beside: Path | None = None) -> "Claims":
         """`beside` is the supplement of exports. Raises `InputError` for a file without claims."""
-        return cls(tuple(claim for file in files for claim in _claims_in(file, beside)))
+        each = [_claims_in(file, beside) for file in files]
+        return cls(
+            tuple(claim for one in each for claim in one.usual),
+            tuple(claim for one in each for claim in one.by_name),
+        )
+
+    def uncertified(self, certified: Iterable[tuple[str, str]]) -> Iterator[Claim]:
+        """The usual claims that should hold, but are not among the `certified` ones, which are
+        given by the name of their subject and their title."""
+        left = Counter(certified)
+        for claim in dict.fromkeys(self.usual):
+            key = claim.subject.name, claim.title
+            if claim.expectation is Expectation.HOLDS:
+                left[key] -= 1
+                if left[key] < 0:
+                    yield claim
 
     def objections(self, manifest: Manifest) -> Iterator[str]:
         """Reasons why the certificate belongs to none of the claims."""
@@ -62,7 +80,7 @@ class Claims:
     def _questions(self) -> Mapping[str, Sequence[Question]]:
         """Everything that can be proved, by title."""
         found: dict[str, list[Question]] = {}
-        for claim in self.known:
+        for claim in (*self.usual, *self.by_name):
             for question in questions_about(claim, thorough=False):
                 found.setdefault(question.title, []).append(question)
         return found
@@ -122,17 +140,17 @@ def _difference(then: object, now: object, key: str = "") -> str:
     return f"{key.lstrip('.')} was {was} and is {is_}"
 
 
-def _claims_in(file: Path, beside: Path | None) -> Iterable[Claim]:
-    if not _holds_claims(file):
-        read = read_cluster(file, beside)
-        lacking = Lacking(read.cluster, read.requirements, read.unmodelled)
-        claims = (
-            *claims_about(read.cluster, read.requirements),
-            *lacking.in_one_reading(),
-            *asked_by_name(read.cluster),
-        )
-        return [claim for claim in claims if lacking.of(claim) is None]
-    return load_claims(file)
+def _claims_in(file: Path, beside: Path | None) -> Claims:
+    if _holds_claims(file):
+        return Claims(tuple(load_claims(file)))
+    read = read_cluster(file, beside)
+    lacking = Lacking(read.cluster, read.requirements, read.unmodelled)
+
+    def asked(*claims: Claim) -> tuple[Claim, ...]:
+        return tuple(claim for claim in claims if lacking.of(claim) is None)
+
+    usual = asked(*claims_about(read.cluster, read.requirements), *lacking.in_one_reading())
+    return Claims(usual, asked(*asked_by_name(read.cluster)))
 
 
 def _holds_claims(file: Path) -> bool:

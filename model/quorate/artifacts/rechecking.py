@@ -31,13 +31,19 @@ UNBOUND = (
     "about your cluster, add --against FILE."
 )
 
+INCOMPLETE = "To demand a certificate for every claim that should hold, add --complete."
+
+_NO_CERTIFICATE = "it has no certificate here: it was not proved, or its files were removed"
+
 
 @dataclass(frozen=True)
 class Against:
-    """The `files` whose claims the certificates must belong to, and the supplement of an export."""
+    """The `files` whose claims the certificates must belong to, and the supplement of an export.
+    With `complete`, each of their claims that should hold must have a certificate."""
 
     files: tuple[Path, ...] = ()
     beside: Path | None = None
+    complete: bool = False
 
 
 @dataclass(frozen=True)
@@ -46,7 +52,8 @@ class Result:
 
     `not_confirmed` has the obligations that the solver does not confirm. `objections` is what is
     wrong with the certificate whatever solvers say. `also` are other claims of the same shape that
-    it covers. For a file that belongs to no certificate, there are only objections.
+    it covers. For a file that belongs to no certificate, and for a claim that lacks one, there are
+    only objections.
     """
 
     folder: Path
@@ -100,6 +107,7 @@ def rechecked(directory: Path, against: Against, limits: Limits) -> list[Result]
     return [
         *misplaced,
         *(_result(one, solver, answers) for one in checked for solver in solvers()),
+        *(_uncertified(directory, checked, against) if against.complete else ()),
     ]
 
 
@@ -152,6 +160,13 @@ def _unused(listed: Sequence[Path], checked: Sequence[_Checked]) -> Iterator[Wro
         if path not in used and path.parent not in told:
             told.add(path.parent)
             yield Wrong(path, "the certificate that this file belongs to is missing")
+
+
+def _uncertified(folder: Path, checked: Sequence[_Checked], against: Against) -> Iterator[Result]:
+    certified = [(one.cluster, title) for one in checked for title in (one.claim, *one.also)]
+    for claim in _claims(against).uncertified(certified):
+        name = claim.subject.name
+        yield Result(folder, name, claim.title, "", 0, {}, (f"in {name!r}, {_NO_CERTIFICATE}",))
 
 
 def _checked(manifests: Sequence[Path], against: Against, limits: Limits) -> list[_Checked]:

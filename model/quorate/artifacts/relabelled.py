@@ -12,45 +12,60 @@ from quorate.evidence.binding import UNREADABLE, Bound
 from quorate.evidence.manifest import Manifest
 from quorate.evidence.texts import json_object, json_text, sha256
 from quorate.inquiry.finding import Question, questions_about
+from quorate.inquiry.seam import Model
 from quorate.system.writing import property_data
 from quorate.telling.archive import Families
+from quorate.values import dataclass
 from quorate.windows.claim_names import OF_GROUPS, is_of_membership
 
 
 def contradictions(manifest: Manifest) -> Iterator[str]:
-    """Its system is not that of its circumstances, or its title not that of its property."""
+    """Its system or its name is not that of its circumstances, or its title not that of its
+    property."""
     said = manifest.statement
     if "own" in said.circumstances:
         return
     try:
-        system, questions = _made_again(json_text(said.circumstances))
+        made = _made_again(json_text(said.circumstances))
     except (InputError, *UNREADABLE) as error:
         yield f"its cluster or its assumptions cannot be read: {error}"
         return
-    if system != manifest.system_sha256:
+    if made.system_sha256 != manifest.system_sha256:
         yield "its system is not that of the cluster and the assumptions that it names"
-    elif said.claim in questions:
-        if not _is_asked_by(questions[said.claim], manifest):
+    elif made.name != said.name:
+        yield f"its cluster is {made.name!r}, not {said.name!r}"
+    elif said.claim in made.questions:
+        if not made.asks(said.claim, manifest):
             yield f"what it proves is not {said.claim!r}"
     elif _is_of_the_catalogue(said.claim):
-        proved = (title for title, one in questions.items() if _is_asked_by(one, manifest))
+        proved = (title for title in made.questions if made.asks(title, manifest))
         if title := next(proved, ""):
             yield f"what it proves is {title!r}, not {said.claim!r}"
 
 
+@dataclass(frozen=True)
+class _Made:
+    """The name of a cluster, its model, the digest of its system, and what the catalogue asks about
+    it, by title."""
+
+    name: str
+    model: Model
+    system_sha256: str
+    questions: Mapping[str, Question]
+
+    def asks(self, title: str, manifest: Manifest) -> bool:
+        """The question with this title is what the certificate proves."""
+        return bool(property_data(self.questions[title].asks(self.model)) == manifest.claim)
+
+
 @lru_cache(maxsize=1)
-def _made_again(written: str) -> tuple[str, Mapping[str, Question]]:
-    """The digest of the system, and what the catalogue asks about it by title. Certificates about
-    one system come one after another."""
+def _made_again(written: str) -> _Made:
+    """Certificates about one system come one after another."""
     families = Families()
     circumstances, _ = families.read(json_object(written))
-    claims = families.claims(circumstances)
+    claims, model = families.claims(circumstances), circumstances.model()
     questions = {q.title: q for claim in claims for q in questions_about(claim, thorough=False)}
-    return sha256(Bound(circumstances.model().system).text), questions
-
-
-def _is_asked_by(question: Question, manifest: Manifest) -> bool:
-    return bool(property_data(question.asks(question.model())) == manifest.claim)
+    return _Made(circumstances.subject.name, model, sha256(Bound(model.system).text), questions)
 
 
 def _is_of_the_catalogue(title: str) -> bool:

@@ -18,6 +18,11 @@ from quorate.cli import options
     metavar="FILE",
     help="Accept only claims that FILE makes: a cluster file, claim file or folder; repeatable.",
 )
+@click.option(
+    "--complete",
+    is_flag=True,
+    help="With --against: demand a certificate for every claim that should hold.",
+)
 @options.supplement
 @options.seconds
 @options.processes
@@ -26,6 +31,7 @@ from quorate.cli import options
 def recheck(  # noqa: PLR0917 - click passes each option by its name
     directory: Path,
     files: tuple[Path, ...],
+    complete: bool,
     beside: Path | None,
     seconds: float,
     jobs: int | None,
@@ -40,11 +46,13 @@ def recheck(  # noqa: PLR0917 - click passes each option by its name
     """
     if beside is not None and len(files) != 1:
         raise click.UsageError("--with belongs to a single export; name that with --against")
-    from quorate.artifacts.rechecking import UNBOUND, Against, code, rechecked, summary  # noqa: PLC0415
+    if complete and not files:
+        raise click.UsageError("--complete needs the claims; name their file with --against")
+    from quorate.artifacts import rechecking  # noqa: PLC0415
     from quorate.inquiry.run import Limits  # noqa: PLC0415
 
     limits = Limits(seconds, jobs) if jobs else Limits(seconds)
-    found = rechecked(directory, Against(files, beside), limits)
+    found = rechecking.rechecked(directory, rechecking.Against(files, beside, complete), limits)
     if as_json:
         data = [result.data() for result in found]
         click.echo(json.dumps(data, indent=2, ensure_ascii=False))
@@ -54,7 +62,7 @@ def recheck(  # noqa: PLR0917 - click passes each option by its name
                 for line in result.lines():
                     click.echo(line)
         if not quiet:
-            if not files and any(result.is_confirmed for result in found):
-                click.echo(UNBOUND)
-            click.echo(summary(found))
-    raise SystemExit(code(found))
+            if not complete and any(result.is_confirmed for result in found):
+                click.echo(rechecking.INCOMPLETE if files else rechecking.UNBOUND)
+            click.echo(rechecking.summary(found))
+    raise SystemExit(rechecking.code(found))
