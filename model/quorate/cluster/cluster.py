@@ -228,6 +228,10 @@ class Cluster:
             waiting += sorted(more - chosen)
         return self.groups_named(chosen)
 
+    def needed_to_start(self, group: Group) -> tuple[Group, ...]:
+        """The group and, if it starts after others, all that are examined together with these."""
+        return self.with_providers((group,)) if self.start_conditions(group.name) else (group,)
+
     @cached_property
     def overfull_names(self) -> tuple[str, ...]:
         """The enforced names of anti-affinity that more groups have than there are nodes."""

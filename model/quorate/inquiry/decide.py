@@ -96,8 +96,8 @@ class Inquiry:
 
     def find_out(self, claim: Property, deepest: int, path: Sequence[str] = ()) -> Verdict:
         """As `decide`, for a claim that may or may not hold. If the offered lemmas are no proof,
-        `path` is tried and short runs are searched, without lemmas,
-        before any engine is asked for a proof."""
+        `path` is tried and short runs are searched, without lemmas, before any engine is asked for
+        a proof."""
         unreadable = self._unreadable(claim)
         if unreadable is not None:
             return unreadable
@@ -171,14 +171,11 @@ class Inquiry:
         return led if isinstance(led, Refuted) else None
 
     def _shortest(self, claim: Property, led: Refuted) -> Refuted:
-        """`led`, or a shorter counterexample. For a long one, no shorter one is searched, and the
-        search gets little time, since the verdict stands."""
+        """`led`, or a shorter counterexample. For a long one, no shorter one is searched."""
         fewer = len(led.trace.steps) - 1
         if fewer >= _SHALLOW:
             return led
-        soon = self._share_of_time(1 / 4)
-        found = self._searched(claim, fewer, (), self.engines.searchers[:1], soon)
-        match self._judged(claim, found):
+        match self._searched_briefly(claim, fewer):
             case Refuted() as shorter:
                 return shorter
             case HoldsTo(depth=depth) if depth == fewer:
@@ -186,14 +183,18 @@ class Inquiry:
             case _:
                 return led
 
+    def _searched_briefly(self, claim: Property, deepest: int) -> Verdict:
+        """The checked answer of the first searcher. It gets little time, since a longer
+        counterexample is known already."""
+        first, soon = self.engines.searchers[:1], self._share_of_time(1 / 4)
+        return self._judged(claim, self._searched(claim, deepest, (), first, soon))
+
     def _not_offered(self, claim: Property, deepest: int, offered: EvidenceError | None) -> Verdict:
         """What provers and searchers say if the offered lemmas are no proof; `offered` is what is
         wrong with them."""
         settled = self._settled(claim)
         if settled is not None:
-            steps, soon = min(deepest, len(settled.trace)), self._share_of_time(1 / 4)
-            found = self._searched(claim, steps, (), self.engines.searchers[:1], soon)
-            shortest = self._judged(claim, found)
+            shortest = self._searched_briefly(claim, min(deepest, len(settled.trace)))
             return shortest if isinstance(shortest, Refuted) else settled
         proof = self._asked_for_proof(claim)
         if isinstance(proof, Proved):

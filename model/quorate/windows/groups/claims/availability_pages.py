@@ -178,7 +178,7 @@ def _has_to_run_on(cluster: Cluster, group: Group) -> Iterator[str]:
     pool has a quorum that only the model of membership counts."""
     if cluster.votes_change:
         yield "the cluster"
-    needed = cluster.with_providers((group,)) if cluster.start_conditions(group.name) else (group,)
+    needed = cluster.needed_to_start(group)
     if cluster.pool is not None and any(_needs_volumes(cluster, one) for one in needed):
         yield "the storage pool"
 

@@ -84,8 +84,7 @@ def _if_strict(cluster: Cluster, strict: Cluster, bundle: tuple[Group, ...]) -> 
 
 def is_bound_by_rule(cluster: Cluster, group: Group) -> bool:
     """An affinity rule keeps it apart from another group, or one that it waits for at its start."""
-    waits = bool(cluster.start_conditions(group.name))
-    bound = cluster.with_providers((group,)) if waits else (group,)
+    bound = cluster.needed_to_start(group)
     return any(one.is_ruled_apart_from(other) for one in bound for other in cluster.rivals(one))
 
 
