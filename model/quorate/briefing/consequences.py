@@ -10,7 +10,7 @@ from quorate.cluster import Cluster
 from quorate.drawing.names import enumerated, written
 from quorate.system import Trace
 from quorate.values import dataclass
-from quorate.windows.groups.initial import beginnings
+from quorate.windows.groups.beginnings import beginnings
 from quorate.windows.membership.aftermath import Aftermath
 from quorate.windows.membership.incidents import (
     NAMED,

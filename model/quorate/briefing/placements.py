@@ -6,7 +6,7 @@ from quorate.cluster import Cluster, Group
 from quorate.drawing.names import enumerated, written
 from quorate.results import Outcome, ReportedFinding
 from quorate.review import Placement, claim_anchor
-from quorate.windows.groups.initial import beginnings
+from quorate.windows.groups.beginnings import beginnings
 
 NAMED = 4
 """If there are more nodes than this, the rest are counted."""

@@ -312,6 +312,14 @@ def test_under_disk_only_contact_with_the_disk_counts_and_not_votes():
     assert not [sentence for sentence in found if "majority" in sentence]
 
 
+@pytest.mark.parametrize(("nodes", "is_said"), [("AB", False), ("A", True)])
+def test_a_group_that_cannot_be_online_at_the_start_is_named(nodes, is_said):
+    rivals = tuple(Group(n, (replace(APP, name=n),), anti_affinity=("x",)) for n in "GH")
+    strict = replace(cluster(APP, nodes=nodes), groups=rivals, enforced_anti_affinity=True)
+    said = "as an exception, H starts on its first node, partly or wholly offline"
+    assert (said in assumed(strict, Assumptions(("G", "H")))) is is_said
+
+
 def test_groups_that_are_looked_at_together_are_named():
     both = Assumptions(("G", "H"))
     found = list(assumed(PLAIN, both))

@@ -6,8 +6,11 @@ from functools import cached_property
 from typing import assert_never
 
 from quorate.cluster import Cluster, Group, Resource, ResourceKind, RestartAction
+from quorate.drawing.grammar import agreeing
+from quorate.drawing.names import enumerated
 from quorate.values import dataclass
 from quorate.windows.groups.assumptions import Assumptions, Detection
+from quorate.windows.groups.beginnings import beginnings, is_hindered
 from quorate.windows.groups.incidents import Crashes, sentences_of
 from quorate.windows.version import assumed_of_votes
 
@@ -73,12 +76,20 @@ class _Assumed:
         if self.assumptions.begins_anywhere:
             where = "on any node that can run it, apart from the groups that it avoids"
         yield f"at the start, {who} {member}, and each group is online {where}"
+        yield from self._about_hindered()
         yield "at most one island runs the cluster (see no-split-brain)"
         if self._several and not self.cluster.rule.needs_witness_to_belong:
             yield self._who_goes_on
         if self.cluster.witness is not None:
             yield self._who_has_the_witness
         yield from self._about_incidents()
+
+    def _about_hindered(self) -> Iterator[str]:
+        begun = zip(self._groups, beginnings(self.cluster, self._groups), strict=True)
+        down = [group.name for group, usual in begun if is_hindered(self.cluster, group, usual)]
+        if down:
+            starts = agreeing(down, "starts on its first node", "start on their first nodes")
+            yield f"as an exception, {enumerated(down)} {starts}, partly or wholly offline"
 
     @property
     def _who_goes_on(self) -> str:

@@ -10,9 +10,10 @@ from quorate.inquiry.seam import Frame
 from quorate.system import Action, Lemma, System, Trace, actions_of
 from quorate.values import dataclass
 from quorate.windows.groups.assumptions import Assumptions
+from quorate.windows.groups.beginnings import Beginning, beginnings
 from quorate.windows.groups.configured_group import Needs, as_configured
 from quorate.windows.groups.group_variables import GroupVariables
-from quorate.windows.groups.initial import Beginning, beginnings, initial_formulas
+from quorate.windows.groups.initial import initial_formulas
 from quorate.windows.groups.lacking import lacking_verbs
 from quorate.windows.groups.rules.clients import ask_again
 from quorate.windows.groups.rules.hosts import host_actions

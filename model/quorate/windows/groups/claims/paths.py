@@ -13,7 +13,7 @@ from quorate.cluster import (
     StaticVotes,
     Vote,
 )
-from quorate.windows.groups.initial import beginnings
+from quorate.windows.groups.beginnings import beginnings
 from quorate.windows.groups.verbs import Verb
 
 AGAIN = (Verb.TAKE_OFFLINE, Verb.STOP, Verb.GO_OFFLINE, Verb.BRING_ONLINE, Verb.START)
