@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from quorate.cluster import Cluster
 from quorate.inquiry.claim import Claim, Proviso
+from quorate.inquiry.naming import slug
 from quorate.system import Property, Sometimes
 from quorate.windows import groups, membership
 from quorate.windows.groups.assumptions import Detection
@@ -18,7 +19,7 @@ from quorate.windows.groups.claims import step_conditions, step_effects
 from quorate.windows.groups.claims.catalogue import claim_of_page
 from quorate.windows.groups.claims.claimed_place import claimed
 from quorate.windows.groups.claims.pages import Page
-from quorate.windows.groups.incidents import Crashes, OneDrain, OneFailure
+from quorate.windows.groups.incidents import Crashes, Incident, OneDrain, OneFailure, words_of
 from quorate.windows.groups.model import Groups
 from quorate.windows.groups.situation import Phase
 from quorate.windows.membership.claims import (
@@ -141,7 +142,9 @@ def claims_about_limits(promise: Claim) -> Iterator[Claim]:
 def claims_about_steps_of_groups(cluster: Cluster) -> Iterator[Claim]:
     """For each group. requires: the cluster is small, several nodes may own each group, and the
     witness is on none of the nodes."""
-    for page in _pages():
+    crashes = map(Crashes, sorted({1, len(cluster.nodes) - 1}))
+    incidents = (*crashes, OneFailure(), OneDrain())
+    for page in (*_pages(), *(page for one in incidents for page in _pages_about(one))):
         yield from (claim_of_page(cluster, group, page) for group in cluster.groups)
 
 
@@ -167,18 +170,31 @@ def _pages() -> Iterator[Page]:
     ]
     yield from (*late, *at_once)
     yield replace(at_once[0], name=f"{late[0].name}-without-operator", operator=False)
-    for word, incident in (("crash", Crashes(1)), ("failure", OneFailure()), ("drain", OneDrain())):
-        yield Page(
-            f"incident-comes-last({word})",
-            f"where a claim is about one {word}, the operator moves {{group}} only before it",
-            "an operator who acts afterwards would hide whether the group recovers by itself",
-            "something happens after the incident that may happen only before it",
-            step_conditions.incident_comes_last,
-            _is_on_its_way,
-            _SOURCE,
-            path=(groups.Verb.MOVE,),
-            incident=incident,
-        )
+
+
+def _pages_about(incident: Incident) -> Iterator[Page]:
+    words = words_of(incident)
+    last = Page(
+        f"incident-comes-last({slug(words)})",
+        f"a claim about {words} allows no more than that, and the operator moves {{group}} only "
+        "before it",
+        "an operator who acts afterwards would hide whether the group recovers by itself",
+        "something happens after the incident that may happen only before it",
+        step_conditions.incident_comes_last,
+        _is_on_its_way,
+        _SOURCE,
+        path=(groups.Verb.MOVE,),
+        incident=incident,
+    )
+    yield last
+    yield replace(
+        last,
+        name=f"incident-can-happen({slug(words)})",
+        sentence=f"a claim about {words} allows all of that, wherever {{group}} is",
+        why="a model that lacks the incident would prove a promise that is not kept",
+        violation="the incident cannot happen although it is due",
+        make_property=step_conditions.incident_can_happen,
+    )
 
 
 def _is_on_its_way(model: Groups, name: str) -> Sometimes:

@@ -226,6 +226,8 @@ SAFETY = [
     (D.STARTS_OUT_OF_TURN, IN_TURN, step_properties.starts_in_turn, 3),
     # It fails, and is moved.
     (D.MOVES_AFTERWARDS, cluster("AB", ALONE), step_conditions.incident_comes_last, 2),
+    # It is online at the start, and cannot fail.
+    (D.NEVER_FAILS, cluster("AB", ALONE), step_conditions.incident_can_happen, 0),
     # It fails, is moved to C, and is transferred to B.
     (D.GOES_ASTRAY, cluster("ABC", ALONE), step_properties.moves_arrive, 3),
 ]
@@ -273,7 +275,7 @@ def hour() -> float:
 def model_of(of: Cluster, deviation: D) -> Groups:
     """The model with the real rules, and with assumptions that allow to see the broken one."""
     detection = Detection.EVENTUAL if deviation in LATE else Detection.INSTANT
-    incident = OneFailure() if deviation is D.MOVES_AFTERWARDS else None
+    incident = OneFailure() if deviation in {D.MOVES_AFTERWARDS, D.NEVER_FAILS} else None
     return Groups(of, Assumptions(of.group_names, detection, incident=incident))
 
 

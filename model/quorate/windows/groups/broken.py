@@ -131,6 +131,8 @@ def _broken(rules: _Rules, deviation: Deviation) -> System:  # noqa: PLR0915 - a
             return rules.instead(rule, verbs=[Verb.BEGIN_FAILOVER])
         case Deviation.RESTARTS_FOR_EVER:
             return rules.instead((group.exhausted, group.sets.nothing), verbs=[Verb.START])
+        case Deviation.NEVER_FAILS:
+            return rules.instead((group.online | group.starting, group.starting), verbs=[Verb.FAIL])
         case Deviation.NEVER_RESTARTS:
             return rules.instead((group.exhausted, group.failed), verbs=[Verb.START])
         case (

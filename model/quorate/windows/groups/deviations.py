@@ -30,6 +30,7 @@ class Deviation(enum.Enum):
     TAKES_LAST = "a group goes to the last node in its list, not to the next one"
     GOES_ASTRAY = "a planned move goes to the next node in the list, not to the chosen one"
     NEVER_RESTARTS = "a resource that failed is not restarted"
+    NEVER_FAILS = "a resource that is online never fails"
     NEVER_STARTS = "what was stopped is not started again"
     NO_FAILBACK = "a group does not fail back"
     LEAVES_LOST = "no node takes over a group whose owner is lost"

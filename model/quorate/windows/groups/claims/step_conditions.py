@@ -18,7 +18,7 @@ from quorate.windows.groups.claims.claimed_members import may_belong, may_run
 from quorate.windows.groups.claims.claimed_place import ClaimedPlace, claimed
 from quorate.windows.groups.claims.failover_properties import a_failover_is_left
 from quorate.windows.groups.claims.properties import there
-from quorate.windows.groups.incidents import Crashes, OneDrain, OneFailure
+from quorate.windows.groups.incidents import Crashes, Incident, OneDrain, OneFailure
 from quorate.windows.groups.model import Groups
 from quorate.windows.groups.situation import Phase
 from quorate.windows.groups.verbs import Verb
@@ -55,23 +55,55 @@ def steps_are_possible(model: Groups, name: str) -> Always:
 
 
 def incident_comes_last(model: Groups, name: str) -> EachStep:
-    """Where a claim is about one incident, the operator moves groups only before it, and a failure
-    or a drain happens only while no trace of one is left and no group is on its way."""
-    place, incident = claimed(model, name), there(model.assumptions.incident)
+    """Where a claim is about one incident, the operator moves groups only before it, and the
+    incident happens only while it is due."""
+    place = claimed(model, name)
+    before = _is_untouched(place, there(model.assumptions.incident))
+    rules = {Verb.MOVE: before, Verb.MIGRATE: before, **_due(place, model)}
+    return place.each_step("incident-comes-last", model, rules)
+
+
+def incident_can_happen(model: Groups, name: str) -> Always:
+    """While the incident is due, it can hit any node or resource that its step could hit."""
+    place = claimed(model, name)
+    usual = _conditions(place)
+    rules = {
+        verb: And(due, usual[verb]) for verb, due in _due(place, model).items() if verb in usual
+    }
+    conditions = place.each_step("incident-can-happen", model, rules).formulas
+    return possible_whenever("incident-can-happen", model.system, conditions)
+
+
+def _due(place: ClaimedPlace, model: Groups) -> _Rules:
+    """A crash is due until as many nodes are lost as the incident says. A failure or a drain is due
+    while no trace of one is left and no group is on its way."""
+    incident = there(model.assumptions.incident)
+    serving = (group.is_in(Phase.SERVING) for group in place.groups)
+    at_rest = And(_is_untouched(place, incident), *serving)
+    match incident:
+        case Crashes(most):
+            lost = in_marks(may_belong(place.state) & ~place.state.members)
+            return {Verb.CRASH: Not(has(lost, most - 1))}
+        case OneFailure():
+            return {Verb.FAIL: at_rest}
+        case OneDrain():
+            return {Verb.DRAIN: at_rest}
+        case _:
+            assert_never(incident)
+
+
+def _is_untouched(place: ClaimedPlace, incident: Incident) -> Formula:
     match incident:
         case Crashes():
-            before = subset(may_belong(place.state), place.state.members)
+            return subset(may_belong(place.state), place.state.members)
         case OneDrain():
-            before = empty(place.state.paused)
+            return empty(place.state.paused)
         case OneFailure():
             own = [group.variables for group in place.groups]
             traces = [(v.failed_variable, v.ever_failed, v.failovers_variable) for v in own]
-            before = And(*(empty(variable.term) for variable in chain(*traces)))
+            return And(*(empty(variable.term) for variable in chain(*traces)))
         case _:
             assert_never(incident)
-    at_rest = And(before, *(group.is_in(Phase.SERVING) for group in place.groups))
-    rules = {Verb.MOVE: before, Verb.MIGRATE: before, Verb.FAIL: at_rest, Verb.DRAIN: at_rest}
-    return place.each_step("incident-comes-last", model, rules)
 
 
 def may_move_live(group: ClaimedGroup, target: Members) -> Formula:

@@ -168,7 +168,7 @@ def _nothing_is_kept(place: ClaimedPlace, nodes: Members) -> _Effects:
 
 def _return(place: ClaimedPlace, nodes: Members) -> _Effects:
     """An isolated owner finds its machines as they were, if nothing has happened to them or to
-    their volumes (rules Q6, M4)."""
+    their volumes (rules Q6, M4). They do not go on beside a group that must be apart from them."""
     group, own = place.group, place.group.variables
     yield from _gains(place.state.members_variable, nodes)
     yield from _gains(own.returned, nodes & group.preferred)
@@ -176,6 +176,10 @@ def _return(place: ClaimedPlace, nodes: Members) -> _Effects:
     on_volumes_only = group.group.data <= {*place.volumes_used}
     if own.unmonitored is not None:
         yield empty(own.online_variable.next & ~group.online & ~group.desired)
+        for rival in place.rivals if place.is_kept_apart else ():
+            if (theirs := rival.variables.unmonitored) is not None:
+                is_beside = And(some(theirs.term), rival.owner == group.owner)
+                yield z3.Implies(is_beside, own.online_variable.next == group.online)
     if own.unmonitored is not None and on_volumes_only:
         kept = (rival.variables.unmonitored for rival in place.rivals if place.is_kept_apart)
         is_untouched = And(

@@ -77,7 +77,7 @@ def back_in_time(state: GroupsState, nodes: Members) -> dict[str, Term]:
 
 def _goes_on(state: GroupsState, group: GroupState, nodes: Members) -> Members:
     """Everything that the owner kept, that should be online there, and that has all that it needs.
-    If anti-affinity is enforced, only one of two groups that avoid each other continues."""
+    If anti-affinity is enforced and the owner kept two groups that avoid each other, both stop."""
     if group.unmonitored is None:
         return group.sets.nothing
     there = group.standing(group.unmonitored.term & group.desired)

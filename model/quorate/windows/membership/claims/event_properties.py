@@ -9,7 +9,7 @@ import z3
 
 from quorate.cluster import WitnessKind
 from quorate.counting.sets import Members, disjoint, empty, has, meets, one, some, subset, union
-from quorate.system import Action, Always, EachStep, Formula, Variable, each_step
+from quorate.system import Action, ActionKind, Always, EachStep, Formula, Variable, each_step
 from quorate.system.connectives import And, If, Not, Or
 from quorate.values import dataclass
 from quorate.windows.membership.model import Membership
@@ -39,16 +39,27 @@ def faults_take_effect(model: Membership) -> EachStep:
     )
 
 
-def _takes_effect(state: MembershipState, action: Action) -> Formula:
+def conditions_of_repairs(model: Membership) -> Mapping[Verb, Formula]:
+    """For each kind of repair, that there is something for it to mend."""
+    state = model.state
+    repairs = (action for action in model.system.actions if action.kind is ActionKind.REPAIR)
+    return {Verb(one.verb): _found_and_left(state, one, _world(state))[0] for one in repairs}
+
+
+def _world(state: MembershipState) -> _World:
     witness, isolated = state.witness, state.isolated_variable
-    now = _World(
+    return _World(
         state.up_variable.term,
         tuple(variable.term for variable in state.reach_variables),
         witness.up.term if witness is not None else z3.BoolVal(False),
         witness.paths.term if witness is not None else state.sets.nothing,
         isolated.term if isolated is not None else state.sets.nothing,
     )
-    hits, then = _found_and_left(state, action, now)
+
+
+def _takes_effect(state: MembershipState, action: Action) -> Formula:
+    witness, isolated = state.witness, state.isolated_variable
+    hits, then = _found_and_left(state, action, _world(state))
     same = [state.up_variable.next == then.up]
     same += [v.next == r for v, r in zip(state.reach_variables, then.reach, strict=True)]
     if witness is not None:
@@ -109,7 +120,9 @@ def _found_and_left(state: MembershipState, action: Action, now: _World) -> tupl
             its_node = [has(now.up, place) for place in _places_of_share(state)]
             return And(Not(now.witness_up), *its_node), replace(now, witness_up=fine)
         case Verb.PATH_RETURN:
-            there = [some(side), disjoint(side, now.paths)]
+            witness = state.cluster.witness
+            connected = state.sets.of(() if witness is None else witness.reached_by)
+            there = [some(side), subset(side, connected & ~now.paths)]
             there += [subset(side, now.reach[place]) for place in _places_of_share(state)]
             return And(*there), replace(now, paths=now.paths | side)
         case (

@@ -12,7 +12,10 @@ from quorate.system import Always, EachStep, Formula, each_step
 from quorate.system.connectives import And, If, Not, Or
 from quorate.system.steps import possible_whenever
 from quorate.windows.membership.claims.claimed_step import ClaimedStep, claimed_step
-from quorate.windows.membership.claims.event_properties import faults_take_effect
+from quorate.windows.membership.claims.event_properties import (
+    conditions_of_repairs,
+    faults_take_effect,
+)
 from quorate.windows.membership.claims.history_properties import (
     has_votes_to_form,
     history_after,
@@ -124,9 +127,9 @@ def _meets_the_forced_side(cluster: ClaimedStep) -> Formula:
 def steps_are_possible(model: Membership) -> Always:
     """A step can happen whenever its condition holds. So can the crash of any node that neither
     holds nor hosts the witness, which stays where it is if its island has a majority with it, and
-    the planned stop of such a node if it can be spared."""
+    the planned stop of such a node if it can be spared. Whatever is down can be repaired."""
     state, cluster = model.state, claimed_step(model)
-    rules = _conditions(cluster)
+    rules = {**_conditions(cluster), **conditions_of_repairs(model)}
     if state.witness is not None:
         rest = cluster.island_of(state.holder) & ~state.node.term
         stays = And(
