@@ -89,8 +89,9 @@ class Ground:
             if isinstance(refuted, Refuted):
                 return Expected(claim, asked, (), refuted.trace, None)
             raise RuntimeError(f"{self.site.title}: {claim.title} is {refuted}")
-        proved = inquiry.find_out(asked, claim.deepest)
-        if isinstance(proved, Refuted) and claim.expectation is Expectation.OPEN:
+        is_open = claim.expectation is Expectation.OPEN
+        proved = (inquiry.find_out if is_open else inquiry.decide)(asked, claim.deepest)
+        if isinstance(proved, Refuted) and is_open:
             return Expected(claim, asked, (), proved.trace, None)
         premise = inquiry.reach(claim.make_premise(self.model), claim.path, claim.deepest)
         if isinstance(proved, Proved) and isinstance(premise, Refuted):

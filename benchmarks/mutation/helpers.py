@@ -202,7 +202,7 @@ Edit = tuple[str, Callable[[], None]]
 def _edits(function: ast.FunctionDef) -> Iterator[Edit]:
     """Each way to break one part of the function, in words and as a change of its syntax tree."""
     returns = ast.unparse(function.returns) if function.returns is not None else ""
-    for node in ast.walk(function):
+    for node in ast.walk(ast.Module(function.body, [])):
         match node:
             case ast.Return(value=ast.expr() as value) if returns in _CONSTANTS:
                 for words, code in _CONSTANTS[returns].items():

@@ -81,7 +81,7 @@ def is_objected_to(ground: Ground, owed: Owed, one: Expected) -> bool:
     """The proof for the unbroken system is none for that of the obligations `owed`."""
     patient = Clock(6 * PATIENCE)
     try:
-        due = [*owed.invariant(one.proof), *owed.claim(one.property, one.proof)]
+        due = owed.everything(one.property, one.proof)
         Judge(owed.system.definitions, ground.met).check(due, patient.remaining)
     except EvidenceError:
         return patient.remaining() > 1

@@ -20,6 +20,10 @@ from quorate.importers.imported import Imported
 
 CLUSTERS = Path(__file__).resolve().parents[2] / "proofs" / "clusters"
 
+UNEVEN = Path(__file__).resolve().parent / "clusters"
+"""For each model, clusters with two of something or with one that differs. Elsewhere, a helper that
+looks only at the first, or that takes all, makes no difference."""
+
 REFUTED = {
     "share-on-a-node": ("planned-stop-keeps-quorum",),
     "by-hand": ("no-dual-activity",),
@@ -29,6 +33,18 @@ REFUTED = {
         "vm-runs-once",
         "no-dual-activity",
     ),
+    "disk-of-another-group": (
+        *("no-lost-write", "completes", "not-left-failed", "vm-has-disk", "planned-keeps-memory"),
+        *("comes-back-after-crash", "comes-back-after-failure", "can-be-drained"),
+        *("vm-runs-once", "no-dual-activity"),
+    ),
+    "three-rivals": ("no-dual-activity",),
+    "two-providers": (
+        *("served-again", "not-left-failed", "comes-back-after-crash", "can-be-drained"),
+        "no-dual-activity",
+    ),
+    "two-sets": ("comes-back-after-crash", "no-dual-activity"),
+    "two-volumes": ("no-dual-activity",),
 }
 """Claims that these designs do not keep even with the rules unbroken. They notice nothing there."""
 
@@ -65,6 +81,7 @@ def for_membership() -> dict[str, Imported]:
         ),
         "share-on-a-node": _with_own_share(_read("three-nodes")),
         **_with_dynamic_quorum(),
+        **_uneven("membership"),
     }
 
 
@@ -113,11 +130,16 @@ def for_groups() -> dict[str, Cluster]:
         "by-hand": replace(by_hand, groups=(replace(by_hand.groups[0], stateless=False),)),
         "start-order": _after_both(_read("small/start-order").cluster),
         "by-site": _read("small/by-site").cluster,
+        **{title: read.cluster for title, read in _uneven("groups").items()},
     }
 
 
 def _read(file: str) -> Imported:
     return read_cluster(CLUSTERS / f"{file}.toml")
+
+
+def _uneven(room: str) -> dict[str, Imported]:
+    return {file.stem: read_cluster(file) for file in sorted((UNEVEN / room).glob("*.toml"))}
 
 
 def _with(cluster: Cluster, *names: str) -> Cluster:
