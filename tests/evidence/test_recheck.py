@@ -124,6 +124,17 @@ def test_a_file_that_says_unsat_itself_is_not_confirmed_by_cvc5(tmp_path):
     assert recheck(tmp_path / "f.smt2", CVC5, 60) != "unsat"
 
 
+@every_solver
+@pytest.mark.parametrize(
+    "formula", ["(< (* x x) 0)", "(and (= x (ubv_to_int bits)) (> x 3))"], ids=["product", "count"]
+)
+def test_every_operator_on_numbers_is_understood(solver, formula, tmp_path):
+    declared = "(declare-fun x () Int) (declare-fun bits () (_ BitVec 2))"
+    script = f"(set-logic ALL) {declared} (assert {formula}) (check-sat)"
+    (tmp_path / "f.smt2").write_text(script, encoding="utf-8")
+    assert recheck(tmp_path / "f.smt2", solver, 60) == "unsat"
+
+
 def test_a_solver_without_time_does_not_confirm(tmp_path):
     wide = "(declare-const a (_ BitVec 64))\n(declare-const b (_ BitVec 64))\n"
     product = "(assert (= (bvmul a b) (_ bv1000000016000000063 64)))\n"

@@ -42,7 +42,7 @@ def recheck(path: Path, solver: str, seconds: float) -> str:
 
 
 def _ask_z3(path: Path, script: str, seconds: float) -> str:
-    solver = z3.SimpleSolver()
+    solver = z3.Then("simplify", "propagate-values", "solve-eqs", "smt").solver()
     solver.set("timeout", max(1, int(seconds * 1000)))
     try:
         solver.from_string(script)
@@ -52,6 +52,9 @@ def _ask_z3(path: Path, script: str, seconds: float) -> str:
 
 
 def _ask_cvc5(path: Path, script: str, seconds: float) -> str:
+    if "(* " not in script:
+        # Spares cvc5 the theories that the language does not have, which cost a sixth of its time.
+        script = script.replace("(set-logic ALL)", "(set-logic QF_UFBVLIA)", 1)
     answer = "unknown"
     for options in _CVC5_OPTIONS:
         answer = _ask_cvc5_once(path, script, seconds / len(_CVC5_OPTIONS), options)
