@@ -2,7 +2,8 @@
 
     python benchmarks/since.py COMMIT
 
-Each answers its own claims, so the later one usually answers more.
+Each answers its own claims, so the later one usually answers more. This takes a quarter of an hour
+if the commit is an early one.
 """
 
 import argparse
@@ -40,6 +41,7 @@ def rows(earlier: Path, folder: Path) -> Iterator[tuple[str, ...]]:
             for tree in (earlier, CHECKOUT)
         ]
         then, now = alternating(commands, runs)
+        print(f"{what}: then {then}, now {now}", file=sys.stderr, flush=True)
         times = (then.wall, now.wall, now.wall / then.wall, now.cpu / then.cpu)
         yield what, *(f"{n:.2f}" for n in times), f"{then.megabytes:.0f}", f"{now.megabytes:.0f}"
 
