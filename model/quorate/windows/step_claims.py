@@ -143,7 +143,7 @@ def claims_about_steps_of_groups(cluster: Cluster) -> Iterator[Claim]:
     """For each group. requires: the cluster is small, several nodes may own each group, and the
     witness is on none of the nodes."""
     crashes = map(Crashes, sorted({1, len(cluster.nodes) - 1}))
-    incidents = (*crashes, OneFailure(), OneDrain())
+    incidents: tuple[Incident, ...] = (*crashes, OneFailure(), OneDrain())
     for page in (*_pages(), *(page for one in incidents for page in _pages_about(one))):
         yield from (claim_of_page(cluster, group, page) for group in cluster.groups)
 
