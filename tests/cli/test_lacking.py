@@ -128,7 +128,8 @@ def test_no_certificate_is_one_of_a_claim_that_is_not_asked(tmp_path):
     path = tmp_path / "cluster.toml"
     lack = lacks(Touches.GROUPS)
     path.write_text(native_text(Imported(CLUSTER, NOTHING, (), NOWHERE, (lack,))), encoding="utf-8")
-    assert {claim.title for claim in Claims.of([path]).known} == ALL - of_groups()
+    claims = Claims.of([path])
+    assert {claim.title for claim in (*claims.usual, *claims.by_name)} == ALL - of_groups()
 
 
 def test_a_group_that_is_not_there_is_refused():

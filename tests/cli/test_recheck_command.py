@@ -29,7 +29,7 @@ from quorate.windows.catalogue import claims_about
 
 read = read_cluster(Path({str(SHARE)!r}))
 claims = claims_about(read.cluster, read.requirements)
-CLAIMS = [claim.with_teeth() for claim in claims if claim.title in {CLAIMS}]
+CLAIMS = tuple(claim.with_teeth() for claim in claims if claim.title in {CLAIMS})
 """
 
 

@@ -84,7 +84,7 @@ def is_shared_on_purpose(code: CodeType) -> bool:
     return True
 
 
-UNTRUSTED = ("group_variables", "initial", "lacking", "measure")
+UNTRUSTED = ("beginnings", "group_variables", "initial", "lacking", "measure")
 """What a claim uses besides its rule: the variables and verbs, the start of a run, and the hints
 for its proof."""
 
