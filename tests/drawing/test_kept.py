@@ -150,6 +150,14 @@ def test_where_it_cannot_be_written_nothing_is_kept(home: Path) -> None:
     assert kept("one") is None
 
 
+@pytest.fixture(scope="module", autouse=True)
+def _loaded_afterwards() -> Iterator[None]:
+    """Once this process has compiled, a fork of it cannot: it would wait for threads that it does
+    not have. So the processes that later tests fork must find Graphviz loaded."""
+    yield
+    draw_afresh()
+
+
 @pytest.fixture
 def compiled(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
     """The sizes of the sources that were compiled during the test. Nothing is loaded at its
