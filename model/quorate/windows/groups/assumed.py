@@ -2,7 +2,7 @@
 in the cluster and in the groups that are examined together."""
 
 from collections.abc import Iterator
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import assert_never
 
 from quorate.cluster import Cluster, Group, Resource, ResourceKind, RestartAction
@@ -18,6 +18,13 @@ from quorate.windows.version import assumed_of_votes
 def assumed(cluster: Cluster, assumptions: Assumptions) -> Iterator[str]:
     """The assumptions as a reader should hear them, one sentence each."""
     return _Assumed(cluster, assumptions).sentences()
+
+
+@lru_cache(maxsize=16)
+def _hindered(cluster: Cluster, groups: tuple[Group, ...]) -> tuple[str, ...]:
+    """Cached, because every claim about these groups asks, and placing them takes long."""
+    begun = zip(groups, beginnings(cluster, groups), strict=True)
+    return tuple(group.name for group, usual in begun if is_hindered(cluster, group, usual))
 
 
 @dataclass(frozen=True)
@@ -85,9 +92,7 @@ class _Assumed:
         yield from self._about_incidents()
 
     def _about_hindered(self) -> Iterator[str]:
-        begun = zip(self._groups, beginnings(self.cluster, self._groups), strict=True)
-        down = [group.name for group, usual in begun if is_hindered(self.cluster, group, usual)]
-        if down:
+        if down := _hindered(self.cluster, self._groups):
             starts = agreeing(down, "starts on its first node", "start on their first nodes")
             yield f"as an exception, {enumerated(down)} {starts}, partly or wholly offline"
 

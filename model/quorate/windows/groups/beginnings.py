@@ -46,6 +46,7 @@ def elsewhere(cluster: Cluster, group: Group, usual: Beginning) -> Iterator[Begi
 
 
 def share_a_disk(one: Group, other: Group) -> bool:
+    """One of them keeps data on a disk of the other."""
     return bool((one.disks & other.data) | (other.disks & one.data))
 
 
