@@ -144,7 +144,7 @@ def claims_about_steps_of_groups(cluster: Cluster) -> Iterator[Claim]:
     witness is on none of the nodes."""
     crashes = map(Crashes, sorted({1, len(cluster.nodes) - 1}))
     incidents: tuple[Incident, ...] = (*crashes, OneFailure(), OneDrain())
-    for page in (*_pages(), *(page for one in incidents for page in _pages_about(one))):
+    for page in (*_pages(), *(page for one in incidents for page in _pages_about(cluster, one))):
         yield from (claim_of_page(cluster, group, page) for group in cluster.groups)
 
 
@@ -172,7 +172,7 @@ def _pages() -> Iterator[Page]:
     yield replace(at_once[0], name=f"{late[0].name}-without-operator", operator=False)
 
 
-def _pages_about(incident: Incident) -> Iterator[Page]:
+def _pages_about(cluster: Cluster, incident: Incident) -> Iterator[Page]:
     words = words_of(incident)
     last = Page(
         f"incident-comes-last({slug(words)})",
@@ -187,6 +187,9 @@ def _pages_about(incident: Incident) -> Iterator[Page]:
         incident=incident,
     )
     yield last
+    if isinstance(incident, OneDrain) and cluster.places_by_site:
+        # Such a drain also chooses where each group goes, for which no condition is stated.
+        return
     yield replace(
         last,
         name=f"incident-can-happen({slug(words)})",

@@ -64,12 +64,11 @@ def incident_comes_last(model: Groups, name: str) -> EachStep:
 
 
 def incident_can_happen(model: Groups, name: str) -> Always:
-    """While the incident is due, it can hit any node or resource that its step could hit."""
+    """While the incident is due, it can hit any node or resource that its step could hit. Raises
+    `KeyError` for a drain whose target is left open, since no condition is stated for that."""
     place = claimed(model, name)
     usual = _conditions(place)
-    rules = {
-        verb: And(due, usual[verb]) for verb, due in _due(place, model).items() if verb in usual
-    }
+    rules = {verb: And(due, usual[verb]) for verb, due in _due(place, model).items()}
     conditions = place.each_step("incident-can-happen", model, rules).formulas
     return possible_whenever("incident-can-happen", model.system, conditions)
 
