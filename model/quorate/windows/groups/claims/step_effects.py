@@ -173,17 +173,17 @@ def _return(place: ClaimedPlace, nodes: Members) -> _Effects:
     yield from _gains(place.state.members_variable, nodes)
     yield from _gains(own.returned, nodes & group.preferred)
     yield from _nothing_is_kept(place, nodes)
-    on_volumes_only = group.group.data <= {*place.volumes_used}
-    if own.unmonitored is not None:
-        yield empty(own.online_variable.next & ~group.online & ~group.desired)
-        for rival in place.rivals if place.is_kept_apart else ():
-            if (theirs := rival.variables.unmonitored) is not None:
-                is_beside = And(some(theirs.term), rival.owner == group.owner)
-                yield z3.Implies(is_beside, own.online_variable.next == group.online)
-    if own.unmonitored is not None and on_volumes_only:
-        kept = (rival.variables.unmonitored for rival in place.rivals if place.is_kept_apart)
+    if own.unmonitored is None:
+        return
+    yield empty(own.online_variable.next & ~group.online & ~group.desired)
+    rivals = place.rivals if place.is_kept_apart else ()
+    kept = [(r.owner, r.variables.unmonitored.term) for r in rivals if r.variables.unmonitored]
+    for owner, theirs in kept:
+        is_beside = And(some(theirs), owner == group.owner)
+        yield z3.Implies(is_beside, own.online_variable.next == group.online)
+    if group.group.data <= {*place.volumes_used}:
         is_untouched = And(
-            *(empty(theirs.term) for theirs in kept if theirs is not None),
+            *(empty(theirs) for _, theirs in kept),
             meets(group.owner, nodes),
             own.unmonitored.term == group.desired,
             *map(place.volume_is_there, place.volumes_used),
