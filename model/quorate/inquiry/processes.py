@@ -83,7 +83,7 @@ def started(way: StartMethod, serve: Serve, *arguments: object) -> tuple[BasePro
             target=_serve_alone, args=(serve, ours if way.inherits else None, theirs, arguments)
         )
         process.daemon = True
-        with _signals_held():
+        with _signals_held(), _without_error_stream(way):
             process.start()
     except BaseException:
         ours.close()
@@ -154,9 +154,13 @@ def _serve_alone(
         # The process that started this one no longer listens.
         return
     except Exception:
-        if os.environ.get("QUORATE_TRACEBACK"):
+        if _tracebacks_are_wanted():
             sys.excepthook(*sys.exc_info())
         os._exit(1)
+
+
+def _tracebacks_are_wanted() -> bool:
+    return bool(os.environ.get("QUORATE_TRACEBACK"))
 
 
 def _take_signals() -> None:
@@ -194,3 +198,22 @@ def _signals_held() -> Iterator[None]:
         yield
     finally:
         signal.pthread_sigmask(signal.SIG_SETMASK, before)
+
+
+@contextmanager
+def _without_error_stream(way: StartMethod) -> Iterator[None]:
+    """A process that is spawned meanwhile writes its errors to the null device. Python prints a
+    traceback there if we are killed before it has read its work, and none of our code has run by
+    then that could prevent it."""
+    if way.inherits or _tracebacks_are_wanted() or sys.__stderr__ is None:
+        yield
+        return
+    errors = sys.__stderr__.fileno()
+    kept = os.dup(errors)
+    try:
+        with open(os.devnull, "wb") as nowhere:
+            os.dup2(nowhere.fileno(), errors)
+        yield
+    finally:
+        os.dup2(kept, errors)
+        os.close(kept)
