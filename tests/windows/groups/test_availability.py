@@ -34,6 +34,8 @@ from quorate.system import Refuted
 from quorate.telling.verdicts import verdict_word
 from quorate.windows.catalogue import claims_about
 from quorate.windows.groups import Deviation
+from quorate.windows.groups.reasons.account import Account
+from quorate.windows.groups.words.telling import Telling
 from sweeping import one_in, swept
 
 CRASH, FAILURE, NOT_LEFT, DRAINED, APART = (
@@ -423,6 +425,18 @@ def test_a_group_waits_for_one_that_lost_the_path_to_its_volume() -> None:
         "Group G waits to start after H, which is not online.",
         "No remaining node has a path to V, where group H keeps data.",
     ]
+
+
+def test_a_rival_that_never_ran_is_not_explained_by_another_one_that_is_stuck() -> None:
+    of = with_disk(rivals(3, "AB", enforced=True), "A", "B")
+    (claim,) = (c for c in claims_about(of, Requirements()) if (c.name, c.about) == (CRASH, "I"))
+    asked, *_ = questions_about(claim, thorough=False)
+    (refuted,) = inquire([asked], 120.0, certify=False)
+    account = refuted.account()
+    assert isinstance(account, Account)
+    assert [one["group"] for one in account.data()["conclusion"]["hindrances"]] == ["I"]
+    start, *_ = Telling(account).captions()
+    assert start == "A owns group G. B owns group H. A owns group I, which is offline."
 
 
 def test_a_run_that_goes_on_or_breaks_a_rule_is_told_without_a_reason() -> None:

@@ -1,9 +1,9 @@
 """Finds out why nothing more happens to a group at the end of a run that stands still, as data."""
 
 import enum
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-from quorate.cluster import Group, RestartAction
+from quorate.cluster import Cluster, Group, RestartAction
 from quorate.values import dataclass
 from quorate.windows.groups.reasons.account import Account
 from quorate.windows.groups.reasons.turns import is_under_way, missing_before, out_of_reach
@@ -35,11 +35,27 @@ class Hindrance:
 
 
 def hindrances(account: Account) -> Iterator[Hindrance]:
-    """For the groups to explain, if a run by the real rules stands still."""
+    """For the group of the claim and then for those that it needs, if a run by the real rules
+    stands still. Other groups may be stuck too, but that explains nothing."""
     if account.frame.deviation is not None or not account.stands_still:
         return
-    for group in account.groups_shown:
+    for group in _concerned(account):
         yield from _Held(account, group).hindrances()
+
+
+def _concerned(account: Account) -> Sequence[Group]:
+    """The list grows while it is read, so it ends with what is needed indirectly."""
+    shown = account.groups_shown
+    found = [group for group in shown if group.name == account.frame.about]
+    for group in found:
+        found += [one for one in shown if one not in found and _needs(account.cluster, group, one)]
+    return found or shown
+
+
+def _needs(cluster: Cluster, group: Group, other: Group) -> bool:
+    """It starts after the other group, or keeps data on one of its disks."""
+    waits = any(other.name in one.groups for one in cluster.start_conditions(group.name))
+    return waits or bool(group.data & other.disks)
 
 
 @dataclass(frozen=True)

@@ -15,6 +15,7 @@ from quorate.windows.groups.reasons.resting import chosen, resting
 from quorate.windows.groups.reasons.seen import Seen
 from quorate.windows.groups.reasons.transition import Transition
 from quorate.windows.groups.reasons.violated import violated
+from quorate.windows.groups.situation import ResourceState
 from quorate.windows.groups.verbs import Verb
 from quorate.windows.groups.words.caveats_in_words import caveat_in_words
 from quorate.windows.groups.words.events import sentence_of, who_goes_with_it
@@ -155,7 +156,10 @@ class Telling:
     def _owners(self) -> Iterator[str]:
         start = self.account.start
         for group in self.account.groups_shown:
-            yield f"{self._situation.owner(start, start.group(group.name))}."
+            now = start.group(group.name)
+            is_offline = set(now.states.values()) == {ResourceState.OFFLINE}
+            remark = ", which is offline" if is_offline else ""
+            yield f"{self._situation.owner(start, now)}{remark}."
 
     def for_ever(self) -> Iterator[str]:
         """What repeats. A picture shows it with an arrow."""
