@@ -197,6 +197,8 @@ def _pages_about(cluster: Cluster, incident: Incident) -> Iterator[Page]:
         why="a model that lacks the incident would prove a promise that is not kept",
         violation="the incident cannot happen although it is due",
         make_property=step_conditions.incident_can_happen,
+        make_premise=step_conditions.incident_is_due,
+        path=(),
     )
 
 

@@ -9,7 +9,7 @@ import z3
 
 from quorate.cluster import QuorumRules, ResourceKind, RestartAction
 from quorate.counting.sets import Members, disjoint, empty, has, meets, some, subset
-from quorate.system import Always, EachStep, Formula
+from quorate.system import Always, EachStep, Formula, Sometimes
 from quorate.system.connectives import And, If, Not, Or
 from quorate.system.steps import possible_whenever
 from quorate.windows.groups.bits import gathered, in_marks
@@ -71,6 +71,11 @@ def incident_can_happen(model: Groups, name: str) -> Always:
     rules = {verb: And(due, usual[verb]) for verb, due in _due(place, model).items()}
     conditions = place.each_step("incident-can-happen", model, rules).formulas
     return possible_whenever("incident-can-happen", model.system, conditions)
+
+
+def incident_is_due(model: Groups, name: str) -> Sometimes:
+    """The premise of `incident_can_happen`."""
+    return Sometimes("the incident is due", Or(*_due(claimed(model, name), model).values()))
 
 
 def _due(place: ClaimedPlace, model: Groups) -> _Rules:
