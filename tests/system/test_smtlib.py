@@ -155,6 +155,16 @@ def test_what_is_no_term_is_refused(text):
         read(["a", text], SYMBOLS)
 
 
+@pytest.mark.parametrize("hidden", ["", "; (((\n", '"(((" ', "#|(((|# ", "|\\|(((| ", "|(((| "])
+def test_no_text_is_executed(hidden, tmp_path):
+    """Parentheses that z3 does not see would fool a check that merely counts them."""
+    victim = tmp_path / "victim"
+    command = f'(set-option :regular-output-channel "{victim.as_posix()}")'
+    with pytest.raises(ValueError, match="this is no SMT-LIB"):
+        read([f"{hidden}true true)) {command} (exit"], SYMBOLS)
+    assert not victim.exists()
+
+
 WORDS = """
 abs div mod select store pi exp forall exists let match par as Bool Int BitVec is bvmul bvcomp
 bv2nat bv0 int2bv str.len set.union seq.unit re.all fp.add tuple sep check-sat declare-fun assert

@@ -5,10 +5,11 @@ compared years later. Only the operators that models use are supported; any othe
 `TypeError`. A term that was read is written as the same text again.
 """
 
+import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import lru_cache
-from itertools import chain
+from itertools import accumulate, chain
 from typing import Any, NamedTuple
 
 import z3
@@ -21,6 +22,11 @@ from quorate.system.variables import Formula, Term
 _SHORT = 24
 """Repeated terms up to this length are written out, as a person would; longer ones are bound by
 `let`."""
+
+_BETWEEN_BARS = re.compile(r"(?<![^\s()])\|[^|\\\x00-\x1f]*\|")
+_PLAIN = re.compile(r"[0-9A-Za-z~!@$%^&*_\-+=<>.?/#()\n ]*")
+"""Without comments, strings and keywords."""
+_PARENTHESIS = re.compile(r"[()]")
 
 
 def term_text(term: Term) -> str:
@@ -47,6 +53,8 @@ def script(formulas: Iterable[Formula], remarks: Iterable[str] = ()) -> str:
 def read(texts: Sequence[str], symbols: Mapping[str, Any]) -> list[Term]:
     """The terms that were written as `texts`. `symbols` are the constants and functions that may
     occur, by name. Raises `ValueError` if a text is not a valid term."""
+    if not all(map(_stays_inside, texts)):
+        raise ValueError("this is no SMT-LIB term")
     # Makes an equation of each term, because only formulas can be asserted.
     equations = "\n".join(f"(assert (= {text}\n{text}))" for text in texts)
     try:
@@ -56,6 +64,16 @@ def read(texts: Sequence[str], symbols: Mapping[str, Any]) -> list[Term]:
     if len(said) != len(texts) or not all(one.num_args() == 2 for one in said):
         raise ValueError("this is no SMT-LIB term")
     return [one.arg(0) for one in said]
+
+
+def _stays_inside(text: str) -> bool:
+    """The text cannot end the assertion that it is put into. z3 executes every command that it
+    reads, also one that writes to a file, and certificates come from other people."""
+    rest = _BETWEEN_BARS.sub("", text)
+    if not _PLAIN.fullmatch(rest):
+        return False
+    depths = [0, *accumulate(1 if sign == "(" else -1 for sign in _PARENTHESIS.findall(rest))]
+    return min(depths) == depths[-1] == 0
 
 
 class _Written(NamedTuple):
