@@ -36,13 +36,13 @@ class NodeSets:
 
     def of(self, chosen: Iterable[str]) -> Members:
         """The set of the named nodes. Raises `ValueError` for an unknown name."""
-        bits = sum(1 << self.names.index(name) for name in set(chosen))
+        bits = sum(1 << self._index(name) for name in set(chosen))
         return z3.BitVecVal(bits, len(self.names))
 
     def has_any(self, members: Members, chosen: Iterable[str]) -> Formula:
         """One of the named nodes is in `members`. A solver reads only their bits, whereas it reads
         all of a comparison with a set."""
-        found = [has(members, self.names.index(name)) for name in chosen]
+        found = [has(members, self._index(name)) for name in chosen]
         return Or(*found) if found else z3.BoolVal(False)
 
     def where(self, condition: Formula, members: Members) -> Members:
@@ -55,6 +55,12 @@ class NodeSets:
         for index, members in enumerate(per_node):
             union = union | self.where(has(node, index), members)
         return union
+
+    def _index(self, name: str) -> int:
+        try:
+            return self.names.index(name)
+        except ValueError:
+            raise ValueError(f"{name!r} is none of {', '.join(self.names)}") from None
 
 
 def has(members: Members, index: int) -> Formula:
