@@ -295,6 +295,9 @@ def is_so_there(kind: OfGroup, s: Seen) -> bool:  # noqa: PLR0915 - a table, kin
         case OfGroup.PATHS:
             rows = {row.name: set(row.reached_by) for row in cluster.storage}
             return all(rows[t] == set(nodes) for t in things)
+        case OfGroup.SITE_LOST:
+            there = {node.name for node in cluster.nodes if node.site in s.of("sites")}
+            return there == set(nodes) and there.isdisjoint(s.members)
         case OfGroup.COPIES:
             rows = {row.name: set(row.sites) for row in cluster.storage}
             return all(rows[t] == set(s.of("sites")) for t in things)

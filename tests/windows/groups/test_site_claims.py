@@ -110,6 +110,7 @@ def test_a_run_shows_the_site_that_is_lost_and_what_with_it():
     assert "1. C crashes." in said
     assert "2. D crashes." in said
     assert "Without the site Y, G can reach no copy of disk. The only copy of disk is in Y." in said
+    assert "The loss of C and D stands for that of the whole site Y." in said
 
 
 def test_a_disk_that_is_taken_to_a_node_without_a_path_is_noticed():

@@ -71,6 +71,7 @@ class Kind(enum.Enum):
     OWNERS = "only the others may own the group"
     SUBNET = "the thing has another subnet than the node"
     PATHS = "only the others have a path to the thing"
+    SITE_LOST = "the loss of the nodes stands for that of their site"
     COPIES = "the only copies of the thing stand in the site"
     AVOIDS = "the group avoids the other groups"
     ALLOWED = "at most so many failovers of the group may begin in one period"

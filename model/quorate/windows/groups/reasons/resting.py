@@ -13,6 +13,12 @@ from quorate.windows.groups.situation import Phase
 
 def resting(seen: Seen, wrong: Fact) -> Iterator[Fact]:
     """The facts, in the order in which they are mentioned. Leaves out what `wrong` says itself."""
+    yield from _causes(seen, wrong)
+    for site in wrong.sites:
+        yield _of(seen, Kind.SITE_LOST, nodes=seen.account.cluster.nodes_in(site), sites=(site,))
+
+
+def _causes(seen: Seen, wrong: Fact) -> Iterator[Fact]:
     match wrong.kind:
         case Kind.WRONG_NEXT if seen.account.cluster.places_by_site:
             yield _of(seen, Kind.OWNERS, nodes=seen.possible)
@@ -98,6 +104,7 @@ def resting(seen: Seen, wrong: Fact) -> Iterator[Fact]:
             | Kind.OWNERS
             | Kind.SUBNET
             | Kind.PATHS
+            | Kind.SITE_LOST
             | Kind.COPIES
             | Kind.AVOIDS
             | Kind.ALLOWED

@@ -83,6 +83,7 @@ def fact_in_words(names: GroupNames, now: GroupSituation, fact: Fact) -> str:
             | Kind.OWNERS
             | Kind.SUBNET
             | Kind.PATHS
+            | Kind.SITE_LOST
             | Kind.COPIES
             | Kind.RETRIED
             | Kind.MAY_BELONG

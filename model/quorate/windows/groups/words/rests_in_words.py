@@ -45,6 +45,11 @@ def rests_in_words(names: GroupNames, fact: Fact) -> str:
         case Kind.PATHS:
             has = agreeing(fact.nodes, "has", "have")
             return f"only {nodes} {has} a path to {things}"
+        case Kind.SITE_LOST:
+            where = enumerated([names.site(site) for site in fact.sites])
+            if not fact.nodes:
+                return f"no step shows the loss of {where}, because it has no nodes"
+            return f"the loss of {nodes} stands for that of the whole site {where}"
         case Kind.COPIES:
             where = enumerated([names.site(site) for site in fact.sites])
             copies = agreeing(fact.sites, "the only copy", "copies")
