@@ -2,6 +2,7 @@
 group down, each for another reason, and similar ones in which it does not."""
 
 from dataclasses import replace
+from itertools import product
 
 import pytest
 
@@ -21,6 +22,7 @@ from quorate.cluster import (
     Resource,
     ResourceKind,
     RestartAction,
+    Site,
     StartupTrigger,
     Storage,
     WindowsVersion,
@@ -34,6 +36,7 @@ from quorate.system import Refuted
 from quorate.telling.verdicts import verdict_word
 from quorate.windows.catalogue import claims_about
 from quorate.windows.groups import Deviation
+from quorate.windows.groups.beginnings import beginnings
 from quorate.windows.groups.reasons.account import Account
 from quorate.windows.groups.words.telling import Telling
 from sweeping import one_in, swept
@@ -437,6 +440,58 @@ def test_a_rival_that_never_ran_is_not_explained_by_another_one_that_is_stuck() 
     assert [one["group"] for one in account.data()["conclusion"]["hindrances"]] == ["I"]
     start, *_ = Telling(account).captions()
     assert start == "A owns group G. B owns group H. A owns group I, which is offline."
+
+
+def limited(of: Cluster, *owners: str) -> Cluster:
+    """Each group may be only on its nodes, which are letters."""
+    groups = (
+        replace(group, resources=(replace(group.resources[0], possible_owners=tuple(nodes)),))
+        for group, nodes in zip(of.groups, owners, strict=True)
+    )
+    return replace(of, groups=tuple(groups))
+
+
+def test_rivals_begin_apart_if_they_can() -> None:
+    for owners in product(["A", "B", "C", "AB", "AC", "BC", "ABC"], repeat=3):
+        of = limited(rivals(3, "ABC", enforced=False), *owners)
+        begun = {beginning.owner for beginning in beginnings(of, of.groups)}
+        assert (len(begun) == 3) == any(len({*nodes}) == 3 for nodes in product(*owners)), owners
+
+
+def test_enforced_rivals_may_have_swapped_their_nodes_before_a_crash() -> None:
+    """H and I fill A and B, so no move swaps them. With I on B, G has nowhere to go from C."""
+    of = limited(rivals(3, "ABC", enforced=True), "BC", "AB", "AB")
+    first, second, third = of.groups
+    groups = (
+        replace(first, anti_affinity=("y",)),
+        replace(second, preferred_owners=("B",)),
+        replace(third, anti_affinity=("x", "y")),
+    )
+    (answer,) = found(replace(of, groups=groups), Asked.CLAIM, name=CRASH)
+    assert verdict_word(answer) == "refuted"
+
+
+def test_a_group_may_wait_for_the_node_of_a_rival_that_could_be_elsewhere() -> None:
+    of = limited(rivals(2, "ABC", enforced=True), "A", "ABC")
+    claims = [claim for claim in claims_about(of, Requirements()) if claim.name == "completes"]
+    assert [claim.given for claim in claims] == ["it may wait for a free node", ""]
+
+
+@pytest.mark.parametrize(
+    "promised", [Requirements(crash=0), Requirements(crash=3), Requirements(site=2)]
+)
+@pytest.mark.parametrize("crashes", [1, 2])
+def test_the_claim_that_a_condition_points_to_is_asked(
+    promised: Requirements, crashes: int
+) -> None:
+    of = one_group(replace(APP, possible_owners=("A", "B")), promises=Promises(crashes))
+    nodes = tuple(replace(node, site=f"S{node.name}") for node in of.nodes)
+    sites = tuple(Site(f"S{node.name}") for node in nodes)
+    of = replace(of, nodes=nodes, sites=sites, version=WindowsVersion.WINDOWS_2019)
+    claims = claims_about(of, promised)
+    meant = {claim.provided.said_by for claim in claims if claim.provided is not None} - {""}
+    assert meant
+    assert meant <= {claim.name for claim in claims if claim.expectation is Expectation.HOLDS}
 
 
 def test_a_run_that_goes_on_or_breaks_a_rule_is_told_without_a_reason() -> None:

@@ -80,7 +80,7 @@ class _Assumed:
             who = "the nodes that can reach the disk are"
         member = "a member" if who == "every node is" else "members"
         where = "where it belongs"
-        if self.assumptions.begins_anywhere:
+        if self.assumptions.begins_anywhere(self.cluster):
             where = "on any node that can run it, apart from the groups that it avoids"
         yield f"at the start, {who} {member}, and each group is online {where}"
         yield from self._about_hindered()
@@ -120,7 +120,7 @@ class _Assumed:
     def _about_incidents(self) -> Iterator[str]:
         if self.assumptions.incident is not None:
             yield from sentences_of(self.assumptions.incident)
-            if self.assumptions.begins_anywhere:
+            if not self.assumptions.operator:
                 yield "nothing else fails, and the operator does nothing"
                 return
             yield "before that the operator moves groups to where all of them can be online"

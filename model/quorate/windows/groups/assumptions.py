@@ -2,8 +2,10 @@
 `assumed.py` puts these assumptions into words."""
 
 import enum
+from itertools import combinations
 from typing import assert_never
 
+from quorate.cluster import Cluster
 from quorate.values import dataclass
 from quorate.windows.groups.incidents import Incident
 
@@ -49,8 +51,10 @@ class Assumptions:
     strict: bool = False
     anywhere: bool = False
 
-    @property
-    def begins_anywhere(self) -> bool:
+    def begins_anywhere(self, cluster: Cluster) -> bool:
         """Groups begin on any nodes that keep them apart. Earlier events may have left them so, and
-        there is neither an operator nor a fault that could bring them there before the incident."""
-        return self.incident is not None and not self.operator
+        nothing could bring them there before the incident: there is no operator, or there are
+        enforced rivals, which cannot swap their nodes by moves."""
+        groups = cluster.groups_named(self.groups) if cluster.enforced_anti_affinity else ()
+        may_be_stuck = any(one.avoids(other) for one, other in combinations(groups, 2))
+        return self.incident is not None and (may_be_stuck or not self.operator)

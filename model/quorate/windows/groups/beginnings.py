@@ -1,9 +1,13 @@
 """Where each group is at the start, and what of it is online there."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property
 
 from quorate.cluster import Cluster, Group
 from quorate.values import dataclass
+
+_MOST_RETRIES = 2_000
+"""Showing that no placement keeps many rivals apart takes exponential time."""
 
 
 @dataclass(frozen=True)
@@ -16,8 +20,9 @@ class Beginning:
 
 def beginnings(cluster: Cluster, groups: Sequence[Group]) -> tuple[Beginning, ...]:
     """The owner of each group, and what is online there. The owner is the first node in its
-    NodeList on which all of it can be online, without a group that it avoids, if there is such a
-    node. If anti-affinity is enforced and there is none, nothing of the group is online."""
+    NodeList on which all of it can be online, without a group that it avoids, and that leaves
+    such a node to the others. If anti-affinity is enforced and a group is left without one, nothing
+    of it is online."""
     owners = _owners(cluster, groups)
     owned = list(zip(groups, owners, strict=True))
     works = [
@@ -51,17 +56,57 @@ def share_a_disk(one: Group, other: Group) -> bool:
 
 
 def _owners(cluster: Cluster, groups: Sequence[Group]) -> list[str]:
-    listed = [_listed(cluster, group) for group in groups]
-    owned = dict[int, str]()
-    # Groups with the fewest possible nodes are placed first.
-    for place in sorted(range(len(groups)), key=lambda place: len(listed[place])):
-        group = groups[place]
-        others = [(groups[at], owner) for at, owner in owned.items()]
-        taken = {owner for other, owner in others if other.avoids(group)}
-        together = {owner for other, owner in others if share_a_disk(group, other)}
-        best = [node for node in listed[place] if node in together] or listed[place]
-        owned[place] = next((node for node in best if node not in taken), best[0])
+    """The first placement that keeps all rivals apart. If none is found, each group takes the best
+    node that those before it have left."""
+    placing = _Placing(groups, [_listed(cluster, group) for group in groups])
+    owned = placing.apart() or placing.in_turn()
     return [owned[place] for place in range(len(groups))]
+
+
+@dataclass(frozen=True)
+class _Placing:
+    """Groups, and the nodes that each may begin on. A placement has nodes by places of groups."""
+
+    groups: Sequence[Group]
+    listed: Sequence[Sequence[str]]
+
+    @cached_property
+    def _order(self) -> Sequence[int]:
+        """Groups with the fewest possible nodes are placed first."""
+        return sorted(range(len(self.groups)), key=lambda place: len(self.listed[place]))
+
+    def apart(self) -> Mapping[int, str] | None:
+        owned, untried = dict[int, str](), list[Iterator[str]]()
+        for _ in range(len(self.groups) + _MOST_RETRIES):
+            if len(owned) == len(self.groups):
+                return owned
+            place = self._order[len(owned)]
+            if len(untried) == len(owned):
+                untried.append(iter(self._free(place, owned)))
+            if (node := next(untried[-1], None)) is not None:
+                owned[place] = node
+            elif owned:
+                untried.pop()
+                owned.popitem()
+            else:
+                break
+        return None
+
+    def in_turn(self) -> Mapping[int, str]:
+        owned = dict[int, str]()
+        for place in self._order:
+            owned[place] = (self._free(place, owned) or self._best(place, owned))[0]
+        return owned
+
+    def _best(self, place: int, owned: Mapping[int, str]) -> Sequence[str]:
+        """Its nodes; only those with a group that it shares a disk with, if there are any."""
+        group, listed = self.groups[place], self.listed[place]
+        together = {node for at, node in owned.items() if share_a_disk(group, self.groups[at])}
+        return [node for node in listed if node in together] or listed
+
+    def _free(self, place: int, owned: Mapping[int, str]) -> Sequence[str]:
+        taken = {node for at, node in owned.items() if self.groups[at].avoids(self.groups[place])}
+        return [node for node in self._best(place, owned) if node not in taken]
 
 
 def _listed(cluster: Cluster, group: Group) -> Sequence[str]:

@@ -1,5 +1,6 @@
 """The start of a run: every node is a member, and each group is online where it belongs. If
-only one incident happens and no operator moves groups before it, they may begin on other nodes too.
+only one incident happens and no operator can move groups everywhere before it, they may begin on
+other nodes too.
 """
 
 from collections.abc import Iterator, Sequence
@@ -28,7 +29,7 @@ def initial_formulas(state: GroupsState, begun: Sequence[Beginning]) -> Iterator
         there = state.volumes.variable.term
         yield there == ~z3.BitVecVal(0, there.size())
     placed = list(zip(state.groups, begun, strict=True))
-    is_free = state.assumptions.begins_anywhere
+    is_free = state.assumptions.begins_anywhere(state.cluster)
     for group, beginning in placed:
         moves = is_free and not is_hindered(state.cluster, group.group, beginning)
         others = elsewhere(state.cluster, group.group, beginning) if moves else ()

@@ -113,13 +113,10 @@ def availability_pages(cluster: Cluster, group: Group) -> Iterator[Page]:
 
 
 def _is_crowded(cluster: Cluster, group: Group) -> bool:
-    """Its rivals may take all its nodes. One that can also be elsewhere leaves a node free."""
+    """Its rivals may take all its nodes. One that could be elsewhere does not make room."""
     if not cluster.enforced_anti_affinity:
         return False
-    nodes = cluster.may_belong
-    places = group.possible_owners(nodes)
-    confined = [one for one in cluster.rivals(group) if {*one.possible_owners(nodes)} <= {*places}]
-    return _can_all_be_taken(places, confined)
+    return _can_all_be_taken(group.possible_owners(cluster.may_belong), cluster.rivals(group))
 
 
 def _can_all_be_taken(nodes: tuple[str, ...], groups: Sequence[Group]) -> bool:

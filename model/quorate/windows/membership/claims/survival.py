@@ -103,13 +103,17 @@ def survivability(cluster: Cluster, requirements: Requirements) -> Iterator[Clai
 
 
 def _asked_for_groups(cluster: Cluster, requirements: Requirements) -> Iterator[Claim]:
-    """The claims that groups need: the cluster must survive what a group should. Claims about
-    groups take this for granted with dynamic quorum and with a storage pool."""
+    """The claims that decide the conditions of claims about groups: the cluster must survive what a
+    group should. These take crashes for granted with dynamic quorum and with a storage pool, and
+    the loss of a site always."""
     if cluster.votes_change or cluster.pool is not None:
-        promised = {min(g.promises.crash, len(cluster.may_belong)) for g in cluster.groups}
-        for crashes in sorted(promised):
-            if crashes > max(1, requirements.crash):
+        promised = {group.promises.crash for group in cluster.groups if group.auto_start}
+        asked = min(requirements.crash, most(Fault.CRASH, cluster))
+        for crashes in sorted(promised - {0, asked}):
+            if crashes < len(cluster.may_belong):
                 yield _survives_often(cluster, Fault.CRASH, crashes)
+    if cluster.groups and min(requirements.times(Fault.SITE), most(Fault.SITE, cluster)) > 1:
+        yield _survives_often(cluster, Fault.SITE, 1)
 
 
 def _any_two(cluster: Cluster, requirements: Requirements) -> Iterator[Claim]:
