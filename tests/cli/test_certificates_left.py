@@ -2,11 +2,17 @@
 
 import json
 import shutil
+import signal
 from itertools import chain
 from pathlib import Path
 
 import pytest
 from running import CLUSTERS, quorate
+
+from quorate.artifacts import certificates
+from quorate.artifacts.files import write
+from quorate.errors import Ended
+from quorate.evidence.contents import audit
 
 pytestmark = pytest.mark.usefixtures("asked_once")
 
@@ -107,6 +113,26 @@ def test_claims_that_are_made_no_more_leave_nothing_when_all_are_asked(copied, t
     checked(tmp_path, file=alone(tmp_path, "node-majority"))
     assert not old.exists()
     assert quorate("recheck", folder).returncode == 0
+
+
+@pytest.mark.parametrize("written", [0, 1, 2, 10])
+def test_the_next_run_clears_up_after_one_that_was_interrupted(tmp_path, monkeypatch, written):
+    first, second = alone(tmp_path), alone(tmp_path, "node-majority")
+    folder = checked(tmp_path, "no-minority-rule", file=second)
+    left = iter(range(written))
+
+    def interrupted(path: Path, text: str) -> None:
+        if next(left, None) is None:
+            raise Ended(signal.SIGINT)
+        write(path, text)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(certificates, "write", interrupted)
+        assert (
+            quorate("check", first, "--claim", "no-minority-rule", "-o", tmp_path).returncode == 130
+        )
+    checked(tmp_path, "no-minority-rule", file=second)
+    assert audit(folder).wrong == ()
 
 
 def test_files_of_somebody_else_are_never_removed(copied, tmp_path):

@@ -127,6 +127,12 @@ def test_to_keep_digests_right_changes_nothing(honest: Path, forged: Path) -> No
         assert (forged / path.relative_to(honest)).read_bytes() == path.read_bytes()
 
 
+def test_the_ends_of_lines_that_git_makes_on_windows_change_nothing(forged: Path) -> None:
+    for path in forged.rglob("*.*"):
+        path.write_bytes(path.read_bytes().replace(b"\n", b"\r\n"))
+    assert wrong(forged) == []
+
+
 def assertions(text: str) -> list[str]:
     head, *rest = text.split("(assert\n")
     return [head, *(f"(assert\n{one}" for one in rest)]
@@ -141,7 +147,7 @@ EDITS: dict[str, Callable[[str], str]] = {
         [*assertions(text)[:1], *assertions(text)[2:], "(check-sat)\n"]
     ),
     "another name": lambda text: text.replace("; ", "; not ", 1),
-    "other ends of lines": lambda text: text.replace("\n", "\r\n"),
+    "other ends of lines": lambda text: text.replace("\n", "\r"),
     "a negation": lambda text: text.replace("(assert\n", "(assert\n(not ").replace(
         "\n(check-sat)", ")\n(check-sat)"
     ),

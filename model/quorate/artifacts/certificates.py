@@ -15,7 +15,7 @@ from quorate.evidence.contents import (
     is_written_by_quorate,
 )
 from quorate.evidence.manifest import manifest_of, unchecked_manifest
-from quorate.evidence.texts import file_sha256, sha256
+from quorate.evidence.texts import file_sha256, file_text, sha256
 from quorate.inquiry.certify import manifest_path
 from quorate.inquiry.finding import Finding
 from quorate.telling.archive import Families
@@ -55,12 +55,16 @@ def write_certificates(
     }
     for name, text in texts.items():
         _refuse_to_replace(folder / name, text)
-        write(folder / name, text)
+    listed = {**kept, **{name: sha256(text) for name, text in texts.items()}}
+    # In this order, an interrupt leaves no file that the list does not know, and that no later run
+    # would dare to remove.
+    for name, digest in before.items():
+        if listed.get(name) != digest:
+            _remove(folder / name, digest)
     if before or texts:
-        digests = {name: sha256(text) for name, text in texts.items()}
-        write(folder / NAME, Contents({**kept, **digests}).text())
-    for name in before.keys() - kept.keys() - texts.keys():
-        _remove(folder / name, before[name])
+        write(folder / NAME, Contents(listed).text())
+    for name, text in texts.items():
+        write(folder / name, text)
     certified = {id(finding.question) for finding in findings if finding.certificate}
     return sum(id(finding.decided_as or finding.question) in certified for finding in findings)
 
@@ -108,7 +112,7 @@ def _listed(folder: Path) -> Mapping[str, str]:
     if not path.exists():
         return {}
     try:
-        return contents_of(path.read_bytes().decode("utf-8")).files
+        return contents_of(file_text(path)).files
     except (OSError, UnicodeDecodeError, EvidenceError) as error:
         raise InputError(
             f"it is unclear what this folder contains: {error}; name another", str(path)
@@ -120,7 +124,7 @@ def _files(folder: Path, manifest: str) -> frozenset[str]:
     path = folder / manifest
     beside = PurePosixPath(manifest).parent
     try:
-        said = manifest_of(path.read_bytes().decode("utf-8"))
+        said = manifest_of(file_text(path))
         names = [said.system, *(one.file for one in said.owed)]
     except (OSError, UnicodeDecodeError, EvidenceError):
         names = [file.name for file in path.parent.glob("*")]

@@ -10,7 +10,7 @@ from os.path import isfile  # unlike that of Path, it does not raise for a name 
 from pathlib import Path, PurePosixPath
 
 from quorate.errors import EvidenceError
-from quorate.evidence.texts import file_sha256, json_object, json_text
+from quorate.evidence.texts import file_sha256, file_text, json_object, json_text
 from quorate.values import dataclass
 
 NAME = "contents.json"
@@ -109,7 +109,7 @@ def _highest(folders: Iterable[Path]) -> list[Path]:
 def _audited(root: Path, folder: Path) -> Audit:
     """What is in `folder` and below it, by the list in `root`."""
     try:
-        files = contents_of((root / NAME).read_bytes().decode("utf-8")).files
+        files = contents_of(file_text(root / NAME)).files
     except (OSError, UnicodeDecodeError, EvidenceError) as error:
         return Audit((), (Wrong(root / NAME, f"this list cannot be read: {error}"),))
     listed = {
@@ -150,6 +150,6 @@ def is_written_by_quorate(path: Path) -> bool:
 
 def _format(path: Path) -> str:
     try:
-        return str(json_object(path.read_bytes().decode("utf-8")).get("format"))
+        return str(json_object(file_text(path)).get("format"))
     except (OSError, UnicodeDecodeError, EvidenceError):
         return ""

@@ -10,7 +10,7 @@ from quorate.errors import EvidenceError
 from quorate.evidence.binding import UNREADABLE, Bound, bound
 from quorate.evidence.manifest import Listed, Manifest, manifest_of
 from quorate.evidence.obligation import Exemption, Obligation
-from quorate.evidence.texts import sha256
+from quorate.evidence.texts import file_text, sha256
 from quorate.system import Lemma, Property, Proved
 from quorate.system.reading import lemmas_of, property_of
 from quorate.system.writing import lemmas_data, property_data
@@ -140,7 +140,7 @@ def _system(path: Path) -> Bound | EvidenceError:
 
 def _read(path: Path) -> str:
     try:
-        return path.read_bytes().decode("utf-8")
+        return file_text(path)
     except (OSError, UnicodeDecodeError) as error:
         raise EvidenceError(f"{path.name}: this file is missing or cannot be read") from error
 

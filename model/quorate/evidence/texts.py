@@ -49,7 +49,18 @@ def sha256(text: str) -> str:
 
 def file_sha256(path: Path) -> str:
     """The digest of the text that a file holds."""
-    return _digest(path.read_bytes())
+    return _digest(_as_written(path))
+
+
+def file_text(path: Path) -> str:
+    """The text that a file holds. Raises `OSError` and `UnicodeDecodeError`."""
+    return _as_written(path).decode("utf-8")
+
+
+def _as_written(path: Path) -> bytes:
+    """Git for Windows changes the ends of lines. No text of a certificate has a carriage return of
+    its own, so undoing that cannot make two of them equal."""
+    return path.read_bytes().replace(b"\r\n", b"\n")
 
 
 def _digest(data: bytes) -> str:
