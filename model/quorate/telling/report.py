@@ -115,8 +115,10 @@ def summary(findings: Sequence[Finding]) -> str:
     met += f", {len(wrong)} not: {_named(wrong)}" if wrong else ""
     undecided = sum(map(is_undecided, findings))
     silent = sum(map(_says_nothing, findings))
+    unreached = outcomes.count(None) - undecided - silent
     rest = [f"{undecided} not decided"] if undecided else []
     rest += [f"{silent} NEVER HAPPENS"] if silent else []
+    rest += [f"{number_of(unreached, 'premise')} never reached"] if unreached else []
     # After names, a comma would look like part of their list.
     return f"{', '.join(asked)}: {('; ' if wrong else ', ').join([met, *rest])}."
 
