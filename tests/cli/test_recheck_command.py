@@ -12,7 +12,10 @@ from pathlib import Path
 import pytest
 from running import CLUSTERS, quorate, refused
 
+from quorate.artifacts.against import Gap
+from quorate.artifacts.rechecking import Result, code
 from quorate.evidence.manifest import manifest_of
+from quorate.evidence.texts import json_text
 
 sys.path.append(str(Path(__file__).parents[1] / "evidence"))
 from forging import list_contents, redigest
@@ -282,3 +285,105 @@ def test_an_export_of_any_name_is_read_with_its_supplement(tmp_path):
     quorate("check", export, "--with", more, "--claim", "no-split-brain", "-o", tmp_path)
     against = ("recheck", tmp_path / "certificates", "--against", export)
     assert [quorate(*against, *beside).returncode for beside in ((), ("--with", more))] == [1, 0]
+
+
+def test_no_solver_reads_a_file_that_was_not_rebuilt(copied, tmp_path):
+    victim = tmp_path / "victim"
+    file = next(copied.rglob("*.smt2"))
+    command = f'(set-option :regular-output-channel "{victim.as_posix()}")\n'
+    file.write_bytes(command.encode() + file.read_bytes())
+    redigest(copied)
+    assert quorate("recheck", copied).returncode == 1
+    assert not victim.exists()
+
+
+@pytest.mark.parametrize(
+    ("forged", "said"),
+    [
+        ({"circumstances": {"own": "mine"}}, "only its formulas are confirmed"),
+        ({"claim": "mine"}, "only its formulas are confirmed"),
+        ({"also": ("survives-crash(2)",)}, "the same shape is not confirmed"),
+    ],
+)
+def test_what_only_the_cluster_file_could_confirm_is_said_beside_the_claim(copied, forged, said):
+    assert said not in quorate("recheck", copied).stdout
+    (path,) = copied.rglob("survives-crash-1.json")
+    manifest = manifest_of(path.read_text(encoding="utf-8"))
+    path.write_bytes(
+        replace(manifest, statement=replace(manifest.statement, **forged)).text().encode()
+    )
+    redigest(copied)
+    assert said in quorate("recheck", copied).stdout
+
+
+THREE = 'name = "C"\nversion = "{}"\nnodes = ["A", "B", "C"]\nquorum.mode = "node-majority"\n'
+GROUP = '[[groups]]\nname = "G"\nresources = [{ name = "app" }]\n'
+UNMODELLED = '[[unmodelled]]\nsetting = "X"\ntouches = "groups"\nwhy = "nobody knows"\n'
+
+
+def proved(folder: Path, text: str, claim: str) -> Path:
+    """Writes a cluster file and the certificates of one claim about it, and returns the file."""
+    folder.mkdir(exist_ok=True)
+    file = folder / "cluster.toml"
+    file.write_text(text, encoding="utf-8")
+    assert quorate("check", file, "--claim", claim, "-o", folder).returncode in (0, 4)
+    return file
+
+
+def gaps(folder: Path, *files: Path) -> dict[str, str]:
+    against = [part for file in files for part in ("--against", file)]
+    found = json.loads(quorate("recheck", folder, *against, "--complete", "--json").stdout)
+    return {one["claim"]: one["gap"] for one in found if one["gap"]}
+
+
+def test_a_claim_that_never_happens_is_confirmed_as_that(tmp_path):
+    claim = "survives-planned-stop-then-planned-stop"
+    promise = 'survives.in_order = [{ faults = ["planned-stop", "planned-stop"] }]\n'
+    file = proved(tmp_path, THREE.format("2008") + promise, claim)
+    said = quorate("recheck", tmp_path).stdout.splitlines()
+    assert {line.split("  ")[1] for line in said if line.startswith("CONFIRMED")} == {
+        f"{claim} NEVER HAPPENS"
+    }
+    assert gaps(tmp_path, file)[claim] == "never happens"
+
+
+def test_a_promise_that_cannot_be_asked_is_not_complete(tmp_path):
+    file = proved(tmp_path, THREE.format("2008") + GROUP + UNMODELLED, "no-split-brain")
+    assert gaps(tmp_path, file)["comes-back-after-crash of G"] == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("found", "exit_code"),
+    [
+        ([Gap.NEVER_HAPPENS], 4),
+        ([Gap.NEVER_HAPPENS, Gap.UNKNOWN], 3),
+        ([Gap.NEVER_HAPPENS, Gap.UNKNOWN, Gap.MISSING], 1),
+    ],
+)
+def test_gaps_have_the_exit_codes_of_check(found, exit_code):
+    assert code([Result(Path(), "C", "c", "", 0, {}, ("why",), gap=g) for g in found]) == exit_code
+
+
+def test_the_condition_of_a_proof_stands_beside_it_and_cannot_be_struck_off(tmp_path):
+    proved(tmp_path, THREE.format("2019") + GROUP, "comes-back-after-crash")
+    condition = "only if the cluster keeps running (see survives-crash(1))"
+    assert f"\n  {condition}\n" in quorate("recheck", tmp_path).stdout
+    (path,) = tmp_path.rglob("comes-back-after-crash*.json")
+    data = json.loads(path.read_bytes())
+    del data["qualifications"]
+    path.write_bytes(json_text(data).encode())
+    redigest(tmp_path / "certificates")
+    run = quorate("recheck", tmp_path)
+    assert (run.returncode, f"leaves out a part of its claim: {condition}" in run.stdout) == (
+        1,
+        True,
+    )
+
+
+def test_a_certificate_does_not_count_for_another_cluster_of_the_same_name(tmp_path):
+    good = proved(tmp_path / "good", THREE.format("2008"), "survives-crash(1)")
+    shutil.copytree(tmp_path / "good", tmp_path / "copy")
+    bad = tmp_path / "bad.toml"
+    bad.write_text(THREE.format("2008").replace(', "C"]', "]"), encoding="utf-8")
+    assert "survives-crash(1)" not in gaps(tmp_path, good)
+    assert gaps(tmp_path, good, bad)["survives-crash(1)"] == "missing"

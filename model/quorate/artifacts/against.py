@@ -1,12 +1,13 @@
 """Checks whether a certificate belongs to a claim that given files make today."""
 
+import enum
 import json
-from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import field, replace
 from functools import cached_property
 from itertools import zip_longest
 from pathlib import Path
+from typing import TypeAlias, assert_never
 
 from quorate.asking.lacking import Lacking
 from quorate.evidence.binding import Bound
@@ -16,7 +17,7 @@ from quorate.importers import read_cluster
 from quorate.inquiry.alike import are_one
 from quorate.inquiry.certify import statement
 from quorate.inquiry.claim import Claim, Expectation
-from quorate.inquiry.finding import Question, questions_about
+from quorate.inquiry.finding import Asked, Question, questions_about
 from quorate.inquiry.load import load_claims
 from quorate.inquiry.seam import Circumstances, Model
 from quorate.system.writing import property_data
@@ -25,14 +26,28 @@ from quorate.values import dataclass
 from quorate.windows.catalogue import claims_about
 from quorate.windows.membership.claims.catalogue import asked_by_name
 
+Key: TypeAlias = tuple[str, str, str]
+"""Tells a question from all others, also in another process: two clusters may have one name."""
+
+
+class Gap(enum.Enum):
+    """Why a claim has no certificate for the answer that it should have."""
+
+    MISSING = "missing"
+    UNKNOWN = "unknown"
+    """It cannot be asked, because a setting that no model reads may affect it."""
+    NEVER_HAPPENS = "never happens"
+    """A certificate shows that it says nothing."""
+
 
 @dataclass
 class Claims:
-    """The claims that cluster files and claim files make: the `usual` ones, and those that are
-    asked only `by_name`."""
+    """The claims that cluster files and claim files make: the `usual` ones, those that are asked
+    only `by_name`, and those that are `not_asked`, each with the reason."""
 
     usual: tuple[Claim, ...]
     by_name: tuple[Claim, ...] = ()
+    not_asked: Mapping[Claim, str] = field(default_factory=dict)
     _built: dict[Circumstances, tuple[Model, Bound]] = field(default_factory=dict)
 
     @classmethod
@@ -42,18 +57,48 @@ class Claims:
         return cls(
             tuple(claim for one in each for claim in one.usual),
             tuple(claim for one in each for claim in one.by_name),
+            {claim: why for one in each for claim, why in one.not_asked.items()},
         )
 
-    def uncertified(self, certified: Iterable[tuple[str, str]]) -> Iterator[Claim]:
-        """The usual claims that should hold, but are not among the `certified` ones, which are
-        given by the name of their subject and their title."""
-        left = Counter(certified)
+    def covered(self, said: Statement) -> frozenset[Key]:
+        """The questions that a certificate answers, if there are no objections to it."""
+        then = json_text(said.circumstances)
+        own = [q for q in self._questions.get(said.claim, ()) if _circumstances(q.claim) == then]
+        others = [other for title in said.also for other in self._questions.get(title, ())]
+        alike = (
+            other
+            for other in others
+            if any(q.claim.subject == other.claim.subject and are_one(q, other) for q in own)
+        )
+        return frozenset(map(_key, (*own, *alike)))
+
+    def uncertified(
+        self, covered: Container[Key], objected: Container[tuple[str, str]]
+    ) -> Iterator[tuple[Claim, Gap]]:
+        """The claims whose expected answer needs a certificate, and is not `covered` by one. Leaves
+        out what was `objected` to already, by the name of its subject and its title."""
+
+        def has(claim: Claim, asked: Asked) -> bool:
+            question = Question(claim, asked)
+            return (claim.subject.name, question.title) in objected or _key(question) in covered
+
         for claim in dict.fromkeys(self.usual):
-            key = claim.subject.name, claim.title
+            match claim.expectation:
+                case Expectation.HOLDS:
+                    if has(claim, Asked.PREMISE):
+                        yield claim, Gap.NEVER_HAPPENS
+                    elif not has(claim, Asked.CLAIM):
+                        yield claim, Gap.MISSING
+                case Expectation.NEVER_HAPPENS:
+                    if not has(claim, Asked.PREMISE):
+                        yield claim, Gap.MISSING
+                case Expectation.REFUTED | Expectation.OPEN:
+                    pass
+                case _:
+                    assert_never(claim.expectation)
+        for claim in self.not_asked:
             if claim.expectation is Expectation.HOLDS:
-                left[key] -= 1
-                if left[key] < 0:
-                    yield claim
+                yield claim, Gap.UNKNOWN
 
     def objections(self, manifest: Manifest) -> Iterator[str]:
         """Reasons why the certificate belongs to none of the claims."""
@@ -149,8 +194,9 @@ def _claims_in(file: Path, beside: Path | None) -> Claims:
     def asked(*claims: Claim) -> tuple[Claim, ...]:
         return tuple(claim for claim in claims if lacking.of(claim) is None)
 
-    usual = asked(*claims_about(read.cluster, read.requirements), *lacking.in_one_reading())
-    return Claims(usual, asked(*asked_by_name(read.cluster)))
+    usual = (*claims_about(read.cluster, read.requirements), *lacking.in_one_reading())
+    not_asked = {claim: one.reason for claim in usual if (one := lacking.of(claim)) is not None}
+    return Claims(asked(*usual), asked(*asked_by_name(read.cluster)), not_asked)
 
 
 def _holds_claims(file: Path) -> bool:
@@ -158,6 +204,10 @@ def _holds_claims(file: Path) -> bool:
     if file.is_dir():
         return any(file.rglob("*.py")) or not any(file.iterdir())
     return file.suffix.lower() == ".py"
+
+
+def _key(question: Question) -> Key:
+    return question.claim.subject.name, question.title, sha256(_circumstances(question.claim))
 
 
 def _circumstances(claim: Claim) -> str:

@@ -6,10 +6,10 @@ from dataclasses import asdict, replace
 from functools import lru_cache
 from os.path import isfile
 from pathlib import Path
-from typing import Any
+from typing import Any, assert_never
 
-from quorate.artifacts.against import Claims
-from quorate.artifacts.relabelled import contradictions
+from quorate.artifacts.against import Claims, Gap, Key
+from quorate.artifacts.relabelled import contradictions, taken_on_trust
 from quorate.drawing.grammar import number_of
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.contents import Wrong, audit
@@ -18,8 +18,10 @@ from quorate.evidence.obligation import SAT, UNSAT
 from quorate.evidence.rebuild import Folder
 from quorate.evidence.recheck import recheck, solvers
 from quorate.evidence.texts import file_sha256
+from quorate.inquiry.finding import PREMISE
 from quorate.inquiry.run import Limits
 from quorate.inquiry.workers import NoResult, done
+from quorate.telling.report import ALL_AS_EXPECTED, NOT_AS_EXPECTED, SAYS_NOTHING, UNDECIDED
 from quorate.values import dataclass
 
 UNKNOWN = "unknown"
@@ -33,7 +35,10 @@ UNBOUND = (
 
 INCOMPLETE = "To demand a certificate for every claim that should hold, add --complete."
 
-_NO_CERTIFICATE = "it has no certificate here: it was not proved, or its files were removed"
+_NO_CERTIFICATE = (
+    "it has no certificate here: it was not proved, or its files were removed; `quorate check` or "
+    "`quorate verify` says whether it holds"
+)
 
 
 @dataclass(frozen=True)
@@ -52,8 +57,8 @@ class Result:
 
     `not_confirmed` has the obligations that the solver does not confirm. `objections` is what is
     wrong with the certificate whatever solvers say. `also` are other claims of the same shape that
-    it covers. For a file that belongs to no certificate, and for a claim that lacks one, there are
-    only objections.
+    it covers, and `qualifications` what it does not show of them. For a file that belongs to no
+    certificate there are only objections, and for a claim that lacks one also the `gap`.
     """
 
     folder: Path
@@ -64,24 +69,53 @@ class Result:
     not_confirmed: Mapping[str, str]
     objections: tuple[str, ...] = ()
     also: tuple[str, ...] = ()
+    qualifications: tuple[str, ...] = ()
+    gap: Gap | None = None
 
     @property
     def is_confirmed(self) -> bool:
         return not self.not_confirmed and not self.objections
 
+    @property
+    def never_happens(self) -> bool:
+        """The certificate is that of a premise, and shows that it is never reached."""
+        return self.claim.endswith(PREMISE)
+
+    @property
+    def code(self) -> int:
+        """The exit code if this were all, with the meanings that it has for `check`."""
+        match self.gap:
+            case Gap.UNKNOWN:
+                return UNDECIDED
+            case Gap.NEVER_HAPPENS:
+                return SAYS_NOTHING
+            case Gap.MISSING | None:
+                answers = self.not_confirmed.values()
+                if self.objections or not all(said.startswith(UNKNOWN) for said in answers):
+                    return NOT_AS_EXPECTED
+                return UNDECIDED if answers else ALL_AS_EXPECTED
+            case _:
+                assert_never(self.gap)
+
     def lines(self) -> Iterator[str]:
         word = "CONFIRMED" if self.is_confirmed else "NOT CONFIRMED"
         others = f" and {number_of(len(self.also), 'other')} of the same shape" if self.also else ""
-        said = [word, f"{self.claim}{others}", str(self.folder)]
+        never = " NEVER HAPPENS" if self.never_happens else ""
+        said = [word, f"{self.claim.removesuffix(PREMISE)}{others}{never}", str(self.folder)]
         if self.solver:
             said += [f"{self.obligations} obligations", self.solver]
         yield "  ".join(said)
-        yield from (f"  {objection}" for objection in self.objections)
+        yield from (f"  {remark}" for remark in (*self.qualifications, *self.objections))
         for name, answer in self.not_confirmed.items():
             yield f"  {self.folder / name}: {answer}"
 
     def data(self) -> dict[str, Any]:
-        return {**asdict(self), "folder": str(self.folder)}
+        return {
+            **asdict(self),
+            "folder": str(self.folder),
+            "gap": None if self.gap is None else self.gap.value,
+            "never_happens": self.never_happens,
+        }
 
 
 def rechecked(directory: Path, against: Against, limits: Limits) -> list[Result]:
@@ -112,12 +146,9 @@ def rechecked(directory: Path, against: Against, limits: Limits) -> list[Result]
 
 
 def code(results: Sequence[Result]) -> int:
-    """The exit code: 0 if everything is confirmed, 3 if solvers could not decide, 1 if something is
-    wrong."""
-    if any(result.objections for result in results):
-        return 1
-    said = {answer for result in results for answer in result.not_confirmed.values()}
-    return 3 if said and all(answer.startswith(UNKNOWN) for answer in said) else int(bool(said))
+    """The exit code: 1 if something is wrong; else 3 if something was not decided; else 4 if a
+    claim that should hold never happens; else 0."""
+    return min({result.code for result in results} - {ALL_AS_EXPECTED}, default=ALL_AS_EXPECTED)
 
 
 def summary(results: Sequence[Result]) -> str:
@@ -150,6 +181,11 @@ class _Checked:
     also: tuple[str, ...] = ()
     files: frozenset[Path] = frozenset()
     """Empty if its manifest cannot be read."""
+    qualifications: tuple[str, ...] = ()
+    covered: frozenset[Key] = frozenset()
+    """The questions that it answers, if all must be answered."""
+    is_rebuilt: bool = False
+    """Its obligations are texts that were just made again."""
 
 
 def _unused(listed: Sequence[Path], checked: Sequence[_Checked]) -> Iterator[Wrong]:
@@ -163,10 +199,22 @@ def _unused(listed: Sequence[Path], checked: Sequence[_Checked]) -> Iterator[Wro
 
 
 def _uncertified(folder: Path, checked: Sequence[_Checked], against: Against) -> Iterator[Result]:
-    certified = [(one.cluster, title) for one in checked for title in (one.claim, *one.also)]
-    for claim in _claims(against).uncertified(certified):
+    covered = {key for one in checked for key in one.covered}
+    wrong = (one for one in checked if one.objections)
+    objected = {(one.cluster, title) for one in wrong for title in (one.claim, *one.also)}
+    claims = _claims(against)
+    for claim, gap in claims.uncertified(covered, objected):
+        match gap:
+            case Gap.MISSING:
+                why = _NO_CERTIFICATE
+            case Gap.UNKNOWN:
+                why = f"it is UNKNOWN: {claims.not_asked[claim]}"
+            case Gap.NEVER_HAPPENS:
+                why = "it should hold, but what it is about NEVER HAPPENS"
+            case _:
+                assert_never(gap)
         name = claim.subject.name
-        yield Result(folder, name, claim.title, "", 0, {}, (f"in {name!r}, {_NO_CERTIFICATE}",))
+        yield Result(folder, name, claim.title, "", 0, {}, (f"in {name!r}, {why}",), gap=gap)
 
 
 def _checked(manifests: Sequence[Path], against: Against, limits: Limits) -> list[_Checked]:
@@ -196,12 +244,22 @@ def _one(folder: Folder, name: str, against: Against) -> _Checked:
         manifest = folder.manifest(name)
     except EvidenceError as error:
         return _Checked(folder.path, "", name, (), (str(error),))
-    objections = [*folder.objections(manifest), *_strange(manifest, against)]
-    said = manifest.statement
-    wrong = tuple(dict.fromkeys(objections))
+    said, unfit = manifest.statement, folder.objections(manifest)
+    wrong = tuple(dict.fromkeys([*unfit, *_strange(manifest, against)]))
+    trusted = () if wrong or against.files else taken_on_trust(manifest)
     names = (name, manifest.system, *(one.file for one in manifest.owed))
-    files = frozenset(folder.path / one for one in names)
-    return _Checked(folder.path, said.name, said.claim, manifest.owed, wrong, said.also, files)
+    return _Checked(
+        folder.path,
+        said.name,
+        said.claim,
+        manifest.owed,
+        wrong,
+        said.also,
+        frozenset(folder.path / one for one in names),
+        (*said.qualifications, *trusted),
+        _claims(against).covered(said) if against.complete else frozenset(),
+        is_rebuilt=not unfit,
+    )
 
 
 def _strange(manifest: Manifest, against: Against) -> Iterator[str]:
@@ -231,10 +289,11 @@ _Answers = dict[tuple[str, str], str]
 
 def _answers(checked: Sequence[_Checked], limits: Limits) -> _Answers:
     """Asks each solver about each text once. Long texts come first, so that no core waits for the
-    others at the end."""
+    others at the end. Solvers execute the commands in a file, so they get only texts that were
+    rebuilt."""
     paths: dict[str, Path] = {}
     for one in checked:
-        for listed in one.owed:
+        for listed in one.owed if one.is_rebuilt else ():
             path = one.folder / listed.file
             if listed.sha256 not in paths and _holds(path, listed.sha256):
                 paths[listed.sha256] = path
@@ -263,7 +322,7 @@ def _asked(question: _Question) -> str:
 
 def _result(one: _Checked, solver: str, answers: _Answers) -> Result:
     bad = {}
-    for listed in one.owed:
+    for listed in one.owed if one.is_rebuilt else ():
         answer = answers.get((listed.sha256, solver), "not asked")
         if answer != listed.expected:
             what = f"{answer}, not {listed.expected}" if answer in (SAT, UNSAT) else answer
@@ -277,4 +336,5 @@ def _result(one: _Checked, solver: str, answers: _Answers) -> Result:
         bad,
         one.objections,
         one.also,
+        one.qualifications,
     )

@@ -11,7 +11,7 @@ from quorate.errors import InputError
 from quorate.evidence.binding import UNREADABLE, Bound
 from quorate.evidence.manifest import Manifest
 from quorate.evidence.texts import json_object, json_text, sha256
-from quorate.inquiry.finding import Question, questions_about
+from quorate.inquiry.finding import PREMISE, Question, questions_about
 from quorate.inquiry.seam import Model
 from quorate.system.writing import property_data
 from quorate.telling.archive import Families
@@ -20,8 +20,8 @@ from quorate.windows.claim_names import OF_GROUPS, is_of_membership
 
 
 def contradictions(manifest: Manifest) -> Iterator[str]:
-    """Its system or its name is not that of its circumstances, or its title not that of its
-    property."""
+    """Its system or its name is not that of its circumstances, its title not that of its property,
+    or it keeps quiet about a qualification."""
     said = manifest.statement
     if "own" in said.circumstances:
         return
@@ -37,10 +37,24 @@ def contradictions(manifest: Manifest) -> Iterator[str]:
     elif said.claim in made.questions:
         if not made.asks(said.claim, manifest):
             yield f"what it proves is not {said.claim!r}"
+        for lacking in made.questions[said.claim].qualifications:
+            if lacking not in said.qualifications:
+                yield f"it leaves out a part of its claim: {lacking}"
     elif _is_of_the_catalogue(said.claim):
         proved = (title for title in made.questions if made.asks(title, manifest))
         if title := next(proved, ""):
             yield f"what it proves is {title!r}, not {said.claim!r}"
+
+
+def taken_on_trust(manifest: Manifest) -> Iterator[str]:
+    """What the certificate says and only the user's files can confirm. requires: it has no
+    `contradictions`."""
+    said = manifest.statement
+    is_own = "own" in said.circumstances
+    if is_own or said.claim not in _made_again(json_text(said.circumstances)).questions:
+        yield "only its formulas are confirmed; --against checks that they say what its title says"
+    elif said.also:
+        yield "that the others have the same shape is not confirmed; --against checks that"
 
 
 @dataclass(frozen=True)
@@ -70,5 +84,5 @@ def _made_again(written: str) -> _Made:
 
 def _is_of_the_catalogue(title: str) -> bool:
     """Users may give a claim of the catalogue another name, but not that of another one."""
-    name = title.partition(" of ")[0].partition("(")[0].removesuffix(", premise")
+    name = title.partition(" of ")[0].partition("(")[0].removesuffix(PREMISE)
     return is_of_membership(name) or name in OF_GROUPS

@@ -10,7 +10,7 @@ from quorate.drawing.names import written
 from quorate.errors import InputError
 from quorate.importers import Unmodelled
 from quorate.inquiry.claim import Claim
-from quorate.inquiry.finding import Finding, Question, questions_about
+from quorate.inquiry.finding import PREMISE, Finding, Question, questions_about
 from quorate.values import dataclass
 from quorate.windows.catalogue import claims_about
 from quorate.windows.membership.claims.catalogue import asked_by_name
@@ -92,6 +92,6 @@ def _called(claim: Claim) -> set[str]:
 
 def _bare(name: str) -> str:
     """The name without what tables add to it: that it is a premise, or the number of groups."""
-    bare = name.strip().removesuffix(", premise")
+    bare = name.strip().removesuffix(PREMISE)
     many = _MANY.fullmatch(bare)
     return many["name"] if many is not None else bare

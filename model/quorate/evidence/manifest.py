@@ -22,7 +22,7 @@ FORMAT = "quorate certificate 3"
 class Statement:
     """What a certificate is about, in words and as data. `circumstances` are everything that the
     model is made from, as its family writes them. `also` are claims of the same shape, which have
-    no certificate of their own."""
+    no certificate of their own. `qualifications` are what a reader must hear with the title."""
 
     name: str
     claim: str
@@ -30,6 +30,7 @@ class Statement:
     assumptions: tuple[str, ...]
     circumstances: Mapping[str, Any]
     also: tuple[str, ...] = ()
+    qualifications: tuple[str, ...] = ()
 
     def data(self) -> dict[str, Any]:
         circumstances = dict(self.circumstances)
@@ -37,6 +38,7 @@ class Statement:
             "cluster": self.name,
             "claim": self.claim,
             "sentence": self.sentence,
+            **({"qualifications": list(self.qualifications)} if self.qualifications else {}),
             "assumptions": list(self.assumptions),
             "circumstances": circumstances,
             "circumstances sha256": sha256(json_text(circumstances)),
@@ -132,6 +134,7 @@ def _manifest(data: dict[str, Any]) -> Manifest:
         tuple(map(_said, data["assumptions"])),
         dict(data["circumstances"]),
         tuple(map(_said, data.get("of the same shape", ()))),
+        tuple(map(_said, data.get("qualifications", ()))),
     )
     owed = (
         Listed(role, *(_said(one[key]) for key in ("name", "file", "sha256", "expected")))

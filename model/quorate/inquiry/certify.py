@@ -28,6 +28,7 @@ def statement(question: Question, circumstances: Mapping[str, Any] | None = None
         question.sentence,
         question.assumptions,
         circumstances or {},
+        qualifications=question.qualifications,
     )
 
 

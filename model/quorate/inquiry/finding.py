@@ -23,6 +23,9 @@ from quorate.values import dataclass
 FAIR = "what can go on is not put off for ever: no step that stays possible is ignored (fairness)"
 """The assumption of every claim about runs without end."""
 
+PREMISE = ", premise"
+"""What the title of a premise adds to that of its claim."""
+
 MOST_KEPT = 256
 """How many models are cached. Many claims share their circumstances, and the run that refutes one
 is read several times: as text, as data and as a picture."""
@@ -68,7 +71,7 @@ class Question:
                 broken = self.deviation.sentence if self.deviation is not None else "nothing"
                 return f"{self.claim.title}, if {broken}"
             case Asked.PREMISE:
-                return f"{self.claim.title}, premise"
+                return f"{self.claim.title}{PREMISE}"
 
     @property
     def assumptions(self) -> tuple[str, ...]:
@@ -91,6 +94,25 @@ class Question:
                 return self.claim.sentence
             case Asked.PREMISE:
                 return f"what this speaks of never happens: {self.claim.sentence}"
+
+    @cached_property
+    def refused(self) -> str:
+        """The steps that the claim is about but the system refuses. Empty if there are none. An
+        error in finding them must not cost the verdict."""
+        if self.asked is not Asked.CLAIM or self.claim.refused is None:
+            return ""
+        try:
+            return self.claim.refused(self.claim)
+        except Exception as error:
+            return f"some steps may be refused, which could not be found out: {error!r}"
+
+    @property
+    def qualifications(self) -> tuple[str, ...]:
+        """What a proof does not show although the title suggests it: a condition, and steps that
+        are refused."""
+        provided = self.claim.provided if self.asked is Asked.CLAIM else None
+        condition = f"only if {provided.sentence}" if provided is not None else ""
+        return tuple(filter(None, (condition, self.refused)))
 
     def model(self) -> Model:
         """The model that the question is about."""
@@ -186,18 +208,11 @@ class Finding:
             case _:
                 return ""
 
-    @cached_property
+    @property
     def refused(self) -> str:
         """For a proof: the steps that the claim is about but the system refuses. Empty if there are
-        none. An error in finding them must not cost the verdict."""
-        claim = self.question.claim
-        proved = isinstance(self.answer, ProofFound) and self.question.asked is Asked.CLAIM
-        if not proved or claim.refused is None:
-            return ""
-        try:
-            return claim.refused(claim)
-        except Exception as error:
-            return f"some steps may be refused, which could not be found out: {error!r}"
+        none."""
+        return self.question.refused if isinstance(self.answer, ProofFound) else ""
 
     @property
     def sentence(self) -> str:
@@ -253,8 +268,8 @@ class Finding:
 
 def with_premises(findings: Sequence[Finding]) -> list[Finding]:
     """The findings, in order. If no run reaches the premise of a claim, that is also the answer to
-    the claim: that it holds would say nothing. The condition of a claim is met if the claim that
-    decides it was proved for the same subject."""
+    the claim: that it holds would say nothing, so only the premise keeps its certificate. The
+    condition of a claim is met if the claim that decides it was proved for the same subject."""
     never = {
         finding.question.claim: finding.answer
         for finding in findings
@@ -278,8 +293,9 @@ def _with_condition(finding: Finding, proved: Collection[tuple[Subject, str]]) -
 
 
 def _with_premise(finding: Finding, never: Mapping[Claim, NeverHappens]) -> Finding:
+    question = finding.question
     match finding.answer:
-        case ProofFound() | HoldsTo() if finding.question.asked is Asked.CLAIM:
-            return replace(finding, answer=never.get(finding.question.claim, finding.answer))
+        case ProofFound() | HoldsTo() if question.asked is Asked.CLAIM and question.claim in never:
+            return replace(finding, answer=never[question.claim], certificate={})
         case _:
             return finding
