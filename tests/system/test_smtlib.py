@@ -165,6 +165,13 @@ def test_no_text_is_executed(hidden, tmp_path):
     assert not victim.exists()
 
 
+@pytest.mark.parametrize("stumbling", ["#z", "#x", "#b2", "'", "[", "\x00", "\xff"])
+def test_what_makes_z3_lose_count_of_parentheses_does_not_reach_it(stumbling, monkeypatch):
+    monkeypatch.delattr(z3, "parse_smt2_string")
+    with pytest.raises(ValueError, match="this is no SMT-LIB term"):
+        read([f"(not true){stumbling * 4} (declare-const d Bool)"], SYMBOLS)
+
+
 WORDS = """
 abs div mod select store pi exp forall exists let match par as Bool Int BitVec is bvmul bvcomp
 bv2nat bv0 int2bv str.len set.union seq.unit re.all fp.add tuple sep check-sat declare-fun assert

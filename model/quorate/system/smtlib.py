@@ -23,10 +23,14 @@ _SHORT = 24
 """Repeated terms up to this length are written out, as a person would; longer ones are bound by
 `let`."""
 
-_BETWEEN_BARS = re.compile(r"(?<![^\s()])\|[^|\\\x00-\x1f]*\|")
-_PLAIN = re.compile(r"[0-9A-Za-z~!@$%^&*_\-+=<>.?/#()\n ]*")
-"""Without comments, strings and keywords."""
-_PARENTHESIS = re.compile(r"[()]")
+_ATOM = re.compile(
+    r"""(?<![^ ()\n])
+    (?: \|[^|\\\x00-\x1f]*\| | \#x[0-9a-f]+ | \#b[01]+ | [0-9]+
+      | [A-Za-z~!$%^&*_\-+=<>?/][0-9A-Za-z~!@$%^&*_\-+=<>.?/]* )
+    (?![^ ()\n])""",
+    re.VERBOSE,
+)
+"""A symbol or a number. After anything else, z3 may lose count of the parentheses."""
 
 
 def term_text(term: Term) -> str:
@@ -69,10 +73,10 @@ def read(texts: Sequence[str], symbols: Mapping[str, Any]) -> list[Term]:
 def _stays_inside(text: str) -> bool:
     """The text cannot end the assertion that it is put into. z3 executes every command that it
     reads, also one that writes to a file, and certificates come from other people."""
-    rest = _BETWEEN_BARS.sub("", text)
-    if not _PLAIN.fullmatch(rest):
+    rest = _ATOM.sub("", text).replace(" ", "").replace("\n", "")
+    if rest.strip("()"):
         return False
-    depths = [0, *accumulate(1 if sign == "(" else -1 for sign in _PARENTHESIS.findall(rest))]
+    depths = [0, *accumulate(1 if sign == "(" else -1 for sign in rest)]
     return min(depths) == depths[-1] == 0
 
 
