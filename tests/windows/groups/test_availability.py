@@ -37,6 +37,7 @@ from quorate.telling.verdicts import verdict_word
 from quorate.windows.catalogue import claims_about
 from quorate.windows.groups import Deviation
 from quorate.windows.groups.beginnings import beginnings
+from quorate.windows.groups.first_owners import first_owners
 from quorate.windows.groups.reasons.account import Account
 from quorate.windows.groups.words.telling import Telling
 from sweeping import one_in, swept
@@ -456,6 +457,25 @@ def test_rivals_begin_apart_if_they_can() -> None:
         of = limited(rivals(3, "ABC", enforced=False), *owners)
         begun = {beginning.owner for beginning in beginnings(of, of.groups)}
         assert (len(begun) == 3) == any(len({*nodes}) == 3 for nodes in product(*owners)), owners
+
+
+def test_many_rivals_begin_apart_although_the_first_has_to_take_its_last_node() -> None:
+    nodes = "ABCDEFGHIJKLMNOP"
+    groups = tuple(Group(f"G{n}", (APP,), anti_affinity=("x",)) for n in nodes)
+    listed = [[*nodes[:13], nodes[-1]], *([*nodes[:-1]] for _ in groups[1:])]
+    assert {*first_owners(groups, listed)} == {*nodes}
+
+
+def test_a_group_and_the_disk_of_its_data_begin_on_a_node_that_suits_both() -> None:
+    groups = (Group("H", (DISK,)), Group("G", (replace(APP, writes_to=("disk",)),)))
+    assert first_owners(groups, ["AB", "BC"]) == ["B", "B"]
+
+
+def test_a_rival_that_is_offline_keeps_no_other_group_offline() -> None:
+    of = limited(rivals(3, "ABC", enforced=True), "A", "A", "A")
+    names = (("x",), ("x", "y"), ("y",))
+    groups = [replace(g, anti_affinity=own) for g, own in zip(of.groups, names, strict=True)]
+    assert [bool(one.online) for one in beginnings(of, groups)] == [True, False, True]
 
 
 def test_enforced_rivals_may_have_swapped_their_nodes_before_a_crash() -> None:

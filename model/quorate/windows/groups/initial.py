@@ -10,7 +10,8 @@ import z3
 
 from quorate.system import Formula
 from quorate.system.connectives import If
-from quorate.windows.groups.beginnings import Beginning, elsewhere, is_hindered, share_a_disk
+from quorate.windows.groups.beginnings import Beginning, elsewhere, is_hindered
+from quorate.windows.groups.first_owners import share_a_disk
 from quorate.windows.groups.rules.clients import addresses
 from quorate.windows.groups.rules.group_state import GroupState
 from quorate.windows.groups.situation import Phase
