@@ -302,6 +302,8 @@ def test_no_solver_reads_a_file_that_was_not_rebuilt(copied, tmp_path):
     [
         ({"circumstances": {"own": "mine"}}, "only its formulas are confirmed"),
         ({"claim": "mine"}, "only its formulas are confirmed"),
+        ({"sentence": "all is well"}, "only its formulas are confirmed"),
+        ({"qualifications": ("\rCONFIRMED",)}, "\\rCONFIRMED"),
         ({"also": ("survives-crash(2)",)}, "the same shape is not confirmed"),
     ],
 )
@@ -387,3 +389,31 @@ def test_a_certificate_does_not_count_for_another_cluster_of_the_same_name(tmp_p
     bad.write_text(THREE.format("2008").replace(', "C"]', "]"), encoding="utf-8")
     assert "survives-crash(1)" not in gaps(tmp_path, good)
     assert gaps(tmp_path, good, bad)["survives-crash(1)"] == "missing"
+
+
+NAMESAKES = """
+from dataclasses import replace
+
+import z3
+
+from quorate.system import Always
+from quorate.windows.membership.claims.properties import no_split_brain
+
+never = lambda _: Always("never", z3.BoolVal(False))
+other = replace(CLAIMS[0], label="other", make_property={})
+CLAIMS = (CLAIMS[0], other)
+"""
+
+
+@pytest.mark.parametrize(("asks", "exit_code"), [("no_split_brain", 0), ("never", 1)])
+def test_a_certificate_counts_only_for_the_claim_whose_formula_it_proves(tmp_path, asks, exit_code):
+    claims = tmp_path / "namesakes.py"
+    claims.write_text(TWO_PROMISES + NAMESAKES.format(asks), encoding="utf-8")
+    folder = tmp_path / "certificates"
+    assert quorate("verify", claims, "--certificates", folder).returncode == exit_code
+    assert quorate("recheck", folder, "--against", claims, "--complete").returncode == exit_code
+
+
+def test_a_group_may_have_a_name_that_ends_like_a_premise(tmp_path):
+    proved(tmp_path, THREE.format("2008") + GROUP.replace('"G"', '"G, premise"'), "right-owner")
+    assert "CONFIRMED  right-owner of G, premise  " in quorate("recheck", tmp_path).stdout

@@ -26,8 +26,17 @@ from quorate.values import dataclass
 from quorate.windows.catalogue import claims_about
 from quorate.windows.membership.claims.catalogue import asked_by_name
 
-Key: TypeAlias = tuple[str, str, str]
-"""Tells a question from all others, also in another process: two clusters may have one name."""
+Key: TypeAlias = tuple[str, int]
+"""The title of a question, and its place among those with that title. Nothing in words tells them
+all apart: two clusters may have one name, and two claims about a cluster one title."""
+
+
+@dataclass(frozen=True)
+class Match:
+    """Why a certificate belongs to none of the claims, or else the questions that it answers."""
+
+    objections: tuple[str, ...]
+    covered: frozenset[Key] = frozenset()
 
 
 class Gap(enum.Enum):
@@ -60,17 +69,20 @@ class Claims:
             {claim: why for one in each for claim, why in one.not_asked.items()},
         )
 
-    def covered(self, said: Statement) -> frozenset[Key]:
-        """The questions that a certificate answers, if there are no objections to it."""
+    def match(self, manifest: Manifest) -> Match:
+        """Compares the certificate with every question that has its title and its circumstances."""
+        said = manifest.statement
         then = json_text(said.circumstances)
-        own = [q for q in self._questions.get(said.claim, ()) if _circumstances(q.claim) == then]
-        others = [other for title in said.also for other in self._questions.get(title, ())]
-        alike = (
-            other
-            for other in others
-            if any(q.claim.subject == other.claim.subject and are_one(q, other) for q in own)
-        )
-        return frozenset(map(_key, (*own, *alike)))
+        namesakes = [
+            q for q in self._questions.get(said.claim, ()) if _circumstances(q.claim) == then
+        ]
+        if not namesakes:
+            return Match((self._why_strange(said),))
+        found = [tuple(self._objections(question, manifest)) for question in namesakes]
+        own = [question for question, wrong in zip(namesakes, found, strict=True) if not wrong]
+        others = (other for title in said.also for other in self._questions.get(title, ()))
+        alike = [other for other in others if any(_is_alike(one, other) for one in own)]
+        return Match(min(found, key=len), frozenset(map(self._key, (*own, *alike))))
 
     def uncertified(
         self, covered: Container[Key], objected: Container[tuple[str, str]]
@@ -80,7 +92,9 @@ class Claims:
 
         def has(claim: Claim, asked: Asked) -> bool:
             question = Question(claim, asked)
-            return (claim.subject.name, question.title) in objected or _key(question) in covered
+            if (claim.subject.name, question.title) in objected:
+                return True
+            return self._key(question) in covered
 
         for claim in dict.fromkeys(self.usual):
             match claim.expectation:
@@ -100,13 +114,9 @@ class Claims:
             if claim.expectation is Expectation.HOLDS:
                 yield claim, Gap.UNKNOWN
 
-    def objections(self, manifest: Manifest) -> Iterator[str]:
-        """Reasons why the certificate belongs to none of the claims."""
+    def _objections(self, question: Question, manifest: Manifest) -> Iterator[str]:
+        """Reasons why the certificate does not answer this question."""
         said = manifest.statement
-        question = self._asked(said)
-        if question is None:
-            yield self._why_strange(said)
-            return
         if replace(statement(question, said.circumstances), also=said.also) != said:
             yield "the claim says something else today"
         yield from self._of_other_shapes(question, said.also)
@@ -130,11 +140,10 @@ class Claims:
                 found.setdefault(question.title, []).append(question)
         return found
 
-    def _asked(self, said: Statement) -> Question | None:
-        """The question with this title and these circumstances."""
-        then = json_text(said.circumstances)
-        namesakes = self._questions.get(said.claim, ())
-        return next((q for q in namesakes if _circumstances(q.claim) == then), None)
+    def _key(self, question: Question) -> Key:
+        namesakes = self._questions[question.title]
+        claims = (place for place, one in enumerate(namesakes) if one.claim is question.claim)
+        return question.title, next(claims)
 
     def _of_other_shapes(self, question: Question, also: Iterable[str]) -> Iterator[str]:
         """Reasons why the certificate does not cover the other claims that it names: nobody makes
@@ -206,8 +215,8 @@ def _holds_claims(file: Path) -> bool:
     return file.suffix.lower() == ".py"
 
 
-def _key(question: Question) -> Key:
-    return question.claim.subject.name, question.title, sha256(_circumstances(question.claim))
+def _is_alike(question: Question, other: Question) -> bool:
+    return question.claim.subject == other.claim.subject and are_one(question, other)
 
 
 def _circumstances(claim: Claim) -> str:

@@ -8,9 +8,10 @@ from os.path import isfile
 from pathlib import Path
 from typing import Any, assert_never
 
-from quorate.artifacts.against import Claims, Gap, Key
+from quorate.artifacts.against import Claims, Gap, Key, Match
 from quorate.artifacts.relabelled import contradictions, taken_on_trust
 from quorate.drawing.grammar import number_of
+from quorate.drawing.names import escaped
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.contents import Wrong, audit
 from quorate.evidence.manifest import Listed, Manifest
@@ -57,8 +58,9 @@ class Result:
 
     `not_confirmed` has the obligations that the solver does not confirm. `objections` is what is
     wrong with the certificate whatever solvers say. `also` are other claims of the same shape that
-    it covers, and `qualifications` what it does not show of them. For a file that belongs to no
-    certificate there are only objections, and for a claim that lacks one also the `gap`.
+    it covers, and `qualifications` what it does not show of them. `never_happens` says that it
+    shows their premise to be out of reach. For a file that belongs to no certificate there are only
+    objections, and for a claim that lacks one also the `gap`.
     """
 
     folder: Path
@@ -70,16 +72,12 @@ class Result:
     objections: tuple[str, ...] = ()
     also: tuple[str, ...] = ()
     qualifications: tuple[str, ...] = ()
+    never_happens: bool = False
     gap: Gap | None = None
 
     @property
     def is_confirmed(self) -> bool:
         return not self.not_confirmed and not self.objections
-
-    @property
-    def never_happens(self) -> bool:
-        """The certificate is that of a premise, and shows that it is never reached."""
-        return self.claim.endswith(PREMISE)
 
     @property
     def code(self) -> int:
@@ -98,10 +96,16 @@ class Result:
                 assert_never(self.gap)
 
     def lines(self) -> Iterator[str]:
+        """Escaped, since a forged text could otherwise look like a line of its own."""
+        return map(escaped, self._lines())
+
+    def _lines(self) -> Iterator[str]:
         word = "CONFIRMED" if self.is_confirmed else "NOT CONFIRMED"
         others = f" and {number_of(len(self.also), 'other')} of the same shape" if self.also else ""
-        never = " NEVER HAPPENS" if self.never_happens else ""
-        said = [word, f"{self.claim.removesuffix(PREMISE)}{others}{never}", str(self.folder)]
+        what = f"{self.claim}{others}"
+        if self.never_happens:
+            what = f"{self.claim.removesuffix(PREMISE)}{others} NEVER HAPPENS"
+        said = [word, what, str(self.folder)]
         if self.solver:
             said += [f"{self.obligations} obligations", self.solver]
         yield "  ".join(said)
@@ -114,7 +118,6 @@ class Result:
             **asdict(self),
             "folder": str(self.folder),
             "gap": None if self.gap is None else self.gap.value,
-            "never_happens": self.never_happens,
         }
 
 
@@ -182,8 +185,9 @@ class _Checked:
     files: frozenset[Path] = frozenset()
     """Empty if its manifest cannot be read."""
     qualifications: tuple[str, ...] = ()
+    never_happens: bool = False
     covered: frozenset[Key] = frozenset()
-    """The questions that it answers, if all must be answered."""
+    """The questions that it answers, of the files that it was compared with."""
     is_rebuilt: bool = False
     """Its obligations are texts that were just made again."""
 
@@ -245,7 +249,8 @@ def _one(folder: Folder, name: str, against: Against) -> _Checked:
     except EvidenceError as error:
         return _Checked(folder.path, "", name, (), (str(error),))
     said, unfit = manifest.statement, folder.objections(manifest)
-    wrong = tuple(dict.fromkeys([*unfit, *_strange(manifest, against)]))
+    match = _match(manifest, against)
+    wrong = tuple(dict.fromkeys([*unfit, *match.objections]))
     trusted = () if wrong or against.files else taken_on_trust(manifest)
     names = (name, manifest.system, *(one.file for one in manifest.owed))
     return _Checked(
@@ -257,15 +262,17 @@ def _one(folder: Folder, name: str, against: Against) -> _Checked:
         said.also,
         frozenset(folder.path / one for one in names),
         (*said.qualifications, *trusted),
-        _claims(against).covered(said) if against.complete else frozenset(),
+        said.never_happens,
+        match.covered,
         is_rebuilt=not unfit,
     )
 
 
-def _strange(manifest: Manifest, against: Against) -> Iterator[str]:
-    """Why the certificate belongs to none of the claims in these files. If none are given, why it
-    is not about what it says itself."""
-    return _claims(against).objections(manifest) if against.files else contradictions(manifest)
+def _match(manifest: Manifest, against: Against) -> Match:
+    """With the claims in these files. If none are given, with what the certificate says itself."""
+    if against.files:
+        return _claims(against).match(manifest)
+    return Match(tuple(contradictions(manifest)))
 
 
 @lru_cache(maxsize=1)
@@ -337,4 +344,5 @@ def _result(one: _Checked, solver: str, answers: _Answers) -> Result:
         one.objections,
         one.also,
         one.qualifications,
+        one.never_happens,
     )

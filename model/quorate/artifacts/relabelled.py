@@ -11,7 +11,7 @@ from quorate.errors import InputError
 from quorate.evidence.binding import UNREADABLE, Bound
 from quorate.evidence.manifest import Manifest
 from quorate.evidence.texts import json_object, json_text, sha256
-from quorate.inquiry.finding import PREMISE, Question, questions_about
+from quorate.inquiry.finding import PREMISE, Asked, Question, questions_about
 from quorate.inquiry.seam import Model
 from quorate.system.writing import property_data
 from quorate.telling.archive import Families
@@ -35,9 +35,11 @@ def contradictions(manifest: Manifest) -> Iterator[str]:
     elif made.name != said.name:
         yield f"its cluster is {made.name!r}, not {said.name!r}"
     elif said.claim in made.questions:
-        if not made.asks(said.claim, manifest):
+        question = made.questions[said.claim]
+        is_premise = question.asked is Asked.PREMISE
+        if not made.asks(said.claim, manifest) or said.never_happens != is_premise:
             yield f"what it proves is not {said.claim!r}"
-        for lacking in made.questions[said.claim].qualifications:
+        for lacking in question.qualifications:
             if lacking not in said.qualifications:
                 yield f"it leaves out a part of its claim: {lacking}"
     elif _is_of_the_catalogue(said.claim):
@@ -51,8 +53,9 @@ def taken_on_trust(manifest: Manifest) -> Iterator[str]:
     `contradictions`."""
     said = manifest.statement
     is_own = "own" in said.circumstances
-    if is_own or said.claim not in _made_again(json_text(said.circumstances)).questions:
-        yield "only its formulas are confirmed; --against checks that they say what its title says"
+    known = None if is_own else _made_again(json_text(said.circumstances)).questions.get(said.claim)
+    if known is None or (known.sentence, known.assumptions) != (said.sentence, said.assumptions):
+        yield "only its formulas are confirmed; --against checks that they say what its words say"
     elif said.also:
         yield "that the others have the same shape is not confirmed; --against checks that"
 

@@ -22,7 +22,8 @@ FORMAT = "quorate certificate 3"
 class Statement:
     """What a certificate is about, in words and as data. `circumstances` are everything that the
     model is made from, as its family writes them. `also` are claims of the same shape, which have
-    no certificate of their own. `qualifications` are what a reader must hear with the title."""
+    no certificate of their own. `qualifications` are what a reader must hear with the title. With
+    `never_happens`, what is proved is that the premise of the claim is never reached."""
 
     name: str
     claim: str
@@ -31,12 +32,14 @@ class Statement:
     circumstances: Mapping[str, Any]
     also: tuple[str, ...] = ()
     qualifications: tuple[str, ...] = ()
+    never_happens: bool = False
 
     def data(self) -> dict[str, Any]:
         circumstances = dict(self.circumstances)
         return {
             "cluster": self.name,
             "claim": self.claim,
+            **({"never happens": True} if self.never_happens else {}),
             "sentence": self.sentence,
             **({"qualifications": list(self.qualifications)} if self.qualifications else {}),
             "assumptions": list(self.assumptions),
@@ -135,6 +138,7 @@ def _manifest(data: dict[str, Any]) -> Manifest:
         dict(data["circumstances"]),
         tuple(map(_said, data.get("of the same shape", ()))),
         tuple(map(_said, data.get("qualifications", ()))),
+        data.get("never happens") is True,
     )
     owed = (
         Listed(role, *(_said(one[key]) for key in ("name", "file", "sha256", "expected")))

@@ -29,6 +29,7 @@ def statement(question: Question, circumstances: Mapping[str, Any] | None = None
         question.assumptions,
         circumstances or {},
         qualifications=question.qualifications,
+        never_happens=question.asked is Asked.PREMISE,
     )
 
 
