@@ -15,12 +15,15 @@ from quorate.cluster import (
     Failing,
     Group,
     Node,
+    NodeAndDiskMajority,
     NodeMajority,
     Resource,
     ResourceKind,
     Risk,
     Site,
     WindowsVersion,
+    Witness,
+    WitnessKind,
 )
 from quorate.reliability import (
     NOTHING,
@@ -100,6 +103,19 @@ def test_they_are_all_there_are_and_none_has_too_much(case):
             assert (found.shared, found.every) == (None, True)
             sets = [one for each in found.sets for one in written_out(each, wiring)]
             assert set(sets) == by_trying_all(situations, demand)
+
+
+def test_it_may_go_on_with_the_vote_of_the_witness_if_no_node_has_one():
+    cluster = Cluster(
+        "only the witness votes",
+        (Node("A", 0, "x"), Node("B", 0, "y")),
+        NodeAndDiskMajority(),
+        Witness("W", WitnessKind.DISK, ("A", "B")),
+        sites=(Site("x"), Site("y")),
+        version=WindowsVersion.WINDOWS_2012_R2,
+    )
+    situations = Situations(Wiring(cluster, Exposure()), Losses.IN_TURN)
+    assert situations.may_go_on([Component(Failing.SITE, "x")])
 
 
 def test_who_stays_with_whom_hangs_on_what_was_lost_before():

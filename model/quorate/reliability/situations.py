@@ -126,13 +126,13 @@ class Situations:
     def _lasts(self, side: int, shared: int, first: Threshold) -> Sequence[Threshold]:
         """What a side may need in the end. Without a witness, it needs the one of the last two
         nodes that kept its vote. With one, it needs two votes, if the witness loses its own vote
-        when it fails."""
+        when it fails, and only that of the witness if no node has one."""
         if self.losses is Losses.AT_ONCE:
             return [first]
         if not self.wins(side, shared, first):
             return []
         witness = min(self.last.witness, 1)
-        return [replace(self.last, witness=witness, needed=1 + witness)]
+        return [replace(self.last, witness=witness, needed=min(1 + witness, self.last.needed))]
 
     @cached_property
     def _knowing(self) -> Sequence["Situations"]:
