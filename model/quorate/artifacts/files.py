@@ -52,6 +52,11 @@ def remove(path: Path) -> None:
         raise InputError(f"this file cannot be removed: {why}", str(path)) from error
 
 
+def as_written(path: Path) -> bytes:
+    """The bytes of a file, whatever git has made of its ends of lines. Raises `OSError`."""
+    return path.read_bytes().replace(b"\r\n", b"\n")
+
+
 def write(path: Path, text: str) -> None:
     """Replaces the file in one step, and creates its folders. A file with the same text is left
     alone, and so is a link to the file. Raises `InputError` if the file cannot be written."""
@@ -61,7 +66,7 @@ def write(path: Path, text: str) -> None:
             return
         path = Path(os.path.realpath(path)) if path.is_symlink() else path
         path.parent.mkdir(parents=True, exist_ok=True)
-        if path.is_file() and path.read_bytes().replace(b"\r\n", b"\n") == text.encode():
+        if path.is_file() and as_written(path) == text.encode():
             return
         handle, draft = tempfile.mkstemp(dir=path.parent, prefix=".", suffix=".part")
         try:

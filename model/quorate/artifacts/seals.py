@@ -7,7 +7,7 @@ one. A seal is a last line with the digest of what is before it, as a comment.
 import hashlib
 from pathlib import Path
 
-from quorate.artifacts.files import remove, write
+from quorate.artifacts.files import as_written, remove, write
 from quorate.errors import InputError
 
 _DIGITS = 16
@@ -41,7 +41,7 @@ def refuse_foreign(path: Path, by: Path | None = None) -> None:
 def is_sealed(path: Path) -> bool:
     """Whatever git has made of its ends of lines."""
     try:
-        *lines, last = path.read_bytes().replace(b"\r\n", b"\n").splitlines(keepends=True)
+        *lines, last = as_written(path).splitlines(keepends=True)
     except (OSError, ValueError):
         return False
     return last == _seal(path, b"".join(lines)).encode()
