@@ -44,8 +44,7 @@ class _Placing:
     def in_turn(self) -> _Owned:
         owned = dict[int, str]()
         for place in self._order:
-            best = self._beside_disks(place, owned) or self.listed[place]
-            taken = self._taken(place, owned)
+            best, taken = self._best(place, owned), self._taken(place, owned)
             owned[place] = next((node for node in best if node not in taken), best[0])
         return owned
 
@@ -107,16 +106,18 @@ class _Placing:
         return True
 
     def _free(self, place: int, owned: _Owned) -> list[str]:
-        disks, taken = self._of_disks(place, owned), self._taken(place, owned)
-        if self.with_disks:
-            best: Sequence[str] = [node for node in self.listed[place] if disks <= {node}]
-        else:
-            best = self._beside_disks(place, owned) or self.listed[place]
-        return [node for node in best if node not in taken]
+        nodes = self._beside_all_disks if self.with_disks else self._best
+        taken = self._taken(place, owned)
+        return [node for node in nodes(place, owned) if node not in taken]
 
-    def _beside_disks(self, place: int, owned: _Owned) -> Sequence[str]:
+    def _beside_all_disks(self, place: int, owned: _Owned) -> Sequence[str]:
         disks = self._of_disks(place, owned)
-        return [node for node in self.listed[place] if node in disks]
+        return [node for node in self.listed[place] if disks <= {node}]
+
+    def _best(self, place: int, owned: _Owned) -> Sequence[str]:
+        """Its nodes with one of the disks, or else all its nodes."""
+        disks, listed = self._of_disks(place, owned), self.listed[place]
+        return [node for node in listed if node in disks] or listed
 
     def _of_disks(self, place: int, owned: _Owned) -> set[str]:
         """The nodes of the groups that it shares a disk with."""
