@@ -15,6 +15,7 @@ from quorate.system import (
     Bits,
     Ceases,
     EachStep,
+    Fairness,
     Integer,
     LeadsTo,
     Progress,
@@ -113,6 +114,23 @@ class Replayer:
                     _is_possible(self._interpreter, fair, state) for state in states
                 ):
                     raise EvidenceError("the loop ignores a fair action for ever")
+                for fairness in claim.fairness:
+                    _check_fairness(self.system, fairness, states, loop)
+
+
+def _check_fairness(
+    system: System, fairness: Fairness, states: Sequence[State], loop: Sequence[Step]
+) -> None:
+    """Raises `EvidenceError` if repeating the loop through `states` for ever is unfair."""
+    for before, step in zip(states, loop, strict=False):
+        if step.action in fairness.steps:
+            counts = evaluator([fairness.steps[step.action]], system.definitions)
+            if counts({**before, **step.inputs})[0]:
+                return
+    is_enabled = evaluator([fairness.enabled], system.definitions)
+    enabled = [is_enabled(state)[0] for state in states]
+    if any(enabled) if fairness.strong else all(enabled):
+        raise EvidenceError(f"the loop is not fair to {fairness.name}")
 
 
 def _check_waiting(system: System, trace: Trace, claim: LeadsTo) -> None:

@@ -18,6 +18,7 @@ from quorate.system import (
     Ceases,
     Definition,
     EachStep,
+    Fairness,
     Formula,
     Instance,
     LeadsTo,
@@ -100,6 +101,8 @@ class WellFormed:
                 self._check_ranking(claim.ranking)
                 self._check_actions((*claim.calm, *claim.fair))
                 _check_among(claim.fair, claim.calm, "fair", "calm")
+                for fairness in claim.fairness:
+                    self._check_fairness(fairness, claim.calm)
             case Ceases():
                 self._check_ranking(claim.ranking)
                 self._check_actions((*claim.allowed, *claim.counted))
@@ -115,6 +118,13 @@ class WellFormed:
         self._check_terms(place, action.updates, self.system.variable, known)
         inputs = {variable.name: variable for variable in action.inputs}
         self._check_terms(f"a choice of {action.name!r}", action.choices, inputs, variables)
+
+    def _check_fairness(self, fairness: Fairness, calm: Sequence[str]) -> None:
+        place, variables = f"the fairness of {fairness.name!r}", self.system.variables
+        _check_among(fairness.steps, calm, "fair", "calm")
+        self._check_formulas(place, [fairness.enabled], variables)
+        for name, condition in fairness.steps.items():
+            self._check_formulas(place, [condition], (*variables, *self.system.action[name].inputs))
 
     def _check_steps(self, formulas: Mapping[str, Formula]) -> None:
         if not formulas:

@@ -43,6 +43,24 @@ class Sometimes:
         return Always(self.name, Not(self.formula))
 
 
+@dataclass(frozen=True, eq=False)
+class Fairness:
+    """An assumption about runs without end: certain steps are not put off for ever.
+
+    `steps` has a condition for each of some actions, on the state before the step and the inputs.
+    A step counts if it satisfies the condition of its action. `enabled` says in which states such
+    a step is possible; it is part of the assumption, and nothing compares it with the guards.
+
+    Weak fairness excludes the runs that take only finitely many of these steps although `enabled`
+    holds from some point on. `strong` fairness excludes them if it holds again and again.
+    """
+
+    name: str
+    steps: Mapping[str, Formula]
+    enabled: Formula
+    strong: bool = False
+
+
 @dataclass(frozen=True)
 class LeadsTo:
     """From every reachable state with `trigger`, a state with `goal` is reached, under two
@@ -51,12 +69,14 @@ class LeadsTo:
 
     A counterexample is a lasso: a run to a state with `trigger`, followed by calm steps into a loop
     without `goal`. In the loop, a fair action is taken, or there is a moment at which none is
-    possible. The loop has no steps if nothing happens any more.
+    possible. The loop has no steps if nothing happens any more. It also satisfies every assumption
+    in `fairness`.
 
     For a proof, the author proposes `waiting`, which holds from the trigger until the goal, and a
     `ranking`, a tuple of bit-vectors that are read as sets. Every calm step keeps or shrinks the
     ranking function and every fair one shrinks it: the first set that changes loses members and
-    gains none. Neither is trusted.
+    gains none. Neither is trusted. A finite system needs neither: with `waiting` true and an empty
+    `ranking`, engines try to prove that there is no lasso.
     """
 
     name: str
@@ -67,6 +87,7 @@ class LeadsTo:
     waiting: Formula
     ranking: tuple[Term, ...]
     instances: tuple[Instance, ...] = ()
+    fairness: tuple[Fairness, ...] = ()
 
 
 @dataclass(frozen=True)

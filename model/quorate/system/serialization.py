@@ -12,7 +12,7 @@ from typing import Any, TypeAlias
 
 from quorate.system.actions import Action, ActionKind
 from quorate.system.definitions import Definition, Instance, Theorem
-from quorate.system.properties import Always, Ceases, EachStep, LeadsTo, Property
+from quorate.system.properties import Always, Ceases, EachStep, Fairness, LeadsTo, Property
 from quorate.system.smtlib import read, term_text
 from quorate.system.systems import Lemma, System
 from quorate.system.variables import (
@@ -82,6 +82,8 @@ def property_data(claim: Property) -> Data:
                 "measure": _terms(claim.ranking),
                 "instances": _instances(claim.instances),
                 "theorems": _theorems(claim.instances),
+                # Certificates of format 3 without this key must be written as they were.
+                **({"fairness": [*map(_fairness, claim.fairness)]} if claim.fairness else {}),
             }
         case Ceases(name, allowed, counted, ranking):
             return {
@@ -103,6 +105,15 @@ def lemmas_data(lemmas: Iterable[Lemma]) -> list[Data]:
         }
         for lemma in lemmas
     ]
+
+
+def _fairness(fairness: Fairness) -> Data:
+    return {
+        "name": fairness.name,
+        "steps": _named(fairness.steps),
+        "enabled": term_text(fairness.enabled),
+        "strong": fairness.strong,
+    }
 
 
 def _variable(variable: Variable) -> Data:
@@ -231,11 +242,18 @@ def property_of(data: Data, system: System) -> Property:
                 terms[data["waiting"]],
                 terms.all(data["measure"]),
                 terms.instances(data["instances"], theorems),
+                tuple(_fairness_of(entry, system, scope) for entry in data.get("fairness", ())),
             )
         case "ceases":
             allowed, counted = _names(data["allowed"]), _names(data["counted"])
             return Ceases(name, allowed, counted, terms.all(data["measure"]))
     raise ValueError(f"{kind!r} is no kind of property")
+
+
+def _fairness_of(data: Data, system: System, scope: "_Scope") -> Fairness:
+    steps = _formulas_of_steps(data["steps"], system, scope)
+    enabled = scope.terms([data["enabled"]])[data["enabled"]]
+    return Fairness(str(data["name"]), steps, enabled, strong=data["strong"] is True)
 
 
 def _formulas_of_steps(

@@ -1,7 +1,7 @@
 """A symbolic transition system, as a value."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TypeAlias
 
@@ -12,6 +12,9 @@ from quorate.system.variables import Bits, Enumeration, Formula, Integer, Single
 
 State: TypeAlias = Mapping[str, Value]
 """A concrete value for every variable of a system, by name."""
+
+Bit: TypeAlias = tuple[str, int]
+"""The name of a variable and the index of one of its bits; 0 for a Boolean."""
 
 
 @dataclass(frozen=True)
@@ -47,6 +50,10 @@ class System:
     A run starts in an initial state and takes one action in each step. Construction has no side
     effects. Raises `ValueError` if two things have the same name, or if a variable has no name or
     no possible value.
+
+    `symmetries` generate a group of permutations of the state bits that map runs to runs. A bit
+    that a permutation does not name stays in its place. They are hints for engines: nothing trusts
+    them, and certificates leave them out.
     """
 
     name: str
@@ -55,6 +62,7 @@ class System:
     actions: tuple[Action, ...]
     lemmas: tuple[Lemma, ...] = ()
     definitions: tuple[Definition, ...] = ()
+    symmetries: tuple[Mapping[Bit, Bit], ...] = field(default=(), compare=False)
 
     def __post_init__(self) -> None:
         names = {variable.name for variable in self.variables}

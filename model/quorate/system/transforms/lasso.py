@@ -6,7 +6,7 @@ shortest run to a state that equals the copy is a shortest lasso. If a system ha
 states, a property of infinite runs is proved when there is no lasso.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -19,6 +19,7 @@ from quorate.system import (
     Boolean,
     Ceases,
     Enumeration,
+    Fairness,
     Formula,
     LeadsTo,
     Progress,
@@ -30,6 +31,7 @@ from quorate.system import (
 )
 from quorate.system.connectives import And, Not, Or
 from quorate.system.steps import possible
+from quorate.system.systems import Bit
 from quorate.system.transforms.transform import Transform
 
 _BEFORE, _CALM, _LOOP = range(3)
@@ -69,15 +71,32 @@ class _Lassos:
 
     @cached_property
     def _copies(self) -> Sequence[tuple[Variable, Variable]]:
-        return [(v, Variable(f"!{v.name}", v.sort)) for v in self.whole.variables]
+        return [(v, Variable(self._copy_name(v.name), v.sort)) for v in self.whole.variables]
+
+    def _copy_name(self, name: str) -> str:
+        is_taken = f"!{name}" in (_MODE.name, _SEEN.name)
+        return f"!!copy of {name}" if is_taken else f"!{name}"
+
+    @cached_property
+    def _flags(self) -> Sequence[tuple[Fairness, Variable, Variable]]:
+        """For each assumption of fairness: whether the loop has taken one of its steps, and whether
+        it owes one, because it was enabled in every state (weak) or in some state (strong)."""
+        assumed = self.claim.fairness if isinstance(self.claim, LeadsTo) else ()
+        return [
+            (fairness, Variable(f"!!taken {n}", Boolean()), Variable(f"!!owed {n}", Boolean()))
+            for n, fairness in enumerate(assumed)
+        ]
 
     @cached_property
     def none(self) -> Always:
         back = [variable.term == copy.term for variable, copy in self._copies]
-        return Always(self.claim.name, Not(And(self._in(_LOOP), _SEEN.term, self._open, *back)))
+        fair = [Or(taken.term, Not(owed.term)) for _, taken, owed in self._flags]
+        closed = And(self._in(_LOOP), _SEEN.term, self._open, *back, *fair)
+        return Always(self.claim.name, Not(closed))
 
     @cached_property
     def system(self) -> System:
+        flags = [flag for _, taken, owed in self._flags for flag in (taken, owed)]
         return replace(
             self.whole,
             variables=(
@@ -85,16 +104,26 @@ class _Lassos:
                 *(copy for _, copy in self._copies),
                 _MODE,
                 _SEEN,
+                *flags,
             ),
             initial=(
                 *self.whole.initial,
                 self._in(_BEFORE),
                 Not(_SEEN.term),
                 *(copy.term == variable.term for variable, copy in self._copies),
+                *(Not(flag.term) for flag in flags),
             ),
             actions=(*self._marking(), *map(self._extended, self.whole.actions)),
             lemmas=(),
+            symmetries=tuple(map(self._with_copies, self.whole.symmetries)),
         )
+
+    def _with_copies(self, symmetry: Mapping[Bit, Bit]) -> Mapping[Bit, Bit]:
+        copied = {
+            (self._copy_name(name), index): (self._copy_name(image), image_index)
+            for (name, index), (image, image_index) in symmetry.items()
+        }
+        return {**symmetry, **copied}
 
     def _marking(self) -> Sequence[Action]:
         claim = self.claim
@@ -106,6 +135,7 @@ class _Lassos:
             before = _CALM
         updates = {copy.name: variable.term for variable, copy in self._copies}
         updates |= {_MODE.name: self._mode(_LOOP), _SEEN.name: self._ignores_nothing}
+        updates |= {owed.name: fairness.enabled for fairness, _, owed in self._flags}
         begins.append(_mark(_LOOP_BEGINS, (self._in(before), self._open), updates))
         return begins
 
@@ -127,6 +157,11 @@ class _Lassos:
             seen = z3.BoolVal(True)
         in_loop = And(self._in(_LOOP), seen)
         updates = {**action.updates, _SEEN.name: Or(_SEEN.term, in_loop)}
+        for fairness, taken, owed in self._flags:
+            updates[owed.name] = (Or if fairness.strong else And)(owed.term, fairness.enabled)
+            if action.name in fairness.steps:
+                takes = And(self._in(_LOOP), fairness.steps[action.name])
+                updates[taken.name] = Or(taken.term, takes)
         return replace(action, guard=(*action.guard, *guard), updates=updates)
 
     @cached_property
