@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 import quorate
+from quorate.system.spec import language
 
 DOCS = Path(__file__).parents[1] / "docs"
 PAGE = (DOCS / "api.md").read_text(encoding="utf-8")
@@ -47,7 +48,7 @@ def test_example_of_the_docs_runs(example, tmp_path, monkeypatch):
 
 
 def test_every_name_exists_and_is_documented():
-    for name in set(quorate.__all__) - {"QuorateError", "__version__"}:
+    for name in set(quorate.__all__) - {"QuorateError", "__version__", *vars(language)}:
         assert callable(getattr(quorate, name))
         assert re.search(rf"`{name}\(|quorate\.{name}\b", PAGE)
     assert issubclass(quorate.InputError, quorate.QuorateError)

@@ -19,30 +19,67 @@ if TYPE_CHECKING:
     from quorate.checker.parallel.run import Limits
     from quorate.checker.results import Outcome, Result
     from quorate.errors import InputError, QuorateError
+    from quorate.system.spec.language import (
+        ANY,
+        Const,
+        OrderedSort,
+        Range,
+        Sort,
+        Spec,
+        action,
+        always,
+        each,
+        each_step,
+        fault,
+        init,
+        leads_to,
+        lemma,
+        majority,
+        require,
+        sometimes,
+    )
 
 from quorate import _compat
 
 __all__ = [
+    "ANY",
+    "Const",
     "InputError",
     "Limits",
+    "OrderedSort",
     "Outcome",
     "QuorateError",
+    "Range",
     "Result",
+    "Sort",
+    "Spec",
     "__version__",
+    "action",
     "advise",
+    "always",
     "audit",
     "availability",
     "check",
     "compare",
+    "each",
+    "each_step",
+    "fault",
+    "init",
+    "leads_to",
+    "lemma",
     "load",
+    "majority",
     "recheck",
+    "require",
     "review",
+    "sometimes",
     "verify",
     "what_if",
 ]
 
 _MODULES = (
     "quorate.errors",
+    "quorate.system.spec.language",
     "quorate.analysis.check",
     "quorate.analysis.audit",
     "quorate.analysis.review",

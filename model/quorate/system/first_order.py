@@ -1,0 +1,449 @@
+"""Transition systems in many-sorted first-order logic, with sums.
+
+A spec is compiled to one. It says nothing about how many members a sort has, so it can be grounded
+to a `System` of one size, proved for all sizes, or printed in another language.
+
+The state is a tuple of symbols: constants, relations and functions over scalar domains. Terms are
+interned and bound variables have canonical names, so terms that differ only in those names are the
+same object.
+"""
+
+import enum
+import itertools
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any, TypeAlias, assert_never
+from weakref import WeakValueDictionary
+
+from quorate.system.actions import ActionKind
+
+
+@dataclass(frozen=True)
+class Truth:
+    """False and True."""
+
+
+@dataclass(frozen=True)
+class Labels:
+    """An enumeration. Its values are the `names`."""
+
+    names: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Members:
+    """A sort: finite and not empty. Its values are the numbers of its members, from 0. They can be
+    compared only if it is `ordered`."""
+
+    name: str
+    ordered: bool = False
+
+
+@dataclass(frozen=True)
+class Numbers:
+    """The integers from `low` to `high`; None is no bound. Bounds restrict symbols and bound
+    variables. Arithmetic is exact, and terms of different `Numbers` can be mixed."""
+
+    low: int | None = None
+    high: int | None = None
+
+
+@dataclass(frozen=True)
+class Maybe:
+    """The values of `inner`, and None."""
+
+    inner: Truth | Labels | Members | Numbers
+
+
+Domain: TypeAlias = Truth | Labels | Members | Numbers | Maybe
+Scalar: TypeAlias = bool | int | str | None
+Sizes: TypeAlias = Mapping[str, int]
+"""The number of members of each sort, by its name."""
+
+
+@dataclass(frozen=True)
+class Symbol:
+    """A state variable or a parameter of an action: a total function, or a constant."""
+
+    name: str
+    arguments: tuple[Domain, ...]
+    result: Domain
+
+    def __call__(self, *arguments: "Term") -> "Term":
+        return _term(Op.APPLY, self.result, arguments, self)
+
+    @property
+    def parameters(self) -> tuple["Term", ...]:
+        """The variables that stand for the arguments in the new value of this symbol."""
+        return tuple(variable(f"${n}", domain) for n, domain in enumerate(self.arguments))
+
+
+Interpretation: TypeAlias = Mapping[Symbol, Mapping[tuple[Scalar, ...], Scalar]]
+"""The value of each symbol for all its arguments."""
+
+
+class Op(enum.Enum):
+    LITERAL = "literal"
+    VARIABLE = "variable"
+    APPLY = "apply"
+    NOT = "not"
+    AND = "and"
+    OR = "or"
+    IF = "if"
+    EQUAL = "="
+    LESS = "<"
+    ADD = "+"
+    MULTIPLY = "*"
+    DIVIDE = "//"
+    """Rounds down, as in Python. Division by 0 gives 0."""
+    SOME = "some"
+    """A value as one of `Maybe` its domain."""
+    OR_ELSE = "or else"
+    """The value in the first argument, a `Maybe`; the second argument if that is None."""
+    FORALL = "forall"
+    EXISTS = "exists"
+    SUM = "sum"
+    MIN = "min"
+    MAX = "max"
+    """The body of MIN and MAX is a `Maybe`. None is left out, and is the result if all are."""
+
+
+BINDERS = frozenset({Op.FORALL, Op.EXISTS, Op.SUM, Op.MIN, Op.MAX})
+"""Their arguments are a variable and the body."""
+
+
+@dataclass(frozen=True, eq=False)
+class Term:
+    """Made by the functions below. `data` is the value of a literal, the name of a variable, or the
+    symbol that is applied."""
+
+    op: Op
+    domain: Domain
+    arguments: tuple["Term", ...]
+    data: Any
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _term, (self.op, self.domain, self.arguments, self.data)
+
+    @cached_property
+    def free(self) -> frozenset["Term"]:
+        """The variables that no binder in it binds."""
+        if self.op is Op.VARIABLE:
+            return frozenset({self})
+        free = frozenset[Term]().union(*(argument.free for argument in self.arguments))
+        return free - {self.arguments[0]} if self.op in BINDERS else free
+
+    @cached_property
+    def symbols(self) -> frozenset[Symbol]:
+        own = frozenset({self.data} if self.op is Op.APPLY else ())
+        return own.union(*(argument.symbols for argument in self.arguments))
+
+    @cached_property
+    def height(self) -> int:
+        """The deepest nesting of binders."""
+        inner = max((argument.height for argument in self.arguments), default=0)
+        return inner + (self.op in BINDERS)
+
+
+_TERMS: WeakValueDictionary[tuple[Any, ...], Term] = WeakValueDictionary()
+_FRESH = itertools.count()
+
+
+def _term(op: Op, domain: Domain, arguments: tuple[Term, ...] = (), data: Any = None) -> Term:
+    key = (op, domain, arguments, data)
+    term = _TERMS.get(key)
+    if term is None:
+        term = _TERMS[key] = Term(op, domain, arguments, data)
+        # Computed now, from the arguments, so that a deep term needs no recursion later.
+        _ = term.free, term.symbols, term.height
+    return term
+
+
+def literal(value: Scalar, domain: Domain) -> Term:
+    """A literal of `Members` names one member, so the system is no longer about every size."""
+    if isinstance(domain, Maybe) and value is not None:
+        return some(literal(value, domain.inner))
+    return _term(Op.LITERAL, Numbers() if isinstance(domain, Numbers) else domain, data=value)
+
+
+def number(value: int) -> Term:
+    return literal(value, Numbers())
+
+
+TRUE, FALSE = literal(True, Truth()), literal(False, Truth())
+
+
+def variable(name: str, domain: Domain) -> Term:
+    return _term(Op.VARIABLE, domain, data=name)
+
+
+def fresh(domain: Domain) -> Term:
+    """A variable that occurs nowhere yet. Bind it or replace it before a term is stored."""
+    return variable(f"?{next(_FRESH)}", domain)
+
+
+def not_(term: Term) -> Term:
+    if term.op is Op.LITERAL:
+        return FALSE if term.data else TRUE
+    return term.arguments[0] if term.op is Op.NOT else _term(Op.NOT, Truth(), (term,))
+
+
+def _connective(op: Op, neutral: Term, terms: tuple[Term, ...]) -> Term:
+    parts = {
+        part: None
+        for term in terms
+        for part in (term.arguments if term.op is op else (term,))
+        if part is not neutral
+    }
+    if not_(neutral) in parts or any(p.op is Op.NOT and p.arguments[0] in parts for p in parts):
+        return not_(neutral)
+    return _term(op, Truth(), tuple(parts)) if len(parts) > 1 else next(iter(parts), neutral)
+
+
+def and_(*terms: Term) -> Term:
+    return _connective(Op.AND, TRUE, terms)
+
+
+def or_(*terms: Term) -> Term:
+    return _connective(Op.OR, FALSE, terms)
+
+
+def implies(premise: Term, conclusion: Term) -> Term:
+    return or_(not_(premise), conclusion)
+
+
+def _unbounded(domain: Domain) -> Domain:
+    match domain:
+        case Numbers():
+            return Numbers()
+        case Maybe(Numbers()):
+            return Maybe(Numbers())
+        case _:
+            return domain
+
+
+def _common(left: Term, right: Term) -> Domain:
+    if _unbounded(left.domain) != _unbounded(right.domain):
+        raise TypeError(f"{left.domain} and {right.domain} cannot be mixed")
+    return left.domain if left.domain == right.domain else _unbounded(left.domain)
+
+
+def if_(condition: Term, then: Term, otherwise: Term) -> Term:
+    domain = _common(then, otherwise)
+    if condition is TRUE or then is otherwise:
+        return then
+    if condition is FALSE:
+        return otherwise
+    if then is TRUE or otherwise is FALSE:
+        return or_(condition, otherwise) if then is TRUE else and_(condition, then)
+    if then is FALSE or otherwise is TRUE:
+        return and_(not_(condition), otherwise) if then is FALSE else implies(condition, then)
+    return _term(Op.IF, domain, (condition, then, otherwise))
+
+
+def equal(left: Term, right: Term) -> Term:
+    _common(left, right)
+    if left is right:
+        return TRUE
+    if left.op is right.op is Op.SOME:
+        return equal(left.arguments[0], right.arguments[0])
+    if {left.op, right.op} <= {Op.LITERAL, Op.SOME}:
+        return literal(left.op is right.op and left.data == right.data, Truth())
+    for constant, other in ((left, right), (right, left)):
+        if constant in (TRUE, FALSE):
+            return other if constant is TRUE else not_(other)
+    return _term(Op.EQUAL, Truth(), (left, right))
+
+
+def less(left: Term, right: Term) -> Term:
+    """Of numbers, or of members of an ordered sort."""
+    _common(left, right)
+    if left.op is right.op is Op.LITERAL:
+        return literal(left.data < right.data, Truth())
+    return FALSE if left is right else _term(Op.LESS, Truth(), (left, right))
+
+
+def add(*terms: Term) -> Term:
+    constant = sum(term.data for term in terms if term.op is Op.LITERAL)
+    parts = [term for term in terms if term.op is not Op.LITERAL]
+    if constant or not parts:
+        parts.append(number(constant))
+    return _term(Op.ADD, Numbers(), tuple(parts)) if len(parts) > 1 else parts[0]
+
+
+def multiply(left: Term, right: Term) -> Term:
+    if left.op is right.op is Op.LITERAL:
+        return number(left.data * right.data)
+    return _term(Op.MULTIPLY, Numbers(), (left, right))
+
+
+def divide(left: Term, right: Term) -> Term:
+    if left.op is right.op is Op.LITERAL:
+        return number(left.data // right.data if right.data else 0)
+    return _term(Op.DIVIDE, Numbers(), (left, right))
+
+
+def some(term: Term) -> Term:
+    if isinstance(term.domain, Maybe):
+        raise TypeError("a Maybe cannot hold a Maybe")
+    return _term(Op.SOME, Maybe(term.domain), (term,))
+
+
+def or_else(maybe: Term, default: Term) -> Term:
+    if maybe.op in (Op.SOME, Op.LITERAL):
+        return maybe.arguments[0] if maybe.op is Op.SOME else default
+    _common(maybe, some(default))
+    return _term(Op.OR_ELSE, _unbounded(default.domain), (maybe, default))
+
+
+def bind(op: Op, bound: Term, body: Term) -> Term:
+    """The binder `op` of the variable `bound`, which gets a name that no binder in the body has."""
+    if bound not in body.free and (op is not Op.SUM or body is number(0)):
+        return body
+    taken = {free.data for free in body.free - {bound}}
+    names = (f"_{height}" for height in itertools.count(body.height + 1))
+    canonical = variable(next(name for name in names if name not in taken), bound.domain)
+    body = substituted(body, {bound: canonical})
+    return _term(op, _unbounded(body.domain), (canonical, body))
+
+
+def _binder(op: Op) -> Callable[[Domain, Callable[[Term], Term]], Term]:
+    def over(domain: Domain, body: Callable[[Term], Term]) -> Term:
+        bound = fresh(domain)
+        return bind(op, bound, body(bound))
+
+    return over
+
+
+forall, exists, sum_, min_, max_ = map(_binder, (Op.FORALL, Op.EXISTS, Op.SUM, Op.MIN, Op.MAX))
+
+
+def rebuilt(term: Term, arguments: tuple[Term, ...]) -> Term:
+    """The same operation on other arguments."""
+    match term.op:
+        case Op.LITERAL | Op.VARIABLE:
+            return term
+        case Op.APPLY:
+            return _term(Op.APPLY, term.domain, arguments, term.data)
+        case Op.FORALL | Op.EXISTS | Op.SUM | Op.MIN | Op.MAX:
+            return bind(term.op, *arguments)
+        case _:
+            return _MAKE[term.op](*arguments)
+
+
+_MAKE: Mapping[Op, Callable[..., Term]] = {
+    Op.NOT: not_,
+    Op.AND: and_,
+    Op.OR: or_,
+    Op.IF: if_,
+    Op.EQUAL: equal,
+    Op.LESS: less,
+    Op.ADD: add,
+    Op.MULTIPLY: multiply,
+    Op.DIVIDE: divide,
+    Op.SOME: some,
+    Op.OR_ELSE: or_else,
+}
+
+
+def substituted(
+    term: Term, variables: Mapping[Term, Term], symbols: Mapping[Symbol, Term] | None = None
+) -> Term:
+    """`term` with free variables replaced, and symbols replaced by terms over their `parameters`,
+    all at once."""
+    symbols = symbols or {}
+    done: dict[Term, Term] = dict(variables)
+    brought = frozenset[Term]().union(*(value.free for value in variables.values()))
+    only_renames = not symbols and all(v.op is Op.VARIABLE for v in variables.values())
+
+    def visit(term: Term) -> Term:
+        if term in done:
+            return done[term]
+        if term.free.isdisjoint(variables) and term.symbols.isdisjoint(symbols):
+            return term
+        if term.op in BINDERS:
+            bound, body = term.arguments
+            if only_renames and bound not in brought and bound not in variables:
+                result = _term(term.op, term.domain, (bound, visit(body)))
+            else:
+                opened = fresh(bound.domain)
+                result = bind(
+                    term.op, opened, substituted(body, {**variables, bound: opened}, symbols)
+                )
+        elif term.op is Op.APPLY and term.data in symbols:
+            arguments = zip(term.data.parameters, map(visit, term.arguments), strict=True)
+            result = substituted(symbols[term.data], dict(arguments))
+        else:
+            result = rebuilt(term, tuple(map(visit, term.arguments)))
+        done[term] = result
+        return result
+
+    return visit(term)
+
+
+def values(domain: Domain, sizes: Sizes) -> Iterator[Scalar]:
+    """Raises `TypeError` for numbers without a bound."""
+    match domain:
+        case Truth():
+            yield from (False, True)
+        case Labels(names):
+            yield from names
+        case Members(name):
+            yield from range(sizes[name])
+        case Numbers(low, high):
+            if low is None or high is None:
+                raise TypeError("unbounded integers cannot be enumerated")
+            yield from range(low, high + 1)
+        case Maybe(inner):
+            yield None
+            yield from values(inner, sizes)
+        case _:
+            assert_never(domain)
+
+
+@dataclass(frozen=True)
+class Transition:
+    """An action. It is possible for every value of its `parameters` that satisfies the `guard`.
+    `updates` has the new value of each symbol that changes, over that symbol's `parameters`; the
+    guard keeps it within the symbol's bounds."""
+
+    name: str
+    parameters: tuple[Symbol, ...]
+    guard: Term
+    updates: Mapping[Symbol, Term]
+    kind: ActionKind = ActionKind.CLUSTER
+
+    def after(self, formula: Term) -> Term:
+        """What the formula says about the next state, as one about this state."""
+        return substituted(formula, {}, self.updates)
+
+
+@dataclass(frozen=True)
+class Invariant:
+    """A closed formula that holds in every reachable state."""
+
+    name: str
+    formula: Term
+
+
+@dataclass(frozen=True)
+class StepInvariant:
+    """For each action, by its name, a formula about the state before it and its parameters that
+    holds whenever it is taken."""
+
+    name: str
+    formulas: Mapping[str, Term]
+
+
+@dataclass(frozen=True)
+class FirstOrderSystem:
+    """`initial` is a closed formula. `lemmas` are proposed, and are proved or dropped. Variables
+    that no action updates are constants."""
+
+    name: str
+    sorts: tuple[Members, ...]
+    variables: tuple[Symbol, ...]
+    initial: Term
+    actions: tuple[Transition, ...]
+    lemmas: tuple[Invariant, ...] = ()

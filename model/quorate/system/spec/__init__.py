@@ -1,0 +1,1 @@
+"""Specifications in plain Python: the language, its interpreter and its compiler."""

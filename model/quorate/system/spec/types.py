@@ -1,0 +1,277 @@
+"""The types of the spec language, read from annotations, and their values in Python."""
+
+import dataclasses
+import enum
+import itertools
+import types
+import typing
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Annotated, Any, Literal, TypeAlias, assert_never
+
+from quorate.system.spec.language import Range, Sort
+
+Members: TypeAlias = Mapping[type, tuple[Any, ...]]
+
+
+@dataclass(frozen=True)
+class BoolType:
+    pass
+
+
+@dataclass(frozen=True)
+class NoneType:
+    pass
+
+
+@dataclass(frozen=True)
+class IntType:
+    low: int | None = None
+    high: int | None = None
+
+
+@dataclass(frozen=True)
+class EnumType:
+    """A `Literal` or an `Enum`."""
+
+    values: tuple[Any, ...]
+
+
+@dataclass(frozen=True)
+class SortType:
+    sort: type[Sort]
+
+
+@dataclass(frozen=True)
+class RecordType:
+    """A frozen dataclass."""
+
+    record: type
+    fields: tuple[tuple[str, "Type"], ...]
+
+
+@dataclass(frozen=True)
+class TupleType:
+    items: tuple["Type", ...]
+
+
+@dataclass(frozen=True)
+class UnionType:
+    options: tuple["Type", ...]
+
+
+@dataclass(frozen=True)
+class SetType:
+    item: "Type"
+    frozen: bool = False
+
+
+@dataclass(frozen=True)
+class DictType:
+    """A dict need not have every key."""
+
+    key: "Type"
+    value: "Type"
+
+
+Type: TypeAlias = (
+    BoolType
+    | NoneType
+    | IntType
+    | EnumType
+    | SortType
+    | RecordType
+    | TupleType
+    | UnionType
+    | SetType
+    | DictType
+)
+
+
+class UnsupportedType(Exception):
+    """The message says what is wrong with an annotation, and what to write instead."""
+
+
+def type_of(annotation: Any, constants: Mapping[str, Any], within: tuple[type, ...] = ()) -> Type:
+    """`constants` are the values that a `Range` may name."""
+
+    def inner(annotation: Any, *records: type) -> Type:
+        return type_of(annotation, constants, (*within, *records))
+
+    origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
+    if origin is Annotated:
+        ranges = [extra for extra in arguments[1:] if isinstance(extra, Range)]
+        return _bounded(arguments[0], ranges, constants) if ranges else inner(arguments[0])
+    if annotation is bool:
+        return BoolType()
+    if annotation is int:
+        return IntType()
+    if annotation in (None, types.NoneType):
+        return NoneType()
+    if origin is Literal:
+        return EnumType(arguments)
+    if origin in (typing.Union, types.UnionType):
+        return UnionType(tuple(map(inner, arguments)))
+    if origin in (set, frozenset):
+        return SetType(inner(arguments[0]), origin is frozenset)
+    if origin is dict:
+        return DictType(inner(arguments[0]), inner(arguments[1]))
+    if origin is tuple and ... not in arguments:
+        return TupleType(tuple(map(inner, arguments)))
+    if isinstance(annotation, type):
+        if issubclass(annotation, Sort):
+            return SortType(annotation)
+        if issubclass(annotation, enum.Enum) and not issubclass(annotation, enum.Flag):
+            return EnumType(tuple(annotation))
+        if dataclasses.is_dataclass(annotation):
+            name = annotation.__name__
+            if not annotation.__dataclass_params__.frozen:  # type: ignore[attr-defined]
+                raise UnsupportedType(f"{name} can be changed; write @dataclass(frozen=True)")
+            if annotation in within:
+                raise UnsupportedType(f"{name} contains itself; refer to others by a q.Sort")
+            hints = typing.get_type_hints(annotation, include_extras=True)
+            fields = (field.name for field in dataclasses.fields(annotation))
+            return RecordType(annotation, tuple((f, inner(hints[f], annotation)) for f in fields))
+    remedy = _REMEDIES.get(origin or annotation, _TYPES)
+    raise UnsupportedType(
+        f"{getattr(annotation, '__name__', annotation)} is no type here; {remedy}"
+    )
+
+
+_TYPES = "use bool, int, Literal, an Enum, a q.Sort, None, set, dict, tuple or a frozen dataclass"
+_REMEDIES = {
+    str: 'list its values, as in Literal["idle", "busy"]',
+    float: "count in whole units with int",
+    list: "use a set, or a dict from a bounded position to the item",
+    tuple: "give the type of each item, as in tuple[Node, bool]",
+    set: "give the type of its items, as in set[Node]",
+    dict: "give the types of its keys and values, as in dict[Node, bool]",
+}
+
+
+def _bounded(base: Any, ranges: list[Range], constants: Mapping[str, Any]) -> IntType:
+    if base is not int or len(ranges) > 1:
+        raise UnsupportedType("q.Range bounds an int once; write Annotated[int, q.Range(0, 3)]")
+    low, high = (
+        constants.get(bound) if isinstance(bound, str) else bound
+        for bound in (ranges[0].low, ranges[0].high)
+    )
+    if type(low) is not int or type(high) is not int or low > high:
+        raise UnsupportedType(
+            "q.Range takes two integers, or names of constants that have one; write the lower first"
+        )
+    return IntType(low, high)
+
+
+def values_of(type_: Type, members: Members) -> Iterator[Any]:
+    """Every value, each a new object. Raises `UnsupportedType` for an unbounded integer."""
+
+    def product(*parts: Type) -> Iterator[tuple[Any, ...]]:
+        return itertools.product(*(values_of(part, members) for part in parts))
+
+    match type_:
+        case BoolType():
+            yield from (False, True)
+        case NoneType():
+            yield None
+        case IntType(low, high):
+            if low is None or high is None:
+                raise UnsupportedType("an int has endless values; bound it with q.Range")
+            yield from range(low, high + 1)
+        case EnumType(values):
+            yield from values
+        case SortType(sort):
+            yield from members[sort]
+        case RecordType(record, fields):
+            for row in product(*(field for _, field in fields)):
+                yield record(**dict(zip(dict(fields), row, strict=True)))
+        case TupleType(items):
+            yield from product(*items)
+        case UnionType(options):
+            for option in options:
+                yield from values_of(option, members)
+        case SetType(item, frozen):
+            every = list(values_of(item, members))
+            for size in range(len(every) + 1):
+                yield from map(frozenset if frozen else set, itertools.combinations(every, size))
+        case DictType(key, value):
+            keys = list(values_of(key, members))
+            for present in values_of(SetType(key), members):
+                ordered = [key for key in keys if key in present]
+                for row in product(*[value] * len(ordered)):
+                    yield dict(zip(ordered, map(copied, row), strict=True))
+        case _:
+            assert_never(type_)
+
+
+def has_type(value: Any, type_: Type, members: Members) -> bool:
+    match type_:
+        case BoolType():
+            return isinstance(value, bool)
+        case NoneType():
+            return value is None
+        case IntType(low, high):
+            return (
+                type(value) is int
+                and (low is None or low <= value)
+                and (high is None or value <= high)
+            )
+        case EnumType(values):
+            return any(type(value) is type(option) and value == option for option in values)
+        case SortType(sort):
+            return value in members[sort]
+        case RecordType(record, fields):
+            return type(value) is record and all(
+                has_type(getattr(value, name), field, members) for name, field in fields
+            )
+        case TupleType(items):
+            return (
+                type(value) is tuple
+                and len(value) == len(items)
+                and all(has_type(*pair, members) for pair in zip(value, items, strict=True))
+            )
+        case UnionType(options):
+            return any(has_type(value, option, members) for option in options)
+        case SetType(item, frozen):
+            return type(value) is (frozenset if frozen else set) and all(
+                has_type(member, item, members) for member in value
+            )
+        case DictType(key_type, value_type):
+            return type(value) is dict and all(
+                has_type(key, key_type, members) and has_type(item, value_type, members)
+                for key, item in value.items()
+            )
+        case _:
+            assert_never(type_)
+
+
+def copied(value: Any) -> Any:
+    """A value that shares no set or dict with this one."""
+    if type(value) is dict:
+        return {key: copied(item) for key, item in value.items()}
+    return set(value) if type(value) is set else value
+
+
+def frozen(value: Any) -> Any:
+    """A hashable value that is equal for equal ones."""
+    if type(value) is dict:
+        return frozenset((key, frozen(item)) for key, item in value.items())
+    return frozenset(value) if type(value) is set else value
+
+
+def parts(type_: Type) -> Iterator[Type]:
+    """The type, and every type within it."""
+    yield type_
+    match type_:
+        case RecordType(fields=fields):
+            inner = tuple(field for _, field in fields)
+        case TupleType(inner) | UnionType(inner):
+            pass
+        case SetType(item):
+            inner = (item,)
+        case DictType(key, value):
+            inner = (key, value)
+        case _:
+            inner = ()
+    for part in inner:
+        yield from parts(part)
