@@ -30,12 +30,13 @@ class Place:
 
     `source` is the path of the file, or another name for the text. `line` counts from 1 and is None
     if it is not known. `key` is what users call the place, such as ``nodes[2].votes``; it is empty
-    if the whole file is meant.
+    if the whole file is meant. `column` counts characters from 1.
     """
 
     source: str
     line: int | None = None
     key: str = ""
+    column: int | None = None
 
     @classmethod
     def of(cls, path: PurePath) -> "Place":
@@ -52,8 +53,8 @@ class Place:
         return replace(self, source=path.as_posix())
 
     def __str__(self) -> str:
-        line = "" if self.line is None else str(self.line)
-        return ": ".join(filter(None, (":".join(filter(None, (self.source, line))), self.key)))
+        numbers = (str(number) for number in (self.line, self.column) if number is not None)
+        return ": ".join(filter(None, (":".join(filter(None, (self.source, *numbers))), self.key)))
 
 
 class InputError(QuorateError):
