@@ -1,0 +1,71 @@
+"""A view service names a primary and a backup. Servers hear of a new view late, and the service
+changes the view again only when the primary has copied its data to the backup."""
+
+import quorate as q
+
+
+class Server(q.Sort):
+    sizes = (3, q.ANY)
+
+
+class View(q.OrderedSort):
+    sizes = (3, q.ANY)
+
+
+class Write(q.Sort):
+    sizes = (2, q.ANY)
+
+
+class PrimaryBackup(q.Spec):
+    view: View
+    primary: Server
+    backup: Server
+    copied: bool = True
+    knows: dict[Server, View | None] = q.each(None)
+    forwards_to: dict[Server, Server | None] = q.each(None)  # Not None if it serves as primary.
+    data: dict[Server, set[Write]] = q.each(set())
+    acknowledged: set[Write] = set()
+
+    def may_change(self) -> bool:
+        return self.copied
+
+    @q.action
+    def change_view(self, view: View, primary: Server, backup: Server) -> None:
+        q.require(self.may_change() and view > self.view)
+        q.require(primary in (self.primary, self.backup) and backup != primary)
+        self.view, self.primary, self.backup, self.copied = view, primary, backup, False
+
+    @q.action
+    def hear(self, server: Server) -> None:
+        q.require(self.knows[server] != self.view)
+        self.knows[server], self.forwards_to[server] = self.view, None
+
+    @q.action
+    def copy(self) -> None:
+        q.require(self.knows[self.primary] == self.knows[self.backup] == self.view)
+        self.data[self.backup] = set(self.data[self.primary])
+        self.forwards_to[self.primary], self.copied = self.backup, True
+
+    @q.action
+    def write(self, primary: Server, backup: Server, write: Write) -> None:
+        q.require(self.forwards_to[primary] == backup)
+        q.require(self.knows[backup] == self.knows[primary])
+        self.data[primary].add(write)
+        self.data[backup].add(write)
+        self.acknowledged.add(write)
+
+    @q.always
+    def nothing_lost(self) -> bool:
+        """The primary has every write that was acknowledged."""
+        return self.acknowledged <= self.data[self.primary]
+
+    @q.sometimes
+    def stale_primary(self, server: Server) -> bool:
+        return self.forwards_to[server] is not None and server != self.primary
+
+
+class DoesNotWait(PrimaryBackup, violates="nothing_lost"):
+    """The view service may promote a backup that has no data yet."""
+
+    def may_change(self) -> bool:
+        return True

@@ -1,0 +1,81 @@
+"""Leader election in Raft, without the log. Messages may be late, lost or repeated."""
+
+from dataclasses import dataclass
+from typing import Literal
+
+import quorate as q
+
+
+class Node(q.Sort):
+    sizes = (3, 5, q.ANY)
+
+
+class Term(q.OrderedSort):
+    sizes = (3, q.ANY)
+
+
+@dataclass(frozen=True)
+class RequestVote:
+    sender: Node
+    term: Term
+
+
+@dataclass(frozen=True)
+class Vote:
+    sender: Node
+    receiver: Node
+    term: Term
+
+
+class RaftElection(q.Spec):
+    term: dict[Node, Term | None] = q.each(None)
+    role: dict[Node, Literal["follower", "candidate", "leader"]] = q.each("follower")
+    voted_for: dict[Node, Node | None] = q.each(None)
+    votes: dict[Node, set[Node]] = q.each(set())
+    network: set[RequestVote | Vote] = set()
+
+    def is_behind(self, node: Node, term: Term) -> bool:
+        own = self.term[node]
+        return own is None or own < term
+
+    @q.action
+    def time_out(self, node: Node, term: Term) -> None:
+        q.require(self.is_behind(node, term))
+        self.term[node], self.role[node], self.voted_for[node] = term, "candidate", node
+        self.votes[node] = {node}
+        self.network.add(RequestVote(node, term))
+
+    @q.action
+    def grant(self, node: Node, request: RequestVote) -> None:
+        q.require(request in self.network and request.sender != node)
+        if self.is_behind(node, request.term):
+            self.term[node], self.role[node], self.voted_for[node] = request.term, "follower", None
+        q.require(self.term[node] == request.term and self.voted_for[node] is None)
+        self.voted_for[node] = request.sender
+        self.network.add(Vote(node, request.sender, request.term))
+
+    @q.action
+    def count(self, vote: Vote) -> None:
+        node = vote.receiver
+        q.require(vote in self.network)
+        q.require(self.role[node] == "candidate" and self.term[node] == vote.term)
+        self.votes[node].add(vote.sender)
+        if q.majority(self.votes[node]):
+            self.role[node] = "leader"
+
+    @q.always
+    def one_leader_in_a_term(self, a: Node, b: Node) -> bool:
+        both_lead = self.role[a] == "leader" and self.role[b] == "leader"
+        return a == b or not both_lead or self.term[a] != self.term[b]
+
+    @q.sometimes
+    def elected(self, node: Node) -> bool:
+        return self.role[node] == "leader"
+
+
+class ForgetsItsVote(RaftElection, violates="one_leader_in_a_term"):
+    """A node writes its term to disk, but not its vote."""
+
+    @q.fault
+    def restart(self, node: Node) -> None:
+        self.role[node], self.voted_for[node] = "follower", None

@@ -1,0 +1,68 @@
+"""Leader election in a ring, after Chang and Roberts: a node passes on only higher identifiers, and
+leads when its own comes back."""
+
+from dataclasses import dataclass
+
+import quorate as q
+
+
+class Node(q.OrderedSort):
+    """In the order of the ring."""
+
+    sizes = (3, 4)
+
+
+class Id(q.OrderedSort):
+    sizes = (3, 4)
+
+
+@dataclass(frozen=True)
+class Probe:
+    id: Id
+    receiver: Node
+
+
+def successor(node: Node) -> Node:
+    return min((other for other in Node if other > node), default=min(Node))
+
+
+class RingElection(q.Spec):
+    id: q.Const[dict[Node, Id]]
+    network: set[Probe] = set()
+    leaders: set[Node] = set()
+
+    @q.init
+    def identifiers_differ(self) -> None:
+        q.require(all(node in self.id for node in Node))
+        q.require(all(a == b or self.id[a] != self.id[b] for a in Node for b in Node))
+
+    def passes_on(self, probe: Probe) -> bool:
+        return probe.id > self.id[probe.receiver]
+
+    @q.action
+    def start(self, node: Node) -> None:
+        self.network.add(Probe(self.id[node], successor(node)))
+
+    @q.action
+    def receive(self, probe: Probe) -> None:
+        q.require(probe in self.network)
+        self.network.remove(probe)
+        if probe.id == self.id[probe.receiver]:
+            self.leaders.add(probe.receiver)
+        elif self.passes_on(probe):
+            self.network.add(Probe(probe.id, successor(probe.receiver)))
+
+    @q.always
+    def one_leader(self, a: Node, b: Node) -> bool:
+        return a == b or not (a in self.leaders and b in self.leaders)
+
+    @q.sometimes
+    def elected(self, node: Node) -> bool:
+        return node in self.leaders
+
+
+class PassesAllOn(RingElection, violates="one_leader"):
+    """Nodes do not compare identifiers."""
+
+    def passes_on(self, probe: Probe) -> bool:
+        return True

@@ -1,0 +1,48 @@
+"""Each node votes once, and a value with a majority of the votes is decided."""
+
+import quorate as q
+
+
+class Node(q.Sort):
+    sizes = (3, 9, q.ANY)
+
+
+class Value(q.Sort):
+    sizes = (2, q.ANY)
+
+
+class ToyConsensus(q.Spec):
+    voted: set[Node] = set()
+    votes: dict[Value, set[Node]] = q.each(set())
+    decided: set[Value] = set()
+
+    @q.action
+    def vote(self, node: Node, value: Value) -> None:
+        q.require(node not in self.voted)
+        self.voted.add(node)
+        self.votes[value].add(node)
+
+    @q.action
+    def decide(self, value: Value) -> None:
+        q.require(q.majority(self.votes[value]))
+        self.decided.add(value)
+
+    @q.always
+    def agreement(self, a: Value, b: Value) -> bool:
+        return a == b or not (a in self.decided and b in self.decided)
+
+    @q.each_step
+    def decisions_stay(self, after: "ToyConsensus") -> bool:
+        return self.decided <= after.decided
+
+    @q.sometimes
+    def decides(self, value: Value) -> bool:
+        return value in self.decided
+
+
+class Forgetful(ToyConsensus, violates="agreement"):
+    """A node does not write to disk that it has voted."""
+
+    @q.fault
+    def restart(self, node: Node) -> None:
+        self.voted.discard(node)
