@@ -8,7 +8,6 @@ import enum
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
-from functools import total_ordering
 from typing import Annotated, Any, ClassVar, Literal, Self, TypeAlias, TypeVar, overload
 
 _T = TypeVar("_T")
@@ -64,12 +63,14 @@ class Sort(metaclass=_SortType):
         return self.name
 
 
-@total_ordering
 class OrderedSort(Sort):
     """A sort with `<`, `min` and `max`, such as ballots or terms."""
 
     def __lt__(self, other: Self) -> bool:
         return self.index < other.index if type(other) is type(self) else NotImplemented
+
+    def __le__(self, other: Self) -> bool:
+        return self.index <= other.index if type(other) is type(self) else NotImplemented
 
 
 class Spec:
