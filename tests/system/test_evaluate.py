@@ -146,7 +146,7 @@ UNKNOWN = [
     SETS[0] < SETS[1],
     z3.UDiv(SETS[0], SETS[1]),
     z3.ZeroExt(1, SETS[0]),
-    z3.Int("n") / 2,
+    z3.Int("n") % 2,
     z3.Int("n") % 2,
     z3.PbLe([(BOOLS[0], 1)], 1),
     z3.ForAll([BOOLS[0]], BOOLS[0]),

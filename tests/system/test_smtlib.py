@@ -35,6 +35,7 @@ TERMS = [
     N - M - 3,
     -N,
     N * M * 2,
+    N / M,
     z3.Sum([N, M, N]),
     N <= M,
     N < M,
@@ -129,7 +130,7 @@ def test_a_script_declares_what_it_speaks_of_and_asks():
 
 
 @pytest.mark.parametrize(
-    "term", [X * Y, X < Y, N / M, z3.ForAll([X], X == Y), z3.Real("r") > 0, z3.String("s") == "s"]
+    "term", [X * Y, X < Y, N % M, z3.ForAll([X], X == Y), z3.Real("r") > 0, z3.String("s") == "s"]
 )
 def test_what_the_language_does_not_have_is_refused(term):
     with pytest.raises(TypeError, match="the language does not have"):

@@ -113,6 +113,8 @@ _TEMPLATES = {
     z3.Z3_OP_XOR: "{0} != {1}",
     z3.Z3_OP_ITE: "{1} if {0} else {2}",
     z3.Z3_OP_UMINUS: "-{0}",
+    # As in SMT-LIB, the remainder is never negative. It leaves a division by 0 open.
+    z3.Z3_OP_IDIV: "{0} // {1} if {1} > 0 else -({0} // -{1}) if {1} else 0",
     z3.Z3_OP_BV2INT: "{0}",
     z3.Z3_OP_LE: "{0} <= {1}",
     z3.Z3_OP_LT: "{0} < {1}",

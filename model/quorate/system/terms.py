@@ -34,6 +34,7 @@ OPERATORS: Mapping[int, str] = {
     z3.Z3_OP_SUB: "-",
     z3.Z3_OP_UMINUS: "-",
     z3.Z3_OP_MUL: "*",
+    z3.Z3_OP_IDIV: "div",
     z3.Z3_OP_LE: "<=",
     z3.Z3_OP_LT: "<",
     z3.Z3_OP_GE: ">=",
