@@ -44,11 +44,13 @@ class Heading:
     why: str = ""
     mutant: str | None = None
     assuming: str = ""
+    kind: str = "cluster"
+    """What the subject, `cluster`, is called."""
 
     def lines(self) -> Iterator[tuple[str, str]]:
         """The lines below the title, each as a label and a text. Nothing from the title is
         repeated."""
-        yield "cluster", written(self.cluster)
+        yield self.kind, written(self.cluster)
         if self.claim:
             yield "claim", escaped(self.claim)
         if self.why:
@@ -60,7 +62,7 @@ class Heading:
         if self.mutant:
             if self.mutant not in self.title:
                 yield "broken on purpose", written(self.mutant)
-        else:
+        elif self.kind == "cluster" or self.assuming:
             assumption = f", assuming that {escaped(self.assuming)}" if self.assuming else ""
             yield "rules", f"unchanged{assumption}"
 

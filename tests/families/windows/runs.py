@@ -3,6 +3,7 @@
 from functools import cache
 from pathlib import Path
 
+from quorate.checker.drawing.dot import Drawing
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.families.windows.groups.explain.explanation import Explanation as GroupExplanation
 from quorate.families.windows.groups.picture.time_space import picture
@@ -10,7 +11,6 @@ from quorate.families.windows.membership.explain.explanation import (
     Explanation as ClusterExplanation,
 )
 from quorate.families.windows.membership.picture.diagram import diagram
-from quorate.report.drawing.dot import Drawing
 
 RUNS = Path(__file__).parents[3] / "diagrams" / "runs.txt"
 

@@ -2,9 +2,9 @@
 
 import pytest
 
+from quorate.checker.drawing.shapes import Box, Line, Meaning, Words
 from quorate.report.drawing.captions import legend
 from quorate.report.drawing.rows import Bar, Rows, Sign, runs
-from quorate.report.drawing.shapes import Box, Line, Meaning, Words
 
 
 def test_runs_are_as_long_as_nothing_changes() -> None:

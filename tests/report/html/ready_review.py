@@ -4,6 +4,7 @@ ends."""
 from datetime import date
 
 from quorate.checker.advice import Advice, Repair
+from quorate.checker.drawing.dot import Area, Cutout
 from quorate.checker.family import Command, Commands, Loaded, Shell
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Outcome
@@ -12,7 +13,6 @@ from quorate.families.windows.availability.figures import Reliability
 from quorate.families.windows.review.builder import sections
 from quorate.families.windows.review.matrix import Fate, Matrix, MatrixCell, MatrixRow, PairCell
 from quorate.families.windows.review.placements import Placement
-from quorate.report.drawing.dot import Area, Cutout
 from quorate.report.html.answers import Answer, Link
 from quorate.report.html.pages import Picture
 from quorate.report.html.review import Reliance, Review, ShownRun, Simplification, StepDetail

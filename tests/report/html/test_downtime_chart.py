@@ -2,8 +2,8 @@
 
 import pytest
 
+from quorate.checker.drawing.shapes import Box, Words
 from quorate.families.windows.review.availability import DowntimeRow, downtime_chart
-from quorate.report.drawing.shapes import Box, Words
 
 ROWS = [
     DowntimeRow("as it is", (1000.0, 100.0), ("1000", "100")),

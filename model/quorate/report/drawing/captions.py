@@ -4,9 +4,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from quorate.report.drawing.dot import Drawing
-from quorate.report.drawing.metrics import LEADING, paragraph, text_width, wrapped
-from quorate.report.drawing.shapes import (
+from quorate.checker.drawing.dot import Drawing
+from quorate.checker.drawing.metrics import LEADING, paragraph, text_width, wrapped
+from quorate.checker.drawing.shapes import (
     DOWN_TEXT,
     SHEET,
     TEXT,

@@ -8,10 +8,10 @@ from functools import cached_property
 from itertools import accumulate, pairwise, zip_longest
 from typing import assert_never
 
+from quorate.checker.drawing.dot import Cutout, Drawing, area
+from quorate.checker.drawing.metrics import LEADING, paragraph, text_width
+from quorate.checker.drawing.shapes import SHEET, TEXT, WRONG, Box, Line, Meaning, Shape, Words
 from quorate.report.drawing.captions import HIGH, WIDE, box_meaning
-from quorate.report.drawing.dot import Cutout, Drawing, area
-from quorate.report.drawing.metrics import LEADING, paragraph, text_width
-from quorate.report.drawing.shapes import SHEET, TEXT, WRONG, Box, Line, Meaning, Shape, Words
 
 CAPTION_WIDTH = 236.0
 CAPTION = 10.0

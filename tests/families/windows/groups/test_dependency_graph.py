@@ -8,6 +8,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from quorate.checker.drawing.metrics import text_width
+from quorate.checker.drawing.shapes import WRONG
 from quorate.families.windows.config import (
     Cluster,
     CycleError,
@@ -20,8 +22,6 @@ from quorate.families.windows.config import (
 )
 from quorate.families.windows.groups.picture.dependency_graph import dependency_graph
 from quorate.report.drawing.layout import svg
-from quorate.report.drawing.metrics import text_width
-from quorate.report.drawing.shapes import WRONG
 from tests.families.windows.groups.example_runs import EXCHANGE, UGLY, resource
 from tests.pictured import MARKUP, SVG, lines_of
 

@@ -8,6 +8,8 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 
+from quorate.checker.drawing.metrics import text_width
+from quorate.checker.drawing.shapes import Line, Words
 from quorate.families.windows.config import Group, Resource
 from quorate.families.windows.groups.explain.explanation import Explanation
 from quorate.families.windows.groups.labels import ActionLabel
@@ -17,9 +19,7 @@ from quorate.families.windows.groups.picture.time_space import time_space
 from quorate.families.windows.groups.picture.timetable import Timetable
 from quorate.families.windows.groups.situation import Event
 from quorate.report.drawing.layout import svg
-from quorate.report.drawing.metrics import text_width
 from quorate.report.drawing.rows import runs
-from quorate.report.drawing.shapes import Line, Words
 from tests.families.windows.groups.example_runs import (
     ALL,
     SQL,

@@ -4,6 +4,16 @@ runs down."""
 from collections.abc import Iterator
 from dataclasses import replace
 
+from quorate.checker.drawing.dot import Cutout, Drawing
+from quorate.checker.drawing.shapes import (
+    DOWN_TEXT,
+    WRONG,
+    Block,
+    Box,
+    Line,
+    Meaning,
+    Shape,
+)
 from quorate.families.windows.groups.explain.facts import Fact, Kind
 from quorate.families.windows.groups.explain.narration import Narrator
 from quorate.families.windows.groups.explain.run import Run
@@ -13,17 +23,7 @@ from quorate.families.windows.groups.picture.lanes import new_targets
 from quorate.families.windows.groups.picture.styles import BAR
 from quorate.families.windows.groups.picture.timetable import Timetable
 from quorate.report.drawing.captions import captioned, line_meaning
-from quorate.report.drawing.dot import Cutout, Drawing
 from quorate.report.drawing.rows import BREAKS, LOOP_ROOM
-from quorate.report.drawing.shapes import (
-    DOWN_TEXT,
-    WRONG,
-    Block,
-    Box,
-    Line,
-    Meaning,
-    Shape,
-)
 
 MARGIN = 3.0
 

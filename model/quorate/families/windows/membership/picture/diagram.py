@@ -5,20 +5,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 
-from quorate.families.windows.membership.explain.ending_text import caveats_in_words, for_ever
-from quorate.families.windows.membership.explain.entries import Entry
-from quorate.families.windows.membership.explain.outline import violation, why
-from quorate.families.windows.membership.explain.run import Run
-from quorate.families.windows.membership.explain.step_text import caption
-from quorate.families.windows.membership.explain.steps import explain
-from quorate.families.windows.membership.picture.grid import Grid
-from quorate.families.windows.membership.picture.sheet import Sheet, View
-from quorate.families.windows.membership.picture.timeline import Timeline
-from quorate.families.windows.membership.picture.witness_box import witness_block
-from quorate.report.drawing.captions import captioned, titled
-from quorate.report.drawing.dot import Cutout, Drawing, area, fits_a_page
-from quorate.report.drawing.metrics import paragraph
-from quorate.report.drawing.shapes import (
+from quorate.checker.drawing.dot import Cutout, Drawing, area, fits_a_page
+from quorate.checker.drawing.metrics import paragraph
+from quorate.checker.drawing.shapes import (
     FAINT_FRAME,
     SHEET,
     TEXT,
@@ -30,6 +19,17 @@ from quorate.report.drawing.shapes import (
     column,
     row,
 )
+from quorate.families.windows.membership.explain.ending_text import caveats_in_words, for_ever
+from quorate.families.windows.membership.explain.entries import Entry
+from quorate.families.windows.membership.explain.outline import violation, why
+from quorate.families.windows.membership.explain.run import Run
+from quorate.families.windows.membership.explain.step_text import caption
+from quorate.families.windows.membership.explain.steps import explain
+from quorate.families.windows.membership.picture.grid import Grid
+from quorate.families.windows.membership.picture.sheet import Sheet, View
+from quorate.families.windows.membership.picture.timeline import Timeline
+from quorate.families.windows.membership.picture.witness_box import witness_block
+from quorate.report.drawing.captions import captioned, titled
 
 WIDTH = 216.0
 MARGIN = 8.0

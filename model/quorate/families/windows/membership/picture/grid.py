@@ -6,6 +6,19 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import groupby, pairwise
 
+from quorate.checker.drawing.metrics import LEADING, text_width
+from quorate.checker.drawing.shapes import (
+    DOWN_TEXT,
+    FAINT_FRAME,
+    SHEET,
+    TEXT,
+    Block,
+    Box,
+    Line,
+    Shape,
+    Words,
+    column,
+)
 from quorate.families.windows.membership.explain.entries import tally
 from quorate.families.windows.membership.explain.vote_text import arithmetic
 from quorate.families.windows.membership.picture.layout import HEADER, Cell, Slot, site_of, slots
@@ -18,20 +31,7 @@ from quorate.families.windows.membership.picture.styles import (
     marked,
 )
 from quorate.report.drawing.captions import words
-from quorate.report.drawing.metrics import LEADING, text_width
 from quorate.report.drawing.rows import BREAKS
-from quorate.report.drawing.shapes import (
-    DOWN_TEXT,
-    FAINT_FRAME,
-    SHEET,
-    TEXT,
-    Block,
-    Box,
-    Line,
-    Shape,
-    Words,
-    column,
-)
 from quorate.text import shortened
 
 BRACKET, LANE = 8.0, 26.0

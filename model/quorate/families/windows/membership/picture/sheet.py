@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise
 
+from quorate.checker.drawing.metrics import wrapped
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.membership.explain.conclusion import Conclusion, conclude
 from quorate.families.windows.membership.explain.entries import cuts, networks
@@ -15,7 +16,6 @@ from quorate.families.windows.membership.picture.layout import Cell, cells, orde
 from quorate.families.windows.membership.picture.styles import Look, Looks, looks
 from quorate.families.windows.membership.situation import Event, Situation
 from quorate.families.windows.names import ClusterNames
-from quorate.report.drawing.metrics import wrapped
 from quorate.text import distinct_forms
 
 

@@ -6,14 +6,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import groupby
 
-from quorate.families.windows.config import Cluster, Node, Witness
-from quorate.families.windows.membership.explain.vote_text import votes_of_witness, witness_words
-from quorate.families.windows.membership.picture.styles import LOOKS
-from quorate.families.windows.membership.picture.witness_box import outline, shape_of
-from quorate.families.windows.names import ClusterNames
-from quorate.report.drawing.captions import legend, line_meaning, words
-from quorate.report.drawing.dot import Drawing
-from quorate.report.drawing.shapes import (
+from quorate.checker.drawing.dot import Drawing
+from quorate.checker.drawing.shapes import (
     FAINT,
     FRAME,
     SHEET,
@@ -25,6 +19,12 @@ from quorate.report.drawing.shapes import (
     column,
     row,
 )
+from quorate.families.windows.config import Cluster, Node, Witness
+from quorate.families.windows.membership.explain.vote_text import votes_of_witness, witness_words
+from quorate.families.windows.membership.picture.styles import LOOKS
+from quorate.families.windows.membership.picture.witness_box import outline, shape_of
+from quorate.families.windows.names import ClusterNames
+from quorate.report.drawing.captions import legend, line_meaning, words
 from quorate.text import escaped, number_of
 
 MOST_SINGLE = 8

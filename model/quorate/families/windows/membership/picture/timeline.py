@@ -6,6 +6,17 @@ from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from itertools import groupby, pairwise
 
+from quorate.checker.drawing.metrics import LEADING, text_width
+from quorate.checker.drawing.shapes import (
+    DOWN_TEXT,
+    FAINT_FRAME,
+    TEXT,
+    Block,
+    Box,
+    Meaning,
+    Shape,
+    Words,
+)
 from quorate.families.windows.membership.picture import styles
 from quorate.families.windows.membership.picture.layout import Cell, site_of
 from quorate.families.windows.membership.picture.nodes import (
@@ -17,18 +28,7 @@ from quorate.families.windows.membership.picture.nodes import (
 )
 from quorate.families.windows.membership.picture.sheet import MARK, NAME, Sheet, View
 from quorate.report.drawing.captions import HIGH, WIDE, fitted
-from quorate.report.drawing.metrics import LEADING, text_width
 from quorate.report.drawing.rows import BREAKS, LOOP_ROOM, Rows, runs
-from quorate.report.drawing.shapes import (
-    DOWN_TEXT,
-    FAINT_FRAME,
-    TEXT,
-    Block,
-    Box,
-    Meaning,
-    Shape,
-    Words,
-)
 from quorate.text import shortened
 
 WIDTH = 640.0

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import TypeAlias
 
-from quorate.report.drawing.metrics import LEADING
+from quorate.checker.drawing.metrics import LEADING
 
 SHEET = "sheet"
 """The key of the sheet that everything is drawn on, for lines that end at no box."""

@@ -13,7 +13,7 @@ from typing import assert_never, cast
 
 from graphviz import Graph, escape, nohtml
 
-from quorate.report.drawing.shapes import SHEET, Block, Box, Line, Words
+from quorate.checker.drawing.shapes import SHEET, Block, Box, Line, Words
 from quorate.text import escaped, without_log_commands
 
 FONT = "Helvetica"

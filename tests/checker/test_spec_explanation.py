@@ -1,0 +1,148 @@
+import json
+from dataclasses import dataclass
+from typing import Annotated, Literal
+
+import pytest
+
+import quorate as q
+from quorate.checker.model import Context
+from quorate.checker.spec_events import events
+from quorate.checker.spec_explanation import explain
+from quorate.system.spec.values import changes, from_json, to_json
+from tests.spec_examples import played
+
+
+class Node(q.Sort):
+    sizes = (2,)
+
+
+@dataclass(frozen=True)
+class Ping:
+    sender: Node
+    receiver: Node
+
+
+@dataclass(frozen=True)
+class Pong:
+    sender: Node
+    receiver: Node
+
+
+class Echo(q.Spec):
+    phase: dict[Node, Literal["idle", "asked", "done"]] = q.each("idle")
+    network: set[Ping | Pong] = set()
+    last: Node | None = None
+    count: Annotated[int, q.Range(0, 1)] = 0
+
+    @q.action
+    def ask(self, node: Node, other: Node) -> None:
+        self.phase[node] = "asked"
+        self.network.add(Ping(node, other))
+
+    @q.action
+    def answer(self, ping: Ping) -> None:
+        q.require(ping in self.network)
+        self.network.remove(ping)
+        self.network.add(Pong(ping.receiver, ping.sender))
+
+    @q.action
+    def finish(self, node: Node) -> None:
+        q.require(any(isinstance(m, Pong) and m.receiver == node for m in self.network))
+        self.phase[node], self.last = "done", node
+        self.count += 1
+
+    @q.always
+    def never_done(self, node: Node) -> bool:
+        return self.phase[node] != "done"
+
+    @q.each_step
+    def last_stays(self, after: "Echo") -> bool:
+        return self.last == after.last
+
+    @q.leads_to
+    def answered(self, node: Node) -> tuple[bool, bool]:
+        return self.phase[node] == "asked", self.phase[node] == "done"
+
+
+ASK = ("ask", "node2", "node1")
+ROUND = (ASK, ("answer", {"sender": "node2", "receiver": "node1"}), ("finish", "node2"))
+
+
+def explained(name, *calls, **more):
+    return explain(*played(Echo, *calls, **more), Context(name, "it fails"))
+
+
+def test_text_has_each_change_and_the_members_for_which_the_property_fails():
+    assert explained("never-done", *ROUND).text().splitlines()[8:] == [
+        "1. ask(node=node2, other=node1)",
+        "     phase[node2]: 'idle' -> 'asked'",
+        "     network += {Ping(sender=node2, receiver=node1)}",
+        "2. answer(ping=Ping(sender=node2, receiver=node1))",
+        "     network -= {Ping(sender=node2, receiver=node1)}",
+        "     network += {Pong(sender=node1, receiver=node2)}",
+        "3. finish(node=node2)",
+        "     phase[node2]: 'asked' -> 'done'",
+        "     last: None -> node2",
+        "     count: 0 -> 1",
+        "End: never_done(node=node2) is false. At the end, phase[node2] = 'done'.",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("name", "sentence"),
+    [
+        ("last-stays", "last_stays() is false for step 3."),
+        ("no-errors", "finish(node=node2) sets count to 2, which is outside its type."),
+        ("of-a-family", "It fails."),
+    ],
+)
+def test_the_conclusion_depends_on_the_kind_of_property(name, sentence):
+    assert next(explained(name, *ROUND).conclusion()) == sentence
+
+
+def test_a_lasso_shows_its_loop_and_the_trigger():
+    explanation = explained("answered", ASK, ASK, loop_start=1)
+    assert "Loop\n2. ask(" in explanation.text()
+    assert "The trigger of answered(node=node2) holds after step 1" in explanation.text()
+    assert "for ever" in explanation.picture()
+    assert explanation.itf()["loop"] == 1
+
+
+def test_keys_that_come_and_go_are_changes():
+    texts = [change.text for change in changes({"d": {1: True}}, {"d": {2: False}})]
+    assert texts == ["del d[1]", "d[2] = False"]
+
+
+def test_steps_are_in_the_lane_of_who_acts_with_the_messages_that_they_take_or_need():
+    steps = events(*played(Echo, *ROUND))
+    assert [step.lane for step in steps] == ["node2", "node1", "node2"]
+    assert [list(step.received.values()) for step in steps] == [[], [1], [2]]
+    assert explained("never-done", *ROUND).picture().count("dir=forward") == 2
+
+
+def test_a_run_without_received_messages_is_a_table():
+    assert "Each row is the state after its step" in explained("x", ASK).picture()
+
+
+def test_itf_has_maps_sets_variants_and_the_arguments():
+    last = explained("never-done", *ROUND).itf()["states"][-1]
+    assert last["phase"] == {"#map": [["node1", "idle"], ["node2", "done"]]}
+    pong = {"tag": "Pong", "value": {"sender": "node1", "receiver": "node2"}}
+    assert last["network"] == {"#set": [pong]}
+    assert last["count"] == {"#bigint": "1"}
+    assert last["mbt::actionTaken"] == "finish"
+    assert last["last"] == last["mbt::nondetPicks"]["node"] == {"tag": "Some", "value": "node2"}
+    assert last["mbt::nondetPicks"]["ping"]["tag"] == "None"
+
+
+def test_values_are_read_back_from_json_and_from_itf():
+    explanation = explained("never-done", *ROUND)
+    instance, written = explanation.instance, explanation.itf()["states"][1:]
+    assert json.loads(json.dumps(explanation.data()))["conclusion"]["arguments"] == {
+        "node": "node2"
+    }
+    for step, itf in zip(explanation.run.steps, written, strict=True):
+        for attribute in instance.attributes:
+            value = step.state[attribute.name]
+            for data in (to_json(value), itf[attribute.name]):
+                assert from_json(data, attribute.type, instance.member) == value
