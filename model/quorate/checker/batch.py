@@ -10,7 +10,7 @@ from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
 from quorate.checker.failures import what_and_where
 from quorate.checker.model import Model
-from quorate.checker.portfolio import Engines
+from quorate.checker.portfolio import ChoosesEngines, Engines
 from quorate.checker.query import Query, QueryKind, answer
 from quorate.checker.results import Result
 from quorate.errors import TruthValueError
@@ -59,7 +59,10 @@ def decide_batch(
     clock = Clock(seconds)
     try:
         model = queries[0].model()
-        checker = Checker(model.system, clock.remaining, engines or Engines(), met or Discharged())
+        engines = engines or Engines()
+        if isinstance(model, ChoosesEngines):
+            engines = model.engines(engines)
+        checker = Checker(model.system, clock.remaining, engines, met or Discharged())
     except (Exception, SystemExit) as error:
         refused = _unknown("there is no such system", error)
         yield from (Result(query, refused, clock.elapsed(), {}) for query in queries)

@@ -1,10 +1,12 @@
 """Decides queries about one system: engines propose answers, and `evidence` checks them."""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import closing
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cached_property, partial
 
-from quorate.checker.portfolio import Engines, followed, proved, searched
+from quorate.checker.portfolio import Engines, Unbounded, followed, proved, searched, state_bits
+from quorate.engines import bmc
 from quorate.engines.contract import Searcher
 from quorate.engines.explicit import Paths
 from quorate.errors import EvidenceError
@@ -35,6 +37,13 @@ NEAR = 6
 
 _SHALLOW = 2
 """Up to this depth, a search takes less time than finding out which lemmas hold."""
+
+_SECONDS_PER_BIT = 0.003
+"""A brief search goes on for this long for each bit of the state, before the unbounded engines
+start. The search for a cover, which is expected to succeed, goes on five times as long."""
+
+_SECONDS_TO_SIMPLIFY = 3.0
+"""How long a shorter or simpler run is looked for if an unbounded engine has found one."""
 
 
 @dataclass
@@ -121,14 +130,21 @@ class Checker:
                 return checked
         first = self.engines.searchers[:1]
         verdict = self._checked(never, self._searched(never, min(depth_bound, _SHALLOW), (), first))
+        unbounded = self._unbounded(never)
         if not isinstance(verdict, Refuted):
-            verdict = self._checked(never, self._searched(never, depth_bound, self.known))
+            searchers = self._brief(5) if unbounded else None
+            verdict = self._checked(
+                never, self._searched(never, depth_bound, self.known, searchers)
+            )
         if isinstance(verdict, HoldsTo):
             offered = self._offered_proof(never)
             if isinstance(offered, Proved):
                 return offered
             proof = self._checked(never, self._asked_for_proof(never))
-            return proof if isinstance(proof, Proved) else verdict
+            if isinstance(proof, Proved):
+                return proof
+            if unbounded:
+                return self._decided_by(unbounded, never, depth_bound, verdict)
         return verdict
 
     def _share_of_time(self, share: float) -> Callable[[], float]:
@@ -198,11 +214,78 @@ class Checker:
         proof = self._asked_for_proof(claim)
         if isinstance(proof, Proved):
             return self._checked(claim, proof)
-        searched = self._searched(claim, depth_bound, self.known)
+        unbounded = self._unbounded(claim)
+        searched = self._searched(
+            claim, depth_bound, self.known, self._brief(1) if unbounded else None
+        )
+        if unbounded and isinstance(searched, HoldsTo):
+            return self._decided_by(unbounded, claim, depth_bound, searched)
         if isinstance(searched, Unknown):
             why = proof.reason if isinstance(claim, Always) else offered
             return Unknown(f"{why}; {searched.reason}", searched.engine)
         return self._checked(claim, searched)
+
+    def _unbounded(self, claim: Property) -> Unbounded | None:
+        unbounded = self.engines.unbounded
+        return unbounded if unbounded and unbounded.apply_to(self.system, claim) else None
+
+    def _brief(self, times: int) -> Sequence[Searcher]:
+        patience = times * _SECONDS_PER_BIT * max(20, state_bits(self.system))
+        return [partial(bmc.search, patience=patience)]
+
+    def _decided_by(
+        self, unbounded: Unbounded, claim: Property, depth_bound: int, so_far: HoldsTo
+    ) -> Verdict:
+        """The first proof or counterexample that passes its check; otherwise the greatest depth."""
+        for known, in_parallel in self._rounds(unbounded, claim):
+            clock = self.remaining_seconds if in_parallel else self._share_of_time(1 / 2)
+            answers = unbounded.answers(
+                self.system, claim, depth_bound, clock, known, in_parallel=in_parallel
+            )
+            with closing(answers):
+                for answer in answers:
+                    verdict = self._checked(claim, answer)
+                    if isinstance(verdict, Proved):
+                        return verdict
+                    if isinstance(verdict, Refuted):
+                        answers.close()
+                        return self._simplest(claim, verdict, depth_bound)
+                    if isinstance(verdict, HoldsTo) and verdict.depth > so_far.depth:
+                        so_far = verdict
+        return so_far
+
+    def _rounds(
+        self, unbounded: Unbounded, claim: Property
+    ) -> Iterator[tuple[tuple[Lemma, ...], bool]]:
+        """The checked lemmas to give to the engines, and whether to ask the parallel ones."""
+        known = self.known
+        yield known, False
+        for guess in unbounded.guessers:
+            guessed = guess(self.system, claim, known, self._share_of_time(1 / 2))
+            if guessed:
+                lemmas = self.engines.invariants(
+                    self.system, (*known, *guessed), self._share_of_time(1 / 2)
+                )
+                if len(lemmas) > len(known) and self._objection_to_lemmas(lemmas) is None:
+                    known = lemmas
+                    yield known, False
+        yield known, True
+
+    def _simplest(self, claim: Property, refuted: Refuted, depth_bound: int) -> Refuted:
+        """The run of the bounded search if it finds one soon: that is a shortest one with few
+        faults, whichever engine was first."""
+        steps = len(refuted.trace)
+        if refuted.engine.startswith(bmc.ENGINE) or (refuted.shortest and steps > depth_bound):
+            return refuted
+        search = partial(bmc.search, patience=_SECONDS_TO_SIMPLIFY)
+        soon = self._share_of_time(1 / 4)
+        match self._checked(claim, self._searched(claim, steps, self.known, [search], soon)):
+            case Refuted() as simplest:
+                return simplest
+            case HoldsTo(depth=depth) if depth == steps - 1:
+                return replace(refuted, shortest=True)
+            case _:
+                return refuted
 
     def _settled(self, claim: Property) -> Refuted | None:
         """A run that stands still before the goal of the claim, if one is found soon."""

@@ -1,15 +1,28 @@
 """The engines that are asked for invariants, proofs and counterexamples, for any property."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Generator, Mapping, Sequence
+from contextlib import closing
 from dataclasses import dataclass
+from functools import partial
+from typing import Protocol, runtime_checkable
 
-from quorate.engines import bmc, explicit, induction, settling
-from quorate.engines.contract import Houdini, Prover, Remaining, Searcher, Settler, Sufficiency
+from quorate.checker.parallel.race import race
+from quorate.engines import abc, bmc, explicit, ic3, induction, integers, settling
+from quorate.engines.contract import (
+    Guesser,
+    Houdini,
+    Prover,
+    Remaining,
+    Searcher,
+    Settler,
+    Sufficiency,
+)
 from quorate.engines.unrolling import width
 from quorate.system import (
     Always,
     Ceases,
     EachStep,
+    Integer,
     LeadsTo,
     Lemma,
     Property,
@@ -22,9 +35,19 @@ from quorate.system import (
 from quorate.system.transforms.cone import cone
 from quorate.system.transforms.lasso import STANDS_STILL
 from quorate.system.transforms.reduction import reduced
+from quorate.system.transforms.transform import Transform
 
 MOST_BITS, MOST_STATES = 80, 5_000
 """A search of all states of a system up to this size takes a few seconds."""
+
+
+_QUICK_BITS, _QUICK_EFFORT, _QUICK_TERMS = 600, 6_000_000, 2_000
+"""Within these limits, an attempt takes about two seconds at most."""
+
+
+def state_bits(system: System) -> int:
+    """Without those of integers."""
+    return sum(width(v.term) for v in system.variables if not isinstance(v.sort, Integer))
 
 
 def _all_states(
@@ -37,8 +60,7 @@ def _all_states(
     """Searches all states of a small system. It proves what holds for a reason that no lemma
     gives."""
     part = cone(system, claim)
-    bits = sum(width(variable.term) for variable in part.system.variables)
-    if not system.is_enumerable or bits > MOST_BITS:
+    if not system.is_enumerable or state_bits(part.system) > MOST_BITS:
         return Unknown("there may be too many states to look at", "explicit")
     return part.back(
         explicit.search(
@@ -50,20 +72,99 @@ def _all_states(
 def _settled(system: System, claim: LeadsTo, remaining_seconds: Remaining) -> Refuted | Unknown:
     if not system.is_enumerable:
         return Unknown("there are infinitely many states or steps", settling.ENGINE)
+    if claim.fairness:
+        return Unknown("a run at rest may not be fair", settling.ENGINE)
     return settling.search(system, claim, remaining_seconds)
+
+
+def _quick(system: System) -> Mapping[str, Searcher]:
+    if state_bits(system) > _QUICK_BITS:
+        return {}
+    if system.is_enumerable:
+        return {ic3.ENGINE: partial(ic3.search, effort=_QUICK_EFFORT)}
+    return {integers.K_INDUCTION: partial(integers.k_induction, most_terms=_QUICK_TERMS)}
+
+
+def _parallel(system: System) -> Mapping[str, Searcher]:
+    engines: dict[str, Searcher] = {bmc.ENGINE: bmc.search}
+    if not system.is_enumerable:
+        return engines | {
+            integers.SPACER: integers.spacer,
+            integers.K_INDUCTION: integers.k_induction,
+        }
+    engines[ic3.ENGINE] = ic3.search
+    if abc.program() is not None:
+        engines[abc.ENGINE] = abc.search
+    if state_bits(system) <= MOST_BITS:
+        engines[explicit.ENGINE] = _all_states
+    return engines
+
+
+@dataclass(frozen=True)
+class Unbounded:
+    """The engines that need neither lemmas nor a bound on the length of runs.
+
+    `quick` and `parallel` choose them for a system, by name. The quick ones run first, in this
+    process. They limit their own effort without the clock, so their answers are the same on every
+    machine. Then `guessers` propose lemmas. Last, the parallel ones run side by side, each in a
+    process that may use `megabytes`. None is asked about a system of more than `most_bits`.
+    """
+
+    quick: Callable[[System], Mapping[str, Searcher]] = _quick
+    guessers: tuple[Guesser, ...] = ()
+    parallel: Callable[[System], Mapping[str, Searcher]] = _parallel
+    megabytes: int = 2_000
+    most_bits: int = 2_000
+
+    def apply_to(self, system: System, claim: Property) -> bool:
+        """In an infinite system, a run may go on for ever without repeating a state."""
+        can_prove = system.is_finite or isinstance(claim, Always | EachStep)
+        return can_prove and state_bits(system) <= self.most_bits
+
+    def answers(
+        self,
+        system: System,
+        claim: Property,
+        depth_bound: int,
+        remaining_seconds: Remaining,
+        known: Sequence[Lemma],
+        *,
+        in_parallel: bool,
+    ) -> Generator[Verdict, None, None]:
+        """What the quick engines say, or the parallel ones, not checked yet."""
+        transform = _relevant(system, claim, known)
+        part = transform.system
+        query = part, transform.claim, depth_bound + transform.marks, remaining_seconds, known
+        verdicts = (
+            race(self.parallel(part), *query, megabytes=self.megabytes)
+            if in_parallel
+            else (search(*query) for search in self.quick(part).values())
+        )
+        with closing(verdicts):
+            yield from (_back(transform, verdict) for verdict in verdicts)
 
 
 @dataclass(frozen=True)
 class Engines:
     """The engines to ask: each prover, and then each searcher, until one has an answer. They answer
     only always-queries; other queries are reduced to these first. Only `settlers` are
-    asked about the goal of a claim as it is."""
+    asked about the goal of a claim as it is. Where the `unbounded` engines apply, they take the
+    place of the searchers after a brief search."""
 
     sufficient: Sufficiency = induction.sufficient
     invariants: Houdini = induction.inductive
     provers: tuple[Prover, ...] = (induction.prove,)
     searchers: tuple[Searcher, ...] = (bmc.search, _all_states)
     settlers: tuple[Settler, ...] = (_settled,)
+    unbounded: Unbounded | None = Unbounded()
+
+
+@runtime_checkable
+class ChoosesEngines(Protocol):
+    """A model may bring its own provers or guessers of lemmas."""
+
+    def engines(self, default: Engines) -> Engines:
+        """The engines for all queries about the model. Their answers are checked like any other."""
 
 
 def searched(  # noqa: PLR0917 - whom, of what, how far
@@ -76,10 +177,19 @@ def searched(  # noqa: PLR0917 - whom, of what, how far
 ) -> Verdict:
     """What the searcher says about runs of at most `depth_bound` steps. It sees only the part of
     `system` that the claim depends on. `known` are invariants of the system."""
-    transform = reduced(system, claim)
-    transform = transform.then(cone(transform.system, transform.claim, known))
+    transform = _relevant(system, claim, known)
     steps = depth_bound + transform.marks
-    verdict = search(transform.system, transform.claim, steps, remaining_seconds, known)
+    return _back(
+        transform, search(transform.system, transform.claim, steps, remaining_seconds, known)
+    )
+
+
+def _relevant(system: System, claim: Property, known: Sequence[Lemma]) -> Transform:
+    transform = reduced(system, claim)
+    return transform.then(cone(transform.system, transform.claim, known))
+
+
+def _back(transform: Transform, verdict: Verdict) -> Verdict:
     try:
         return transform.back(verdict)
     except TypeError as error:

@@ -12,6 +12,8 @@ continues.
 Numbers that do not fit into bits, such as counters, are left to a solver that knows arithmetic.
 """
 
+import math
+import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cached_property
@@ -54,11 +56,14 @@ def search(
     depth_bound: int,
     remaining_seconds: Remaining,
     known: Sequence[Lemma] = (),
+    *,
+    patience: float = math.inf,
 ) -> Refuted | HoldsTo | Unknown:
-    """See `Searcher`."""
+    """See `Searcher`. No further depth is begun after `patience` seconds."""
+    last_start = time.monotonic() + patience
     try:
         return _in_bits_or_integers(
-            lambda unrolling: _searched(unrolling, depth_bound, remaining_seconds),
+            lambda unrolling: _searched(unrolling, depth_bound, remaining_seconds, last_start),
             system,
             claim,
             known,
@@ -77,7 +82,7 @@ def _in_bits_or_integers(
 
 
 def _searched(
-    unrolling: "_Search", depth_bound: int, remaining_seconds: Remaining
+    unrolling: "_Search", depth_bound: int, remaining_seconds: Remaining, last_start: float
 ) -> Refuted | HoldsTo | Unknown:
     finished = -1
     for depth in range(depth_bound + 1):
@@ -89,6 +94,8 @@ def _searched(
         if answer == z3.unknown or remaining_seconds() <= 0:
             break
         finished = depth
+        if time.monotonic() > last_start:
+            break
     if finished < 0:
         return Unknown("the time given was not enough for the initial states", ENGINE)
     return HoldsTo(finished, ENGINE)

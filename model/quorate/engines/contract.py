@@ -3,7 +3,18 @@
 from collections.abc import Callable, Sequence
 from typing import Protocol, TypeAlias
 
-from quorate.system import Always, LeadsTo, Lemma, Proved, Refuted, System, Unknown, Verdict
+from quorate.system import (
+    Always,
+    Formula,
+    LeadsTo,
+    Lemma,
+    Property,
+    Proved,
+    Refuted,
+    System,
+    Unknown,
+    Verdict,
+)
 
 Remaining: TypeAlias = Callable[[], float]
 """The seconds that are left."""
@@ -31,7 +42,17 @@ class Searcher(Protocol):
     ) -> Verdict:
         """Refuted with such a run of at most `depth_bound` steps; HoldsTo the depth that was
         finished; Proved where every state that can be reached was seen; Unknown if not even the
-        initial states were. `known` are invariants that it may rely on."""
+        initial states were. `known` are invariants that it may rely on. An engine that
+        looks at runs of all lengths ignores `depth_bound`."""
+
+
+class Guesser(Protocol):
+    """Proposes lemmas for a claim that the quick engines did not decide."""
+
+    def __call__(
+        self, system: System, claim: Property, known: Sequence[Lemma], remaining_seconds: Remaining
+    ) -> Sequence[Lemma]:
+        """Candidates with new names, in stages after those of `known`. Wrong ones are dropped."""
 
 
 class Settler(Protocol):
@@ -61,3 +82,11 @@ class Sufficiency(Protocol):
     ) -> tuple[Lemma, ...]:
         """The fewest first stages of `offered` that imply the claim; none if all of them do not.
         Whether they are invariants is not checked."""
+
+
+def strengthened(
+    system: System, known: Sequence[Lemma], engine: str, invariant: Formula
+) -> tuple[Lemma, ...]:
+    """`known`, and in a stage after them the invariant that an engine found with their help."""
+    stage = 1 + max((lemma.stage for lemma in known), default=-1)
+    return (*known, Lemma(f"found by {engine}", invariant, stage, bool(system.definitions)))
