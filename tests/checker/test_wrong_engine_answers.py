@@ -68,12 +68,13 @@ def asked(model, *, prove=None, search=None, seconds=hour) -> AskedOf:
 
 
 def engines(*, prove=None, search=None) -> Engines:
-    """The usual engines, except for those that are given."""
+    """The usual provers and searchers, except for those that are given."""
     usual = Engines()
     return Engines(
         provers=(prove,) if prove is not None else usual.provers,
         searchers=(search,) if search is not None else usual.searchers,
         settlers=() if search is not None else usual.settlers,
+        unbounded=None,
     )
 
 

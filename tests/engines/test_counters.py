@@ -13,7 +13,6 @@ from quorate.system import (
     Always,
     Bits,
     EachStep,
-    HoldsTo,
     Integer,
     LeadsTo,
     Proved,
@@ -66,8 +65,8 @@ def test_inductive_claim_is_proved():
     assert isinstance(counter(x + 1).decide(Always("claim", x >= 0), 3), Proved)
 
 
-def test_violation_beyond_the_depth_is_not_proved():
-    assert counter(x + 1).decide(Always("claim", x != 9), 3) == HoldsTo(3, "bmc")
+def test_violation_beyond_the_depth_is_found():
+    assert values(counter(x + 1).decide(Always("claim", x != 9), 3)) == list(range(10))
 
 
 def test_claim_about_steps_is_refuted():
@@ -92,4 +91,4 @@ def test_finite_system_with_an_integer_input_is_searched():
     action = Action("add", ActionKind.CLUSTER, (by < 0,), {"set": SET.term + 2}, (BY,))
     checker = Checker(System("sets", (SET,), (SET.term == 0,), (action,)), lambda: 60.0)
     assert checker.decide(Always("claim", SET.term != 2), 3).trace.steps[0].inputs == {"by": -1}
-    assert checker.decide(Always("claim", SET.term != 3), 3) == HoldsTo(3, "bmc")
+    assert isinstance(checker.decide(Always("claim", SET.term != 3), 3), Proved)

@@ -30,7 +30,7 @@ from quorate.system.transforms.cone import cone
 from quorate.system.transforms.reduction import reduced
 from tests.corpus.toys import action, counter, mutated, number
 
-SEES_ALL = Engines(provers=(), searchers=(explicit.search,))
+SEES_ALL = Engines(provers=(), searchers=(explicit.search,), unbounded=None)
 """Only the explicit search, which proves a claim if it has seen all states."""
 
 
