@@ -45,11 +45,12 @@ MODULES = {
 """For each model, the modules that contain its helpers."""
 NOT_RULES = {
     "bundles",
+    "initial",
     "ConfiguredGroup.is_ordered",
     "Group.online_at",
     "Group.avoids",
-    "MembershipState.first_members",
-    "MembershipState.isolated",
+    "SpecState.first_members",
+    "SpecState.isolated",
 }
 """Functions that choose which groups are modelled together and where a run begins, or
 that only claims and mutants use."""
@@ -127,7 +128,9 @@ def _of_module(model_name: str, name: str) -> Iterator[Helper]:
 
 
 _MUTATED_TYPES = {
+    "None",
     "dict[str, Term]",
+    "dict[Variable, Term]",
     "Formula",
     "Members",
     "bool",
@@ -136,7 +139,7 @@ _MUTATED_TYPES = {
     "Iterator[Formula]",
     "Candidates",
 }
-"""Only sets and conditions are broken, and collections of them."""
+"""Only sets and conditions are broken, collections of them, and the statements of rules."""
 
 
 def _returns(function: FunctionType) -> str:

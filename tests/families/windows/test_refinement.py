@@ -26,7 +26,7 @@ from quorate.families.windows.config import (
     WitnessKind,
 )
 from quorate.families.windows.membership.claims.catalogue import claims_about_membership
-from quorate.families.windows.membership.rules.cuts import CLOUD_WAYS
+from quorate.families.windows.membership.state import CLOUD_WAYS
 from quorate.families.windows.symmetry import refined, refining
 from quorate.system.serialization import property_data, system_data
 from quorate.system.smtlib import term_text

@@ -16,9 +16,8 @@ from quorate.families.windows.config import Cluster, Node, Requirements, Site, W
 from quorate.families.windows.config.quorum import VoteTable
 from quorate.families.windows.membership import Membership
 from quorate.families.windows.membership.claims.catalogue import claims_about_membership
-from quorate.families.windows.membership.rules.forming import Forming
+from quorate.families.windows.membership.rules import regroup, witness
 from quorate.families.windows.membership.rules.quorum import Quorum
-from quorate.families.windows.membership.rules.regroup import Regroup
 from quorate.families.windows.membership.state import MembershipState
 from quorate.families.windows.model_claims.catalogue import claims_about_steps_of_partitions
 from tests.corpus.cases import DISK, ONLY, SHARE, VOTERS, cluster
@@ -35,12 +34,12 @@ SAID_ONCE = {"Cluster.node_names", "as_configured"}
 """Of the configuration, only the bit of each name may be shared."""
 
 RULES_OF_STATE = {
-    "MembershipState.cabled",
-    "MembershipState.first_members",
-    "MembershipState.holds",
-    "MembershipState.may_belong",
-    "MembershipState.may_take_witness",
-    "MembershipState.reads_tag",
+    "SpecState.cabled",
+    "SpecState.first_members",
+    "SpecState.holds",
+    "SpecState.may_belong",
+    "SpecState.may_take_witness",
+    "SpecState.reads_tag",
 }
 
 
@@ -56,7 +55,7 @@ def is_shared_on_purpose(code: CodeType) -> bool:
 MEMBERSHIP = Room(
     is_shared_on_purpose,
     ("impossible.py", "state.py"),
-    ("system", "definitions", "_rules", "_steps"),
+    ("system", "definitions", "_rules", "steps"),
 )
 """What a claim uses besides its rule: the action labels and variables."""
 
@@ -81,7 +80,7 @@ def test_a_property_that_calls_a_rule_is_detected() -> None:
     model = Membership(cluster(2, SHARE))
     with watched() as called:
         _ = model.quorum.majority(model.state.may_belong, model.state.holds(model.state.up))
-    asked = {"Quorum.majority", "MembershipState.may_belong", "MembershipState.holds"}
+    asked = {"Quorum.majority", "SpecState.may_belong", "SpecState.holds"}
     assert asked <= MEMBERSHIP.strangers(called)
 
 
@@ -123,15 +122,15 @@ def half_is_needed() -> AbstractContextManager[object]:
 
 
 def whoever_is_up_holds_the_witness() -> AbstractContextManager[object]:
-    return patch.object(Regroup, "_part", _part_that_always_holds)
+    return patch.object(regroup, "_part", _part_that_always_holds)
 
 
-_REAL_PART = Regroup._part
+_REAL_PART = regroup._part
 
 
-def _part_that_always_holds(regroup, side):
-    part = _REAL_PART(regroup, side)
-    quorate = regroup.quorum.may_stay(part.members, z3.BoolVal(True))
+def _part_that_always_holds(state, quorum, *rest):
+    part = _REAL_PART(state, quorum, *rest)
+    quorate = quorum.may_stay(part.members, z3.BoolVal(True))
     return replace(part, holds=z3.BoolVal(True), quorate=quorate, stays=quorate)
 
 
@@ -141,7 +140,7 @@ def nobody_needs_the_disk() -> AbstractContextManager[object]:
 
 
 def the_tag_says_nothing() -> AbstractContextManager[object]:
-    return patch.object(Forming, "tag_allows", property(lambda _: z3.BoolVal(True)))
+    return patch.object(witness, "tag_allows", lambda *_: z3.BoolVal(True))
 
 
 def anybody_commits() -> AbstractContextManager[object]:

@@ -10,7 +10,8 @@ from quorate.families.windows.catalogue import claims_under
 from quorate.families.windows.importers.native import read_document
 from quorate.families.windows.membership.assumptions import Assumptions, Faults
 from quorate.families.windows.membership.labels import ActionLabel
-from quorate.families.windows.membership.rules.leaving import Leaving
+from quorate.families.windows.membership.rules.dynamic_quorum import Leaving
+from quorate.families.windows.membership.rules.spec import rest_keeps_quorum
 from quorate.families.windows.membership.scenario import MembershipScenario
 from quorate.system import expanded
 from tests.handmade import selection
@@ -65,7 +66,7 @@ def test_votes_that_are_handed_over_give_the_rest_quorum(version, more, votes):
     cluster = read_document({"version": version, "nodes": nodes, **more}, "f").cluster
     model = MembershipScenario(cluster, Assumptions()).model()
     leaving = Leaving(model.state, model.quorum)
-    hidden = z3.And(*leaving.hands_over, leaving.all_store, z3.Not(leaving.rest_keeps_quorum))
+    hidden = z3.And(*leaving.hands_over, leaving.all_store, z3.Not(rest_keeps_quorum(leaving)))
     assert z3.Solver().check(expanded(model.system.definitions, hidden)) == z3.unsat
 
 

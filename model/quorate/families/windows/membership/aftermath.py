@@ -20,7 +20,7 @@ from quorate.families.windows.membership.incident_steps import Chosen, Lost, Sta
 from quorate.families.windows.membership.incidents import Incident, OneNode
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.model import Membership
-from quorate.families.windows.membership.rules.disturbance import settled
+from quorate.families.windows.membership.rules.limits import settled
 from quorate.system import State, Step, System, Trace, Value, action_name, actions_of
 from quorate.system.connectives import And
 from quorate.system.evaluate import evaluator

@@ -8,7 +8,8 @@ import z3
 
 from quorate.families.windows.config import DynamicVotes
 from quorate.families.windows.membership.rules.quorum import InForce
-from quorate.system import Bits, Boolean, Formula, Term, Value, Variable
+from quorate.system import Boolean, Formula, Term, Value, Variable
+from quorate.system.counting.sets import Sets
 
 
 @dataclass(frozen=True)
@@ -20,9 +21,9 @@ class Ballot:
     witness: Variable | None
 
     @classmethod
-    def named(cls, prefix: str, names: tuple[str, ...], *, witness: bool) -> "Ballot":
+    def named(cls, prefix: str, sets: Sets, *, witness: bool) -> "Ballot":
         votes = Variable(f"{prefix}witness_votes", Boolean()) if witness else None
-        return cls(Variable(f"{prefix}voters", Bits(names)), votes)
+        return cls(sets.variable(f"{prefix}voters"), votes)
 
     @property
     def variables(self) -> tuple[Variable, ...]:
@@ -42,12 +43,9 @@ class Ballot:
         for votes in (False, True):
             yield {self.voters.name: voters, self.witness.name: votes}
 
-    def become(self, votes: InForce) -> Mapping[str, Term]:
-        """The updates that put `votes` in force."""
-        updates: dict[str, Term] = {self.voters.name: votes.voters}
-        if self.witness is not None:
-            updates[self.witness.name] = votes.witness
-        return updates
+    def become(self, votes: InForce) -> Mapping[Variable, Term]:
+        """The assignments that put `votes` in force."""
+        return dict(zip(self.variables, (votes.voters, votes.witness), strict=False))
 
 
 @dataclass(frozen=True)
@@ -75,14 +73,14 @@ class Earlier:
     remember: Variable
 
     @classmethod
-    def named(cls, names: tuple[str, ...], *, witness: bool) -> "Earlier":
+    def named(cls, sets: Sets, *, witness: bool) -> "Earlier":
         stored, newer = (
             Variable(f"earlier.witness_{what}", Boolean()) for what in ("stored", "newer")
         )
         return cls(
-            Ballot.named("earlier.", names, witness=witness),
-            Variable("earlier.stored", Bits(names)),
-            Variable("earlier.newer", Bits(names)),
+            Ballot.named("earlier.", sets, witness=witness),
+            sets.variable("earlier.stored"),
+            sets.variable("earlier.newer"),
             WitnessBefore(stored, newer) if witness else None,
             Variable("remember", Boolean()),
         )
@@ -127,15 +125,13 @@ class Ranks:
     by_configured: Variable
 
     @classmethod
-    def named(
-        cls, names: tuple[str, ...], keys: Sequence[str], partitions: int, *, witness: bool
-    ) -> "Ranks":
+    def named(cls, sets: Sets, keys: Sequence[str], partitions: int, *, witness: bool) -> "Ranks":
         places = range(1, partitions + 1)
         return cls(
-            tuple(Ballot.named(f"island.{place}.", names, witness=witness) for place in places),
-            tuple(Variable(f"stored.{key}", Bits(names)) for key in keys),
-            tuple(Variable(f"newer.{key}", Bits(names)) for key in keys),
-            Variable("stored.witness_votes", Bits(names)) if witness else None,
+            tuple(Ballot.named(f"island.{place}.", sets, witness=witness) for place in places),
+            tuple(sets.variable(f"stored.{key}") for key in keys),
+            tuple(sets.variable(f"newer.{key}") for key in keys),
+            sets.variable("stored.witness_votes") if witness else None,
             Variable("force_ends_by_configured", Boolean()),
         )
 

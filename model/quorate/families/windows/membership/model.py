@@ -9,21 +9,17 @@ from typing import assert_never
 from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster, VoteTable
 from quorate.families.windows.membership.assumptions import UNLIMITED, Assumptions, in_words
-from quorate.families.windows.membership.dynamic_votes import Ballot, Changing, Earlier, Ranks
+from quorate.families.windows.membership.dynamic_votes import Ballot, Earlier, Ranks
 from quorate.families.windows.membership.explain.explanation import Explanation
 from quorate.families.windows.membership.impossible import lacking_labels
 from quorate.families.windows.membership.labels import ActionLabel, Miscounting, by_action
-from quorate.families.windows.membership.rules.actions import steps_of
-from quorate.families.windows.membership.rules.adjusting import met_at_first
-from quorate.families.windows.membership.rules.disturbance import Disturbance
-from quorate.families.windows.membership.rules.lemmas import lemmas
+from quorate.families.windows.membership.proof import lemmas, with_hints
+from quorate.families.windows.membership.rules import spec
 from quorate.families.windows.membership.rules.quorum import Quorum
-from quorate.families.windows.membership.rules.ranks import first
+from quorate.families.windows.membership.rules.step import Step
 from quorate.families.windows.membership.situation import Copies, Event, Moment, Situation
 from quorate.families.windows.membership.state import MembershipState
-from quorate.system import Action, Definition, Formula, Step, System, Trace, Value, Variable
-from quorate.system.connectives import Not
-from quorate.system.counting.sets import empty, one, subset
+from quorate.system import Definition, System, Trace, Value, Variable, traces
 from quorate.system.interpreter import steps_not_of
 from quorate.system.transforms.mutation import as_it_is
 
@@ -91,26 +87,17 @@ class Membership:
         return System(
             name=self.cluster.name,
             variables=self.state.variables,
-            initial=tuple(self._initial()),
-            actions=tuple(s.action if isinstance(s, Disturbance) else s for s in self._steps),
+            initial=tuple(spec.initial(self.state)),
+            actions=tuple(with_hints(self.state, step) for step in self.steps),
             lemmas=tuple(lemmas(self.state, self.quorum)),
             definitions=self._defined,
         )
 
-    @property
-    def disturbances(self) -> Iterator[Disturbance]:
-        """The steps after which a partition has to regroup."""
-        return (step for step in self._steps if isinstance(step, Disturbance))
-
     @cached_property
-    def _steps(self) -> Sequence[Disturbance | Action]:
+    def steps(self) -> Sequence[Step]:
+        """The steps of the specification, with the terms that mutants replace."""
         lacking = lacking_labels(self.cluster, self.assumptions)
-        return [
-            step
-            for label in ActionLabel
-            if label not in lacking
-            for step in steps_of(label, self.state, self.quorum)
-        ]
+        return list(spec.steps(self.state, self.quorum, lacking))
 
     def explanation(self, trace: Trace, frame: Context) -> Explanation:
         """The run as people see it."""
@@ -130,59 +117,6 @@ class Membership:
             risk=self.assumptions.risk,
             miscounting=self.miscounting,
         )
-
-    def _first_votes(self, changing: Changing) -> Iterator[Formula]:
-        """The votes are as the rules want them with all nodes present, and no other version of the
-        configuration exists."""
-        state = self.state
-        yield met_at_first(state, changing)
-        match changing.history:
-            case Earlier() as earlier:
-                yield from self._nothing_remembered(earlier)
-            case Ranks() as ranks:
-                yield from first(ranks, state.sets.everything, changing.in_force)
-            case other:
-                assert_never(other)
-
-    def _nothing_remembered(self, earlier: Earlier) -> Iterator[Formula]:
-        state, configured = self.state, self.cluster.votes.nodes
-        voters = state.sets.of(name for name in configured if configured[name])
-        yield earlier.ballot.voters.term == voters
-        if earlier.ballot.witness is not None:
-            yield Not(earlier.ballot.witness.term)
-        yield empty(earlier.stored.term)
-        yield earlier.newer.term == state.sets.everything
-        if earlier.on_witness is not None:
-            yield Not(earlier.on_witness.stored.term)
-            yield earlier.on_witness.newer.term
-
-    def _initial(self) -> Iterator[Formula]:
-        state, everyone = self.state, self.state.sets.everything
-        yield state.up == everyone
-        for reach in state.reach:
-            yield reach == everyone
-        yield state.partitions[0] == state.first_members
-        for partition in state.partitions[1:]:
-            yield empty(partition)
-        if state.forced_marks is not None:
-            for mark in state.forced_marks.variables:
-                yield Not(mark.term)
-            yield state.authoritative == everyone
-            yield empty(state.prevented)
-        yield state.current == everyone
-        if state.witness is not None:
-            yield state.witness_up
-            yield state.paths == state.cabled
-            yield one(state.holder)
-            yield subset(state.holder, state.cabled)
-            yield state.witness_current
-        if state.changing is not None:
-            yield from self._first_votes(state.changing)
-        if state.isolated_variable is not None:
-            yield empty(state.isolated)
-        if state.spent is not None:
-            for counter in state.spent.counters.values():
-                yield counter.term == 0
 
 
 def moments(model: Membership, trace: Trace) -> tuple[Moment, ...]:
@@ -292,7 +226,7 @@ def members(names: Sequence[str], bits: Value) -> frozenset[str]:
     return frozenset(name for index, name in enumerate(names) if int(bits) >> index & 1)
 
 
-def _event(model: Membership, before: Mapping[str, Value], step: Step) -> Event:
+def _event(model: Membership, before: Mapping[str, Value], step: traces.Step) -> Event:
     names, (label, site) = model.state.names, by_action(model.cluster)[step.action]
 
     def chosen(what: Variable) -> frozenset[str]:

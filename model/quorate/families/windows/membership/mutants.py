@@ -9,16 +9,19 @@ import z3
 
 from quorate.families.windows.membership.labels import ActionLabel, Miscounting
 from quorate.families.windows.membership.model import Membership
-from quorate.families.windows.membership.rules.adjusting import Adjusting
-from quorate.families.windows.membership.rules.cuts import link_failure
-from quorate.families.windows.membership.rules.forming import Forming
-from quorate.families.windows.membership.rules.leaving import Leaving
+from quorate.families.windows.membership.rules import dynamic_quorum, spec, witness
 from quorate.families.windows.membership.rules.quorum import Quorum
-from quorate.families.windows.membership.rules.regroup import Part, Regroup, World
-from quorate.families.windows.membership.rules.running import Committing, Joining, chosen_members
+from quorate.families.windows.membership.rules.step import (
+    Part,
+    Regrouping,
+    Step,
+    chosen_members,
+    reached_by,
+    winner,
+)
 from quorate.system import Formula, System
 from quorate.system.connectives import And, Not
-from quorate.system.counting.sets import Members, empty, meets, some
+from quorate.system.counting.sets import Members, disjoint, empty, meets, some, subset
 from quorate.system.transforms.mutation import instead, without, without_updates
 
 _TRUE = z3.BoolVal(True)
@@ -48,7 +51,7 @@ class HalfIsEnough(Quorum):
 @dataclass(frozen=True, eq=False)
 class VotesOfTheLiving(Quorum):
     def enough(self, members: Members, holds: Formula) -> Formula:
-        there = self.votes.votes(self.voting(members)) + self.cluster.votes.witness
+        there = self.configured.of(self.voting(members)) + self.configured.witness
         return And(some(members), 2 * self.tally(members, holds) > there)
 
 
@@ -59,16 +62,15 @@ class RunsWithoutQuorum(Quorum):
 
 
 def _regrouping(
-    model: Membership, system: System, rule: Callable[[Regroup, Part], Formula]
+    model: Membership, system: System, rule: Callable[[Step, Regrouping, Part], Formula]
 ) -> System:
-    """Replaces the rule that says which parts continue after a disturbance."""
-    disturbances = list(model.disturbances)
-    if not disturbances:
+    """Replaces the rule that says which parts continue after a fault."""
+    faults = [(step, step.regrouping) for step in model.steps if step.regrouping is not None]
+    if not faults:
         raise ValueError("nothing ever happens that a partition could stop for")
-    for disturbance in disturbances:
-        regroup, about = disturbance.regroup, disturbance.about
-        rules = [(part.quorate, rule(regroup, part)) for part in regroup.parts]
-        system = instead(system, *rules, labels=[disturbance.label], about=about)
+    for step, regrouping in faults:
+        rules = [(part.quorate, rule(step, regrouping, part)) for part in regrouping.parts]
+        system = instead(system, *rules, labels=[step.label], about=step.about)
     return system
 
 
@@ -76,26 +78,27 @@ def _witness_counts_twice(model: Membership, system: System) -> System:
     """Every part that reaches the witness counts it, and so do nodes that form."""
     quorum, state = model.quorum, model.state
 
-    def sees(world: World, members: Members) -> Formula:
-        return And(world.witness_up, meets(members, world.paths))
-
-    def stays(regroup: Regroup, part: Part) -> Formula:
-        return quorum.may_stay(part.members, sees(regroup.world, part.members))
+    def stays(step: Step, _: Regrouping, part: Part) -> Formula:
+        works, paths = state.witness_up, state.paths
+        if state.witness is not None:
+            works, paths = step.after(state.witness.up), step.after(state.witness.paths)
+        return quorum.may_stay(part.members, And(works, meets(part.members, paths)))
 
     system = _regrouping(model, system, stays)
     if ActionLabel.FORM in model.lacking:
         return system
-    forming = Forming(state, quorum)
-    now = World(state.up, state.paths, state.witness_up)
-    forms = quorum.may_form(forming.members, sees(now, forming.members))
-    return instead(system, (forming.has_quorum, forms), labels=[ActionLabel.FORM])
+    members = state.side.term
+    forms = quorum.may_form(members, And(state.witness_up, meets(members, state.paths)))
+    return instead(system, (spec.enough_to_form(state, quorum), forms), labels=[ActionLabel.FORM])
 
 
 def _counts_neighbours(model: Membership, system: System) -> System:
     """A node that lost its connection to another member still counts those that it reaches."""
-    cut = link_failure(model.state, model.quorum).regroup
+    cut = next((s.regrouping for s in model.steps if s.label is ActionLabel.LINK_FAILURE), None)
+    if cut is None:
+        raise ValueError("there is nothing to rewrite: 'link failure'")
     dropped, _ = cut.parts
-    neighbours = cut.partition & ~model.state.peer.term
+    neighbours = cut.members & ~model.state.peer.term
     counted = And(some(dropped.members), model.quorum.majority(neighbours, dropped.holds))
     return instead(system, (dropped.quorate, counted), labels=[ActionLabel.LINK_FAILURE])
 
@@ -103,47 +106,37 @@ def _counts_neighbours(model: Membership, system: System) -> System:
 def _stops_on_any_loss(model: Membership, system: System) -> System:
     """Only a partition without any loss continues, which also still has the witness."""
 
-    def stays(regroup: Regroup, part: Part) -> Formula:
-        lost = And(meets(regroup.state.holder, regroup.partition), empty(regroup.winner))
-        return And(part.quorate, part.members == regroup.partition, Not(lost))
+    def stays(_: Step, regrouping: Regrouping, part: Part) -> Formula:
+        lost = And(meets(model.state.holder, regrouping.members), empty(winner(model.state)))
+        return And(part.quorate, part.members == regrouping.members, Not(lost))
 
     return _regrouping(model, system, stays)
 
 
 def _tag_ignored(model: Membership, system: System) -> System:
-    rule = Forming(model.state, model.quorum).tag_allows
+    rule = witness.tag_allows(model.state, model.state.side.term)
     return instead(system, (rule, _TRUE), labels=[ActionLabel.FORM])
 
 
 def _copy_ignored(model: Membership, system: System) -> System:
-    forming = Forming(model.state, model.quorum)
-    return instead(system, (forming.is_current, forming.own_is_current), labels=[ActionLabel.FORM])
+    state, members = model.state, model.state.side.term
+    rule = (witness.start_from_latest(state, members), meets(members, state.current))
+    return instead(system, rule, labels=[ActionLabel.FORM])
 
 
-def _commits_without_majority(model: Membership, system: System) -> System:
-    """Any member accepts for all."""
-    committing = Committing(model.state, model.quorum)
-    rule = (committing.is_valid, some(committing.acceptors))
-    return instead(system, rule, labels=[ActionLabel.COMMIT])
+def _any_member_accepts(label: ActionLabel) -> _Change:
+    def rewrite(model: Membership, system: System) -> System:
+        rule = (spec.majority_accepts(model.state, model.quorum), some(model.state.side.term))
+        return instead(system, rule, labels=[label])
 
-
-def _adjusts_by_a_minority(model: Membership, system: System) -> System:
-    """Any member accepts other votes for all who have one now."""
-    committing = _adjusting(model).committing
-    rule = (committing.is_valid, some(committing.acceptors))
-    return instead(system, rule, labels=[ActionLabel.ADJUST_VOTES])
+    return _rewriting(rewrite)
 
 
 def _adjusts_to_a_minority(model: Membership, system: System) -> System:
-    return instead(
-        system, (_adjusting(model).is_valid_after, _TRUE), labels=[ActionLabel.ADJUST_VOTES]
-    )
-
-
-def _adjusting(model: Membership) -> Adjusting:
     if model.state.changing is None:
         raise ValueError("nothing changes the votes")
-    return Adjusting(model.state, model.quorum, model.state.changing)
+    rule = dynamic_quorum.new_majority_accepts(model.state, model.quorum, model.state.changing)
+    return instead(system, (rule, _TRUE), labels=[ActionLabel.ADJUST_VOTES])
 
 
 def _joiner_keeps_replica(model: Membership, system: System) -> System:
@@ -152,9 +145,9 @@ def _joiner_keeps_replica(model: Membership, system: System) -> System:
 
 def _joins_strangers(model: Membership, system: System) -> System:
     """It is enough to reach one member."""
-    joining = Joining(model.state)
-    reaches_one = meets(chosen_members(model.state), joining.reached)
-    return instead(system, (joining.reaches_all, reaches_one), labels=[ActionLabel.JOIN])
+    members, reached = chosen_members(model.state), reached_by(model.state, model.state.node.term)
+    rule = (subset(members, reached), meets(members, reached))
+    return instead(system, rule, labels=[ActionLabel.JOIN])
 
 
 def _joins_without_disk(model: Membership, system: System) -> System:
@@ -163,7 +156,7 @@ def _joins_without_disk(model: Membership, system: System) -> System:
 
 
 def _stops_without_asking(model: Membership, system: System) -> System:
-    rule = Leaving(model.state, model.quorum).rest_keeps_quorum
+    rule = spec.rest_keeps_quorum(dynamic_quorum.Leaving(model.state, model.quorum))
     return instead(system, (rule, _TRUE), labels=[ActionLabel.PLANNED_STOP])
 
 
@@ -186,17 +179,18 @@ def _first_never_crashes(model: Membership, system: System) -> System:
 
 
 def _witness_not_written(model: Membership, system: System) -> System:
-    witness = model.state.witness
-    if witness is None:
+    if model.state.witness is None:
         raise ValueError("there is nothing to write to")
-    return without_updates(system, witness.current.name, labels=[ActionLabel.TAKE_WITNESS])
+    return without_updates(
+        system, model.state.witness.current.name, labels=[ActionLabel.TAKE_WITNESS]
+    )
 
 
 def _forms_as_newest(model: Membership, system: System) -> System:
-    forming = Forming(model.state, model.quorum)
-    rules = [(forming.is_current, _TRUE)]
+    members = model.state.side.term
+    rules = [(witness.start_from_latest(model.state, members), _TRUE)]
     if model.state.witness is not None and not model.state.witness.kind.keeps_configuration:
-        rules.insert(0, (forming.tag_allows, _TRUE))
+        rules.insert(0, (witness.tag_allows(model.state, members), _TRUE))
     return instead(system, *rules, labels=[ActionLabel.FORM])
 
 
@@ -207,7 +201,7 @@ def _forced_outranks_nobody(model: Membership, system: System) -> System:
 def _prevented_form(model: Membership, system: System) -> System:
     if model.state.forced_marks is None:
         raise ValueError("nobody forces quorum, and nobody is prevented")
-    rule = Forming(model.state, model.quorum).is_not_prevented
+    rule = disjoint(model.state.side.term, model.state.prevented)
     return instead(system, (rule, _TRUE), labels=[ActionLabel.FORM])
 
 
@@ -257,11 +251,11 @@ class Mutant(enum.Enum):
     )
     COMMITS_WITHOUT_MAJORITY = (
         "a change is committed although no majority has accepted it",
-        _rewriting(_commits_without_majority),
+        _any_member_accepts(ActionLabel.COMMIT),
     )
     ADJUSTS_BY_A_MINORITY = (
         "votes change although no majority of the old votes has accepted it",
-        _rewriting(_adjusts_by_a_minority),
+        _any_member_accepts(ActionLabel.ADJUST_VOTES),
     )
     ADJUSTS_TO_A_MINORITY = (
         "votes change although no majority of the new votes has accepted it",

@@ -23,12 +23,11 @@ from quorate.families.windows.membership.dynamic_votes import Changing
 from quorate.families.windows.membership.explain.explanation import Explanation
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.model import Membership, moments
-from quorate.families.windows.membership.rules.adjusting import Target
-from quorate.families.windows.membership.rules.disturbance import settled, spent_by
-from quorate.families.windows.membership.rules.forming import Forming
-from quorate.families.windows.membership.rules.leaving import Leaving
-from quorate.families.windows.membership.rules.on_a_node import may_be_reached
-from quorate.families.windows.membership.rules.running import Committing, chosen_members
+from quorate.families.windows.membership.rules.dynamic_quorum import Leaving, Target
+from quorate.families.windows.membership.rules.limits import settled
+from quorate.families.windows.membership.rules.spec import majority_accepts, rest_keeps_quorum
+from quorate.families.windows.membership.rules.step import chosen_members, winner
+from quorate.families.windows.membership.rules.witness import may_be_reached, start_from_latest
 from quorate.families.windows.membership.state import INSIDE, OUTSIDE, MembershipState
 from quorate.system import (
     Action,
@@ -57,6 +56,7 @@ from quorate.system.counting.sets import (
     subset,
     union,
 )
+from quorate.system.counting.unary import one_mark_more
 from quorate.system.evaluate import evaluator
 from quorate.system.interpreter import Interpreter
 from quorate.system.terms import constants
@@ -337,9 +337,9 @@ class Script:
         if self._saw_witness is not None:
             # If neither they nor the witness have the latest configuration, the model does not know
             # which is newer. They may form a cluster then, but need not.
-            forming = Forming(state, self.membership.quorum)
-            saw = meets(forming.members, self._saw_witness.term)
-            form = And(form, Or(empty(forming.winner), forming.is_current, saw))
+            is_latest = start_from_latest(state, state.side.term)
+            saw = meets(state.side.term, self._saw_witness.term)
+            form = And(form, Or(empty(winner(state)), is_latest, saw))
         free = And(state.witness_up, empty(state.holder))
         forms = [
             _with(form, {state.side: side, state.winner: lowest(takers)})
@@ -350,7 +350,7 @@ class Script:
         is_calm = And(*settled(state))
         if self.forces:
             # A forced state may end without a majority of the votes in force, which then stay.
-            is_valid = Committing(state, self.membership.quorum).is_valid
+            is_valid = majority_accepts(state, self.membership.quorum)
             stay = [
                 And(
                     some(members), Not(forced), Not(_with(is_valid, {**place, state.side: members}))
@@ -375,18 +375,19 @@ class Script:
         rules = dict(self.membership.system.action)
         rules[SKIP] = Action(SKIP, ActionKind.OPERATOR, (), {})
         leaving = Leaving(state, quorum)
-        refused = Or(disjoint(state.node.term, state.running), Not(leaving.rest_keeps_quorum))
+        refused = Or(disjoint(state.node.term, state.running), Not(rest_keeps_quorum(leaving)))
+        stops = state.spent.counters.get(ActionLabel.PLANNED_STOP) if state.spent else None
         rules[REFUSAL] = Action(
             REFUSAL,
             ActionKind.OPERATOR,
             guard=(*leaving.hands_over, refused),
-            updates=spent_by(state, ActionLabel.PLANNED_STOP).updates,
+            updates={stops.name: one_mark_more(stops.term)} if stops else {},
             inputs=(state.node, *leaving.inputs),
         )
         if state.forced_marks is not None:
             # Without force, a cluster forms only from the latest configuration
             # (no-partition-in-time). The model with force knows too little of the witness for that.
-            form, latest = rules[ActionLabel.FORM.value], Forming(state, quorum).is_current
+            form, latest = rules[ActionLabel.FORM.value], start_from_latest(state, state.side.term)
             was_forced = Not(self._never_forced.term)
             rules[form.name] = replace(form, guard=(*form.guard, Or(was_forced, latest)))
         return rules
@@ -515,7 +516,7 @@ class Script:
         if (ranks := state.ranks) is None:
             return
         for ballot in ranks.counted:
-            yield from (v.term == ballot.become(votes)[v.name] for v in ballot.variables)
+            yield from (v.term == ballot.become(votes)[v] for v in ballot.variables)
         # A node that missed a change has the votes of the time when all nodes ran.
         for name, stored, newer in zip(state.names, ranks.stored, ranks.newer, strict=True):
             is_current = meets(state.current, sets.of([name]))

@@ -4,24 +4,32 @@ Partitions are sets of nodes. With a label on each node instead, a lemma such as
 are in one partition" compares all labels, which is too slow for 64 nodes.
 """
 
+from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import assert_never
+from typing import Any, assert_never
 
 import z3
 
-from quorate.families.windows.config import Cluster, DynamicVotes, StaticVotes, WitnessKind
+from quorate.families.windows.config import (
+    Cluster,
+    DynamicVotes,
+    QuorumRule,
+    StaticVotes,
+    WitnessKind,
+)
 from quorate.families.windows.membership.assumptions import FAULTS, UNLIMITED, Assumptions
 from quorate.families.windows.membership.dynamic_votes import Ballot, Changing, Earlier, Ranks
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.rules.quorum import InForce
-from quorate.system import Bits, Boolean, Enumeration, Formula, Single, Variable
+from quorate.system import Bits, Boolean, Enumeration, Formula, Variable
 from quorate.system.connectives import And
-from quorate.system.counting.sets import Members, NodeSets, empty, meets, union
+from quorate.system.counting.sets import Members, NodeSets, Sets, empty, meets, union
 
 BOTH, INSIDE, OUTSIDE = range(3)
 _SHARE_SIDES = Enumeration(("both sides", "the side cut off", "the other side"))
+CLOUD_WAYS = Enumeration(("lost", "kept"))
 
 
 @dataclass(frozen=True)
@@ -67,9 +75,42 @@ class Spent:
     counters: Mapping[ActionLabel, Variable]
 
 
-@dataclass(frozen=True)
-class MembershipState:
-    """The state variables. A set of nodes is a bit-vector (`NodeSets`).
+@dataclass(frozen=True, eq=False)
+class SiteNodes:
+    """A site: its `nodes`, and whether the witness fails with it."""
+
+    name: str
+    nodes: Members
+    has_witness: bool
+
+
+@dataclass(frozen=True, eq=False)
+class Constants:
+    """All that the rules know of the configuration. No run changes it.
+
+    `keys` name the rows of a relation, one for each of `Sets.nodes`. `may_vote` are the nodes that
+    may have a vote (NodeWeight). `several_vote` says that there are two or more of them, and
+    `one_of_several_votes` that there is exactly one, in a cluster of several nodes. `cabled` are
+    the nodes that are connected to the witness, and `host` is the node that it is on, if any.
+    `loses_first` and `lose_last` say which node gives up its vote in a tie; None if nothing does.
+    """
+
+    keys: tuple[str, ...]
+    mode: QuorumRule
+    vote_changes: StaticVotes | DynamicVotes
+    witness_kind: WitnessKind | None
+    may_vote: Members
+    several_vote: bool | Formula
+    one_of_several_votes: bool | Formula
+    cabled: Members
+    host: Members | None
+    loses_first: Members | None
+    lose_last: Members | None
+    sites: tuple[SiteNodes, ...]
+
+
+class SpecState(ABC):
+    """The state variables, over any implementation of sets of nodes.
 
     `up` are the nodes that are up, with their cluster service, whether they run a cluster or not.
     `reach` has, for each node, the nodes that it can reach over the network, itself included; the
@@ -82,45 +123,44 @@ class MembershipState:
     partition is forced, and so on.
     """
 
-    cluster: Cluster
     assumptions: Assumptions
 
-    @cached_property
-    def names(self) -> tuple[str, ...]:
-        return self.cluster.node_names
+    @property
+    @abstractmethod
+    def sets(self) -> Sets: ...
 
-    @cached_property
-    def sets(self) -> NodeSets:
-        return NodeSets(self.names)
+    @property
+    @abstractmethod
+    def constants(self) -> Constants: ...
 
     @cached_property
     def up_variable(self) -> Variable:
-        return Variable("up", Bits(self.names))
+        return self.sets.variable("up")
 
     @cached_property
     def reach_variables(self) -> Sequence[Variable]:
-        return [Variable(f"reach.{key}", Bits(self.names)) for key in identifiers(self.names)]
+        return [self.sets.variable(f"reach.{key}") for key in self.constants.keys]
 
     @cached_property
     def partition_variables(self) -> Sequence[Variable]:
         return [
-            Variable(f"island.{number}", Bits(self.names))
+            self.sets.variable(f"island.{number}")
             for number in range(1, self.assumptions.clusters + 1)
         ]
 
     @cached_property
     def current_variable(self) -> Variable:
-        return Variable("current", Bits(self.names))
+        return self.sets.variable("current")
 
     @cached_property
     def witness(self) -> WitnessVariables | None:
-        if self.cluster.witness is None:
+        if self.constants.witness_kind is None:
             return None
         return WitnessVariables(
-            self.cluster.witness.kind,
+            self.constants.witness_kind,
             up=Variable("witness.up", Boolean()),
-            paths=Variable("witness.paths", Bits(self.names)),
-            holder=Variable("witness.holder", Single(self.names)),
+            paths=self.sets.variable("witness.paths"),
+            holder=self.sets.single("witness.holder"),
             current=Variable("witness.current", Boolean()),
         )
 
@@ -131,27 +171,27 @@ class MembershipState:
         numbers = range(1, self.assumptions.clusters + 1)
         return ForcedMarks(
             tuple(Variable(f"forced.{number}", Boolean()) for number in numbers),
-            authoritative=Variable("authoritative", Bits(self.names)),
-            prevented=Variable("prevented", Bits(self.names)),
+            authoritative=self.sets.variable("authoritative"),
+            prevented=self.sets.variable("prevented"),
         )
 
     @cached_property
     def changing(self) -> Changing | None:
-        match self.cluster.vote_changes:
+        match self.constants.vote_changes:
             case StaticVotes():
                 return None
             case DynamicVotes() as rule:
-                names, there = self.names, self.cluster.witness is not None
+                sets, there = self.sets, self.witness is not None
                 history = (
-                    Ranks.named(names, identifiers(names), self.assumptions.clusters, witness=there)
+                    Ranks.named(sets, self.constants.keys, self.assumptions.clusters, witness=there)
                     if self.assumptions.force
-                    else Earlier.named(names, witness=there)
+                    else Earlier.named(sets, witness=there)
                 )
                 return Changing(
                     rule,
-                    ballot=Ballot.named("", names, witness=there),
+                    ballot=Ballot.named("", sets, witness=there),
                     history=history,
-                    chosen=Ballot.named("new_", names, witness=there),
+                    chosen=Ballot.named("new_", sets, witness=there),
                 )
             case other:
                 assert_never(other)
@@ -176,7 +216,7 @@ class MembershipState:
     @cached_property
     def isolated_variable(self) -> Variable | None:
         counted = self.spent is not None and ActionLabel.ISOLATION in self.spent.counters
-        return Variable("cut_off", Bits(self.names)) if counted else None
+        return self.sets.variable("cut_off") if counted else None
 
     @cached_property
     def spent(self) -> Spent | None:
@@ -189,12 +229,6 @@ class MembershipState:
             if budget is not UNLIMITED and budget > 0
         }
         return Spent(counters) if counters else None
-
-    @property
-    def needs_each_vote(self) -> bool:
-        """Whether steps carry more theorems about votes than that two majorities intersect. Proofs
-        need them if faults are limited, and searches if the operator may force quorum."""
-        return self.spent is not None or self.forced_marks is not None
 
     @cached_property
     def variables(self) -> tuple[Variable, ...]:
@@ -223,6 +257,11 @@ class MembershipState:
     @cached_property
     def reach(self) -> Sequence[Members]:
         return [variable.term for variable in self.reach_variables]
+
+    @cached_property
+    def network(self) -> Sequence[tuple[Any, Variable]]:
+        """Each node, with the variable for the nodes that it reaches."""
+        return list(zip(self.sets.nodes, self.reach_variables, strict=True))
 
     @cached_property
     def partitions(self) -> Sequence[Members]:
@@ -254,25 +293,17 @@ class MembershipState:
     def current(self) -> Members:
         return self.current_variable.term
 
-    @cached_property
+    @property
     def may_vote(self) -> Members:
-        """The nodes that may have a vote (NodeWeight)."""
-        votes = self.cluster.votes.nodes
-        return self.sets.of(name for name in votes if votes[name])
+        return self.constants.may_vote
 
-    @cached_property
+    @property
     def cabled(self) -> Members:
-        """The nodes that are connected to the witness in the configuration."""
-        witness = self.cluster.witness
-        return self.sets.of(witness.reached_by if witness is not None else ())
+        return self.constants.cabled
 
-    @cached_property
+    @property
     def host(self) -> Members | None:
-        """The node that hosts the witness, if one does."""
-        witness = self.cluster.witness
-        if witness is None or witness.on_node is None:
-            return None
-        return self.sets.of([witness.on_node])
+        return self.constants.host
 
     @property
     def witness_up(self) -> Formula:
@@ -315,7 +346,7 @@ class MembershipState:
     def may_belong(self) -> Members:
         """The nodes that may join or form a cluster: all, or under Disk Only those that reach the
         disk (rule Q3)."""
-        if not self.cluster.rule.needs_witness_to_belong:
+        if not self.constants.mode.needs_witness_to_belong:
             return self.sets.everything
         return self.sets.where(self.witness_up, self.paths)
 
@@ -323,7 +354,7 @@ class MembershipState:
     def first_members(self) -> Members:
         """The nodes that run at the start: all, or under Disk Only those that are connected to the
         disk."""
-        if not self.cluster.rule.needs_witness_to_belong:
+        if not self.constants.mode.needs_witness_to_belong:
             return self.sets.everything
         return self.cabled
 
@@ -342,17 +373,17 @@ class MembershipState:
     @cached_property
     def node(self) -> Variable:
         """The node concerned."""
-        return Variable("node", Single(self.names))
+        return self.sets.single("node")
 
     @cached_property
     def peer(self) -> Variable:
         """The other end of a connection."""
-        return Variable("peer", Single(self.names))
+        return self.sets.single("peer")
 
     @cached_property
     def side(self) -> Variable:
         """The nodes concerned."""
-        return Variable("side", Bits(self.names))
+        return self.sets.variable("side")
 
     @cached_property
     def off(self) -> Variable:
@@ -366,15 +397,61 @@ class MembershipState:
         return Variable("share", _SHARE_SIDES)
 
     @cached_property
+    def cloud(self) -> Variable:
+        """Whether a node that is cut off from all others still reaches a cloud witness."""
+        return Variable("cloud", CLOUD_WAYS)
+
+    @cached_property
     def winner(self) -> Variable:
         """The node that gets the witness."""
-        return Variable("winner", Single(self.names))
+        return self.sets.single("winner")
 
     @cached_property
     def partition(self) -> Variable:
         """The number of a partition."""
         numbers = range(1, self.assumptions.clusters + 1)
         return Variable("island", Enumeration(tuple(f"island {number}" for number in numbers)))
+
+
+@dataclass(frozen=True)
+class MembershipState(SpecState):
+    """The state variables of one cluster. A set of nodes is a bit-vector (`NodeSets`)."""
+
+    cluster: Cluster
+    assumptions: Assumptions
+
+    @cached_property
+    def names(self) -> tuple[str, ...]:
+        return self.cluster.node_names
+
+    @cached_property
+    def sets(self) -> NodeSets:
+        return NodeSets(self.names)
+
+    @cached_property
+    def constants(self) -> Constants:
+        cluster, of = self.cluster, self.sets.of
+        witness, changes = cluster.witness, cluster.vote_changes
+        voters = [name for name, votes in cluster.votes.nodes.items() if votes]
+        first = changes.lower_priority if isinstance(changes, DynamicVotes) else None
+        last = changes.preferred if isinstance(changes, DynamicVotes) else ()
+        return Constants(
+            keys=identifiers(self.names),
+            mode=cluster.rule,
+            vote_changes=changes,
+            witness_kind=None if witness is None else witness.kind,
+            may_vote=of(voters),
+            several_vote=len(voters) > 1,
+            one_of_several_votes=len(voters) == 1 < len(self.names),
+            cabled=of(() if witness is None else witness.reached_by),
+            host=None if witness is None or witness.on_node is None else of([witness.on_node]),
+            loses_first=None if first is None else of([first]),
+            lose_last=of(last) if last else None,
+            sites=tuple(
+                SiteNodes(name, of(cluster.nodes_in(name)), name == cluster.site_of_witness)
+                for name in (site.name for site in cluster.sites)
+            ),
+        )
 
 
 def identifiers(names: Sequence[str]) -> tuple[str, ...]:

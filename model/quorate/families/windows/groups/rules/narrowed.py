@@ -70,7 +70,9 @@ def _about_the_rest(state: GroupsState) -> tuple[Instance, ...]:
     if state.cluster.votes_change:
         return ()
     votes, rest = state.quorum.votes, state.members & ~state.node.term
-    return state.quorum.if_counted(
+    if not state.quorum.configured.nodes_vote:
+        return ()
+    return (
         votes.nobody_votes(),
         votes.one_has_at_most(~rest),
         votes.cover_shares_all(rest, ~rest),

@@ -1,1 +1,1 @@
-"""What nodes, networks, witnesses and operators do, as steps, and the lemmas that hold of them."""
+"""What nodes, networks, witnesses and operators do. Start with `spec.py`."""

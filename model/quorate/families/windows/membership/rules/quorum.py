@@ -7,12 +7,12 @@ votes are the configured ones or, with dynamic quorum, those in force (rules Q10
 
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
-from typing import Self
+from typing import Protocol, Self
 
 import z3
 
-from quorate.families.windows.config import Cluster
-from quorate.system import Formula, Instance, Term
+from quorate.families.windows.config import Cluster, VoteTable
+from quorate.system import Formula, Term
 from quorate.system.connectives import And
 from quorate.system.counting.sets import Members, some
 from quorate.system.counting.votes import Votes, weighted
@@ -31,13 +31,49 @@ class InForce:
     witness: Formula
 
 
+class Electorate(Protocol):
+    """The configured votes."""
+
+    @property
+    def nodes_vote(self) -> bool:
+        """Whether any node has a vote. If none has, the witness alone decides."""
+
+    @property
+    def witness(self) -> int:
+        """The votes of the witness."""
+
+    @property
+    def total(self) -> Term: ...
+
+    def of(self, members: Members) -> Term:
+        """The votes of a set of nodes."""
+
+    def is_majority(self, tally: Term) -> Formula:
+        """`tally` is more than half of the total."""
+
+
+class _Configured:
+    """The electorate of one cluster."""
+
+    def __init__(self, table: VoteTable, votes: Votes) -> None:
+        self.nodes_vote, self.witness = any(table.nodes.values()), table.witness
+        self.total, self._needed, self._votes = z3.IntVal(table.total), table.needed, votes
+
+    def of(self, members: Members) -> Term:
+        return self._votes.votes(members)
+
+    def is_majority(self, tally: Term) -> Formula:
+        return tally >= self._needed
+
+
 @dataclass(frozen=True, eq=False)
 class Quorum:
-    """The quorum rule of `cluster`. `in_force` are the votes that count; None means those that are
-    configured."""
+    """The quorum rule of `cluster`, or of any `electorate` in its place. `in_force` are the votes
+    that count; None means those that are configured."""
 
     cluster: Cluster
     in_force: InForce | None = None
+    electorate: Electorate | None = None
 
     def by(self, in_force: InForce | None) -> Self:
         """The same rule over other votes."""
@@ -45,6 +81,7 @@ class Quorum:
 
     @cached_property
     def votes(self) -> Votes:
+        """The definitions and theorems about the votes of `cluster`."""
         cluster, names = self.cluster, self.cluster.node_names
         return _votes(
             names,
@@ -52,25 +89,9 @@ class Quorum:
             fail_together=tuple(cluster.nodes_in(site.name) for site in cluster.sites),
         )
 
-    @property
-    def counts(self) -> bool:
-        """Whether any node has a vote. If none has, the witness alone decides, and no vote is
-        counted."""
-        return any(self.cluster.votes.nodes.values())
-
-    def if_counted(self, *instances: Instance) -> tuple[Instance, ...]:
-        """The instances that a step needs, or none if no vote is counted."""
-        return instances if self.counts else ()
-
-    def share_none(self, members: Members, other: Members) -> Instance:
-        """Two disjoint sets have no vote in common."""
-        if self.in_force is None:
-            return self.votes.disjoint_share_none(members, other)
-        return self.votes.disjoint_share_within(members, other, self.in_force.voters)
-
-    def no_more(self, part: Members, whole: Members) -> Instance:
-        """A part has no more votes than the whole."""
-        return self.votes.subset_has_no_more(self.voting(part), self.voting(whole))
+    @cached_property
+    def configured(self) -> Electorate:
+        return self.electorate or _Configured(self.cluster.votes, self.votes)
 
     def voting(self, members: Members) -> Members:
         """Those of the members whose vote counts."""
@@ -78,29 +99,27 @@ class Quorum:
 
     def tally(self, members: Members, holds: Formula) -> Term:
         """The votes of `members`, with the witness's if they hold it."""
-        votes = self.votes.votes(self.voting(members))
-        if self.cluster.votes.witness == 0:
+        votes, witness = self.configured.of(self.voting(members)), self.configured.witness
+        if witness == 0:
             return votes
         if self.in_force is not None:
             holds = And(holds, self.in_force.witness)
-        return votes + weighted(self.cluster.votes.witness, holds)
+        return votes + weighted(witness, holds)
 
     @property
     def total(self) -> Term:
         """All votes in force."""
-        table = self.cluster.votes
         if self.in_force is None:
-            return z3.IntVal(table.total)
-        votes = self.votes.votes(self.in_force.voters)
-        return votes + weighted(table.witness, self.in_force.witness) if table.witness else votes
+            return self.configured.total
+        votes, witness = self.configured.of(self.in_force.voters), self.configured.witness
+        return votes + weighted(witness, self.in_force.witness) if witness else votes
 
     def majority(self, members: Members, holds: Formula) -> Formula:
         """Rule Q1. Mutants override `enough`; claims use neither."""
-        table = self.cluster.votes
-        if not self.counts:
-            return holds if table.witness >= table.needed else z3.BoolVal(False)
+        if not self.configured.nodes_vote:
+            return holds if self.configured.witness else z3.BoolVal(False)
         if self.in_force is None:
-            return self.tally(members, holds) >= table.needed
+            return self.configured.is_majority(self.tally(members, holds))
         return 2 * self.tally(members, holds) > self.total
 
     def may_stay(self, members: Members, holds: Formula) -> Formula:

@@ -1,0 +1,238 @@
+"""Dynamic quorum: how a partition adjusts the votes to its members (rules Q10 to Q14, wsfc.md 2.2).
+
+A running partition with a majority of the current votes commits new ones: those of its members,
+kept at an odd number if the version of Windows does so. Some points are not documented, and the
+model allows both readings: which node loses its vote in a tie, if nobody says which; whether 2012
+keeps the number odd with more than two nodes, and takes the vote from a failed witness; whether two
+nodes whose witness failed keep three votes or one; and whether, from 2012 R2 on, a witness has a
+vote beside the only node that has one.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+
+import z3
+
+from quorate.families.windows.config import DynamicVotes
+from quorate.families.windows.membership.dynamic_votes import Changing
+from quorate.families.windows.membership.rules import versions
+from quorate.families.windows.membership.rules.quorum import InForce, Quorum
+from quorate.families.windows.membership.rules.step import (
+    Step,
+    chosen_members,
+    forced_at,
+    new_holder,
+    own_partition,
+    places_of,
+)
+from quorate.families.windows.membership.state import SpecState
+from quorate.system import Formula, Variable
+from quorate.system.connectives import And, If, Not, Or
+from quorate.system.counting.sets import (
+    Members,
+    at_most_one,
+    disjoint,
+    empty,
+    exactly_two,
+    meets,
+    odd,
+    some,
+    subset,
+)
+
+
+@dataclass(frozen=True, eq=False)
+class Target:
+    """The votes that the rules want for a partition of `members`. `holds` says whether they hold a
+    working witness."""
+
+    state: SpecState
+    rule: DynamicVotes
+    members: Members
+    holds: Formula
+
+    @cached_property
+    def electorate(self) -> Members:
+        """The members that may have a vote (NodeWeight)."""
+        return self.members & self.state.may_vote
+
+    @cached_property
+    def _odd(self) -> Formula:
+        return odd(self.electorate)
+
+    def is_met(self, votes: InForce) -> Formula:
+        """These votes are what the rules want, by some reading."""
+        return Or(*self._readings(votes))
+
+    def leads(self, now: InForce, then: InForce) -> Formula:
+        """By some reading, the rules want the votes `then` but not the votes `now`."""
+        readings = zip(self._readings(now), self._readings(then), strict=True)
+        return Or(*(And(Not(before), after) for before, after in readings))
+
+    def _readings(self, votes: InForce) -> Sequence[Formula]:
+        """Whether the rules want these votes, in each possible reading."""
+        two, all_vote = exactly_two(self.electorate), votes.voters == self.electorate
+        ways = [self._one_less_if_even(votes.voters)]
+        if not self.rule.keeps_odd:
+            ways.append(If(two, ways[0], all_vote))
+        without = [And(Not(votes.witness), way) for way in ways]
+        if self.state.witness is None:
+            return without
+        # If two nodes have lost their witness: rule Q13 keeps three votes either as long as a
+        # witness is configured, or only while it works.
+        kept = And(all_vote, votes.witness)
+        without.append(If(two, kept, without[0]))
+        # Rule Q12, with a witness that works.
+        follows = And(all_vote, votes.witness == Not(self._odd))
+        with_witness = follows if self.rule.witness_follows else kept
+        ways = [If(self.holds, with_witness, reading) for reading in without]
+        # If only one of several nodes may have a vote, there are never three votes to keep (rule
+        # Q13), and an odd number needs no witness (rule Q12).
+        alone, reading = self.state.constants.one_of_several_votes, If(self.holds, kept, without[0])
+        if alone is not False:
+            ways.append(reading if alone is True else And(alone, reading))
+        if not self.rule.witness_follows:
+            ways.append(with_witness)
+        return ways
+
+    def _one_less_if_even(self, voters: Members) -> Formula:
+        """Rule Q12 without a witness that works; of two nodes one votes (rule Q14)."""
+        electorate = self.electorate
+        given_up = electorate & ~voters
+        one_less = And(
+            subset(voters, electorate), some(voters), some(given_up), at_most_one(given_up)
+        )
+        if (first := self.state.constants.loses_first) is not None:
+            one_less = And(one_less, Or(given_up == first, disjoint(electorate, first)))
+        if (last := self.state.constants.lose_last) is not None:
+            one_less = And(one_less, Or(disjoint(given_up, last), subset(electorate, last)))
+        return If(self._odd, voters == electorate, one_less)
+
+    @property
+    def may_be_brought_to(self) -> Formula:
+        """Whether the votes may be adjusted to these members at all. A cluster with a witness keeps
+        three votes (rule Q13), so a single node of several keeps the votes that there were."""
+        keeps_three = self.state.witness is not None and self.state.constants.several_vote
+        one_votes, two_vote = some(self.electorate), Not(at_most_one(self.electorate))
+        if isinstance(keeps_three, bool):
+            return two_vote if keeps_three else one_votes
+        return If(keeps_three, two_vote, one_votes)
+
+
+def initial(state: SpecState) -> Iterator[Formula]:
+    """The votes are as the rules want them while every node and the witness are there."""
+    if changing := state.changing:
+        holds = z3.BoolVal(state.witness is not None)
+        yield Target(state, changing.rule, state.first_members, holds).is_met(changing.in_force)
+
+
+def adjust_votes(step: Step, changing: Changing) -> None:
+    """The new votes are those that the rules want for the chosen partition, and the old ones are
+    not. Those who accept them also have a majority of them (rule Q11)."""
+    state, members = step.state, chosen_members(step.state)
+    for variable in changing.chosen.variables:
+        step.choose(variable)
+    target = Target(state, changing.rule, members, state.holds(members))
+    now = versions.votes_of(state, members) or changing.in_force
+    step.require(
+        target.may_be_brought_to,
+        target.leads(now, changing.chosen.in_force),
+        new_majority_accepts(state, step.quorum, changing),
+    )
+
+
+def new_majority_accepts(state: SpecState, quorum: Quorum, changing: Changing) -> Formula:
+    acceptors = state.side.term
+    return quorum.by(changing.chosen.in_force).may_commit(acceptors, state.holds(acceptors))
+
+
+def unsettled(state: SpecState, changing: Changing) -> Formula:
+    """Some partition still has to adjust its votes. In the forced state, votes are ignored (rule
+    Q16)."""
+    pending = []
+    for place, members in enumerate(state.partitions):
+        target = Target(state, changing.rule, members, state.holds(members))
+        is_met = target.is_met(versions.votes_at(state, place) or changing.in_force)
+        has_to = And(some(members), target.may_be_brought_to, Not(is_met))
+        pending.append(And(has_to, Not(state.forced[place])) if state.forced_marks else has_to)
+    return Or(*pending)
+
+
+@dataclass(frozen=True, eq=False)
+class Leaving:
+    """The chosen node leaves its partition in a planned stop. With dynamic quorum, it gives up its
+    vote first (rule Q10), so that of two nodes the other has the only vote (rule Q14)."""
+
+    state: SpecState
+    rule: Quorum
+
+    @cached_property
+    def members(self) -> Members:
+        return own_partition(self.state, self.state.node.term)
+
+    @cached_property
+    def rest(self) -> Members:
+        return self.members & ~self.state.node.term
+
+    @cached_property
+    def can_hold(self) -> Formula:
+        """The others hold the witness, or could take it. This is asked before any arbitration."""
+        state = self.state
+        open_to = Or(empty(state.holder), meets(state.holder, self.rest | state.node.term))
+        return And(state.witness_up, meets(self.rest, state.paths), open_to)
+
+    @property
+    def inputs(self) -> tuple[Variable, ...]:
+        return self.state.changing.inputs if self.state.changing else ()
+
+    @cached_property
+    def quorum(self) -> Quorum:
+        """The quorum rule with the votes that the others will count."""
+        changing = self.state.changing
+        return self.rule.by(changing.chosen.in_force) if changing else self.rule
+
+    @cached_property
+    def all_store(self) -> Formula | None:
+        """Whether the votes change, which the whole partition stores. In the forced state they are
+        ignored (rule Q16). None with static votes."""
+        state, changing = self.state, self.state.changing
+        if changing is None:
+            return None
+        target = self.target(changing)
+        changes = And(target.may_be_brought_to, Not(target.is_met(self._now(changing))))
+        if state.forced_marks is None:
+            return changes
+        return And(changes, Not(forced_at(state, places_of(state, state.node.term))))
+
+    @property
+    def hands_over(self) -> Iterator[Formula]:
+        """The votes become what the rules want for the others, if they are not that already."""
+        if changing := self.state.changing:
+            now, then = self._now(changing), changing.chosen.in_force
+            kept = And(then.voters == now.voters, then.witness == now.witness)
+            yield If(self.all_store, self.target(changing).is_met(then), kept)
+
+    def target(self, changing: Changing) -> Target:
+        return Target(self.state, changing.rule, self.rest, self.can_hold)
+
+    def _now(self, changing: Changing) -> InForce:
+        return versions.votes_of(self.state, self.members) or changing.in_force
+
+
+def planned_stop(step: Step, leaving: Leaving) -> None:
+    """If the votes change, this replaces what the regrouping does to the configuration: the whole
+    partition has stored them, including the node that leaves, and so has the witness if one of them
+    held it or holds it now."""
+    state, members = step.state, leaving.members
+    if state.changing is None:
+        return
+    written = Or(state.holds(members), some(new_holder(step)))
+    if state.witness and state.host is not None:
+        # The machine is switched off after the stop. Until then, the others have the witness.
+        written = Or(written, And(leaving.can_hold, Not(step.after(state.witness.up))))
+    stored = versions.stored(state, members, members, written, state.changing.chosen.in_force)
+    if state.forced_marks is not None:
+        stored[state.forced_marks.authoritative] = state.authoritative
+    for variable, value in stored.items():
+        step.override(variable, If(leaving.all_store, value, step.after(variable)))

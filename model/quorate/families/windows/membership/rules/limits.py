@@ -1,0 +1,132 @@
+"""Limits that a claim may assume: how many faults happen, in which order, and whom they hit."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import combinations
+
+from quorate.families.windows.membership.assumptions import UNLIMITED
+from quorate.families.windows.membership.labels import ActionLabel
+from quorate.families.windows.membership.rules.dynamic_quorum import unsettled
+from quorate.families.windows.membership.rules.step import Step
+from quorate.families.windows.membership.state import BOTH, SpecState
+from quorate.system import Formula, Variable
+from quorate.system.connectives import And, Not, Or
+from quorate.system.counting.sets import Members, empty, has, some
+from quorate.system.counting.unary import full, marks_are, one_mark_more
+
+
+def initial(state: SpecState) -> Iterator[Formula]:
+    """No fault has happened."""
+    if state.isolated_variable is not None:
+        yield empty(state.isolated)
+    for counter in state.spent.counters.values() if state.spent else ():
+        yield counter.term == 0
+
+
+def count(step: Step) -> None:
+    """A fault must be below its own limit and the common one, come in its turn if the faults are
+    ordered, and wait until the cluster has settled if that is assumed. If several faults are
+    limited together, it happens only while some reachable node runs the cluster."""
+    state, assumed = step.state, step.state.assumptions
+    counters = state.spent.counters if state.spent else {}
+    counter, waits = counters.get(step.label), settled(state) if assumed.settled else ()
+    if counter is None:
+        # Unlimited planned stops do not wait.
+        step.require(*(() if step.label is ActionLabel.PLANNED_STOP else waits))
+        return
+    step.require(Not(full(counter.term)), *waits)
+    if assumed.in_order:
+        step.require(_its_turn(state, counters, step.label, step.about))
+    if assumed.at_most is not UNLIMITED:
+        step.require(
+            Not(_so_many(counters, assumed.at_most)), some(state.running & ~state.isolated)
+        )
+
+    step[counter] = one_mark_more(counter.term)
+
+
+def isolation(step: Step, node: Members) -> None:
+    if isolated := step.state.isolated_variable:
+        step[isolated] = isolated.term | node
+
+
+def is_reboot(state: SpecState) -> Formula | None:
+    """The next planned stop is a reboot. None if none of them is."""
+    numbers = [number for number, reboot in enumerate(state.assumptions.shutdowns) if reboot]
+    if state.spent is None or not numbers:
+        return None
+    stops = state.spent.counters[ActionLabel.PLANNED_STOP].term
+    return Or(*(marks_are(stops, number) for number in numbers))
+
+
+def settled(state: SpecState) -> Iterator[Formula]:
+    """The cluster has finished reacting to the last fault."""
+    yield empty(state.may_take_witness)
+    if state.changing is not None:
+        yield Not(unsettled(state, state.changing))
+
+
+def _its_turn(
+    state: SpecState, counters: Mapping[ActionLabel, Variable], label: ActionLabel, about: str
+) -> Formula:
+    """The next fault in the order is `label`; and if the order says what each fault hits, this step
+    hits that."""
+    order, whom = state.assumptions.in_order, state.assumptions.whom
+    return Or(
+        *(
+            And(
+                *(
+                    marks_are(counter.term, order[:place].count(other))
+                    for other, counter in counters.items()
+                ),
+                *([_befalls(state, label, about, whom[place])] if whom else []),
+            )
+            for place, fault in enumerate(order)
+            if fault is label
+        )
+    )
+
+
+def _befalls(
+    state: SpecState, label: ActionLabel, about: str, whom: Sequence[Sequence[str]]
+) -> Formula:
+    """The step hits one of these."""
+    conditions = [
+        _chosen(state, label, names)
+        for names in whom
+        if label is not ActionLabel.SITE_FAILURE or about in names
+    ]
+    return Or(*(And(*parts) for parts in conditions))
+
+
+def _chosen(state: SpecState, label: ActionLabel, names: Sequence[str]) -> Iterator[Formula]:
+    """What the step has to choose to hit these."""
+    match label:
+        case (
+            ActionLabel.CRASH
+            | ActionLabel.PLANNED_STOP
+            | ActionLabel.ISOLATION
+            | ActionLabel.PATH_FAILURE
+        ):
+            yield state.node.term == state.sets.of(names)
+        case ActionLabel.LINK_FAILURE:
+            node, peer = names
+            yield state.node.term == state.sets.of([node])
+            yield state.peer.term == state.sets.of([peer])
+            # One of two sites is dropped, and a dropped site drops nobody.
+            yield Or(state.sets.has_any(state.running, [peer]), empty(state.running))
+        case ActionLabel.PARTITION:
+            yield state.side.term == state.sets.of(names)
+            on_network = state.witness is not None and state.witness.kind.reached_over_network
+            if on_network and state.host is None:
+                # The failed paths already say who loses the witness.
+                yield state.share.term == BOTH
+        case ActionLabel.SITE_FAILURE | ActionLabel.WITNESS_FAILURE | ActionLabel.POWER_FAILURE:
+            return
+        case _:
+            raise ValueError(f"{label.value!r} is no fault")
+
+
+def _so_many(counters: Mapping[ActionLabel, Variable], number: int) -> Formula:
+    """At least `number` faults have happened, of whatever kinds."""
+    marks = [has(c.term, mark) for c in counters.values() for mark in range(c.term.size())]
+    return Or(*(And(*chosen) for chosen in combinations(marks, number)))
