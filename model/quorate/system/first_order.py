@@ -382,6 +382,32 @@ def substituted(
     return visit(term)
 
 
+def free_in_order(term: Term) -> tuple[Term, ...]:
+    """The free variables, in the order in which they first occur."""
+    order, seen, waiting = list[Term](), set[Term](), [term]
+    while waiting and len(order) < len(term.free):
+        part = waiting.pop()
+        if part not in seen and not part.free.isdisjoint(term.free):
+            seen.add(part)
+            if part.op is Op.VARIABLE:
+                order.append(part)
+            waiting += reversed(part.arguments)
+    return tuple(order)
+
+
+def generalized(term: Term) -> Term:
+    """The term with its free variables named $0, $1, ... in that order."""
+    free = enumerate(free_in_order(term))
+    return substituted(term, {old: variable(f"${n}", old.domain) for n, old in free})
+
+
+def closed(formula: Term) -> Term:
+    """The formula for all values of its free variables."""
+    for free in reversed(free_in_order(formula)):
+        formula = bind(Op.FORALL, free, formula)
+    return formula
+
+
 def values(domain: Domain, sizes: Sizes) -> Iterator[Scalar]:
     """Raises `TypeError` for numbers without a bound."""
     match domain:

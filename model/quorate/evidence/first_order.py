@@ -1,0 +1,196 @@
+"""Checks an inductive invariant of a first-order system, for every finite size of its sorts."""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+from itertools import product
+
+from quorate.errors import EvidenceError
+from quorate.evidence.obligation import SAT, UNSAT, Role
+from quorate.system import first_order as fo
+from quorate.system.first_order import FirstOrderSystem, Invariant, Sizes, StepInvariant, Term
+from quorate.system.free_solver import Model, Solver, Undecided, Unsatisfiable
+from quorate.system.free_sorts import (
+    RESERVED,
+    Translation,
+    UntranslatableError,
+    skolemized,
+    within_bounds,
+)
+
+LARGEST_START = 5
+"""An initial state is looked for with at most this many members of each sort."""
+
+
+@dataclass(frozen=True)
+class Goal:
+    """An obligation: the formulas have no model. The first denies what is to be shown."""
+
+    role: Role
+    name: str
+    formulas: tuple[Term, ...]
+
+
+@dataclass(frozen=True)
+class Question:
+    """An obligation as a certificate has it, with only the formulas that it needs."""
+
+    role: Role
+    name: str
+    formulas: tuple[Term, ...]
+    fixed: Sizes
+    expected: str = UNSAT
+
+    def to_smt2(self) -> str:
+        remarks = (self.name, f"expected {self.expected}")
+        return Translation(self.fixed).script(self.formulas, remarks)
+
+
+@dataclass(frozen=True)
+class AnySizeProof:
+    """The `invariant` is inductive and implies the claim. The system has an initial state in the
+    sizes `start`. `hints` has, for each goal, the formulas and the laws that settle it."""
+
+    invariant: tuple[Invariant, ...]
+    start: Sizes
+    hints: tuple[Unsatisfiable, ...]
+
+
+def goals(
+    system: FirstOrderSystem, claim: Invariant | StepInvariant, invariant: Sequence[Invariant]
+) -> Iterator[Goal]:
+    """Initiation, consecution and implication. A solver assumes that variables are within their
+    bounds, so it is shown too that every action keeps them there."""
+    lemmas = tuple(lemma.formula for lemma in invariant)
+    bounds = [Invariant(f"the bounds of {v.name}", within_bounds(v)) for v in system.variables]
+    for lemma in invariant:
+        denied = fo.not_(lemma.formula)
+        yield Goal(Role.INITIATION, f"initiation of {lemma.name}", (denied, system.initial))
+    for action, lemma in product(system.actions, (*invariant, *bounds)):
+        if not lemma.formula.symbols.isdisjoint(action.updates):
+            formulas = (fo.not_(action.after(lemma.formula)), action.guard, *lemmas)
+            yield Goal(Role.CONSECUTION, f"consecution of {lemma.name} by {action.name}", formulas)
+    if isinstance(claim, Invariant):
+        yield Goal(Role.IMPLICATION, "implication", (fo.not_(claim.formula), *lemmas))
+        return
+    actions = {action.name: action for action in system.actions}
+    for name, formula in claim.formulas.items():
+        formulas = (fo.not_(formula), actions[name].guard, *lemmas)
+        yield Goal(Role.EACH_STEP, f"each step of {name}", formulas)
+
+
+def questions(
+    system: FirstOrderSystem, fixed: Sizes, claim: Invariant | StepInvariant, proof: AnySizeProof
+) -> Iterator[Question]:
+    """The obligations of a certificate. Its hints need no trust: they can only leave formulas out,
+    and add laws, which are true of any sum."""
+    yield Question(
+        Role.START, "a first state exists", (system.initial,), {**proof.start, **fixed}, SAT
+    )
+    for goal, hint in zip(goals(system, claim, proof.invariant), proof.hints, strict=True):
+        formulas = skolemized(goal.formulas)
+        needed = (*(formulas[index] for index in hint.core), *(law.formula for law in hint.laws))
+        yield Question(goal.role, goal.name, needed, fixed)
+
+
+@dataclass
+class AnySizeChecker:
+    """Checks proofs about `system`. The sorts in `fixed` have that size, and the others any."""
+
+    system: FirstOrderSystem
+    fixed: Sizes = field(default_factory=dict)
+    _start: Sizes | None = None
+
+    def check(
+        self,
+        claim: Invariant | StepInvariant,
+        invariant: Sequence[Invariant],
+        remaining_seconds: Callable[[], float],
+    ) -> AnySizeProof:
+        """Raises `EvidenceError` unless `invariant` is inductive and implies the claim. If the
+        claim is needed for the induction, it must be one of the lemmas."""
+        check_well_formed(self.system, self.fixed, claim, invariant)
+        solver = Solver(self.system.sorts, self.fixed)
+        try:
+            start = self._sizes_with_start(remaining_seconds)
+            hints = tuple(
+                _settled(solver, goal, remaining_seconds())
+                for goal in goals(self.system, claim, invariant)
+            )
+        except UntranslatableError as error:
+            raise EvidenceError(f"this cannot be said of any size: {error}") from error
+        return AnySizeProof(tuple(invariant), start, hints)
+
+    def _sizes_with_start(self, remaining_seconds: Callable[[], float]) -> Sizes:
+        """Without an initial state, every claim would hold."""
+        if self._start is not None:
+            return self._start
+        free = [sort.name for sort in self.system.sorts if sort.name not in self.fixed]
+        for sizes in self._starts(free, remaining_seconds):
+            solver = Solver(self.system.sorts, {**sizes, **self.fixed})
+            if isinstance(solver.check([self.system.initial], remaining_seconds()), Model):
+                self._start = sizes
+                return sizes
+        raise EvidenceError("no initial state was found, in any size")
+
+    def _starts(self, free: list[str], remaining_seconds: Callable[[], float]) -> Iterator[Sizes]:
+        yield dict.fromkeys(free, 1)
+        solver = Solver(self.system.sorts, self.fixed)
+        answer = solver.check([self.system.initial], remaining_seconds(), attempts=3)
+        if isinstance(answer, Model):
+            yield {name: answer.sizes[name] for name in free}
+        if not isinstance(answer, Unsatisfiable):
+            yield from (dict.fromkeys(free, size) for size in range(2, LARGEST_START + 1))
+
+
+def _settled(solver: Solver, goal: Goal, seconds: float) -> Unsatisfiable:
+    answer = solver.check(goal.formulas, seconds)
+    if isinstance(answer, Model):
+        sizes = ", ".join(f"{size} of {name}" for name, size in answer.sizes.items())
+        raise EvidenceError(f"the obligation {goal.name!r} fails{sizes and ' with '}{sizes}")
+    if isinstance(answer, Undecided):
+        raise EvidenceError(f"the obligation {goal.name!r} was not decided: {answer.reason}")
+    return answer
+
+
+def check_well_formed(
+    system: FirstOrderSystem,
+    fixed: Sizes,
+    claim: Invariant | StepInvariant,
+    invariant: Sequence[Invariant],
+) -> None:
+    """Raises `EvidenceError` for what would make an obligation mean something else, such as a lemma
+    that reads a parameter of an action."""
+    state = frozenset(system.variables)
+    readable = {action.name: state.union(action.parameters) for action in system.actions}
+    symbols = state.union(*readable.values())
+    _require(len(readable) == len(system.actions), "two actions have the same name")
+    _require(len({s.name for s in system.sorts}) == len(system.sorts), "two sorts have one name")
+    _require(all(size > 0 for size in fixed.values()), "a sort has no members")
+    _require(
+        not any(s.name.startswith(RESERVED) for s in symbols), f"a name begins with {RESERVED}"
+    )
+    formulas = [("the initial condition", system.initial, state)]
+    formulas += ((lemma.name, lemma.formula, state) for lemma in invariant)
+    if isinstance(claim, Invariant):
+        formulas.append((claim.name, claim.formula, state))
+    else:
+        _require(claim.formulas.keys() <= readable.keys(), f"{claim.name} names an unknown action")
+        formulas += ((claim.name, term, readable[name]) for name, term in claim.formulas.items())
+    for action in system.actions:
+        formulas.append((f"the guard of {action.name}", action.guard, readable[action.name]))
+        _require(state.isdisjoint(action.parameters), f"a parameter of {action.name} is a variable")
+        for symbol, value in action.updates.items():
+            _require(
+                symbol in state
+                and value.free <= {*symbol.parameters}
+                and value.symbols <= readable[action.name],
+                f"the update of {symbol.name} by {action.name} reads or changes what it may not",
+            )
+    for name, formula, allowed in formulas:
+        is_closed = formula.domain == fo.Truth() and not formula.free
+        _require(is_closed and formula.symbols <= allowed, f"{name} is no formula about the state")
+
+
+def _require(condition: bool, objection: str) -> None:
+    if not condition:
+        raise EvidenceError(objection)

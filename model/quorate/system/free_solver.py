@@ -1,0 +1,291 @@
+"""Asks z3 whether first-order formulas have a model of any finite size.
+
+z3 gets their translation (`free_sorts`), in which sums are unknown functions. When its model gives
+a sum a wrong value, the laws of counting that this violates are added, and it is asked again. So
+`Unsatisfiable` rests on the translation, on `Law.formula` and on z3, and not on the search here.
+"""
+
+import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import islice, product
+from typing import Any
+
+import z3
+
+from quorate.system import first_order as fo
+from quorate.system.counting.laws import Law, Observed, Rule, scaled, violations
+from quorate.system.first_order import Domain, Interpretation, Op, Scalar, Sizes, Symbol, Term
+from quorate.system.first_order_evaluation import evaluate, rows
+from quorate.system.free_sorts import Translation, skolemized
+
+EFFORT = 400_000
+"""z3's resource limit in a first attempt: about a tenth of a second, but the same on every
+machine. Quantifiers make z3 either quick or very slow, so it starts again with another seed, other
+settings and a higher limit."""
+
+_MOST_ROUNDS = 200
+_LAWS_AT_ONCE = 8
+_MOST_ROWS = 2_000
+
+
+@dataclass(frozen=True)
+class Unsatisfiable:
+    """No size has a model. That follows from the formulas with the indices `core`, after all were
+    `skolemized`, and from the `laws`."""
+
+    core: tuple[int, ...]
+    laws: tuple[Law, ...]
+
+
+@dataclass(frozen=True)
+class Undecided:
+    reason: str
+
+
+class _Lazy(dict[Any, Any]):
+    def __init__(self, compute: Callable[[Any], Any]) -> None:
+        self._compute = compute
+
+    def __missing__(self, key: Any) -> Any:
+        self[key] = value = self._compute(key)
+        return value
+
+
+class Model:
+    """A finite model of the formulas, in which sums have their true values."""
+
+    def __init__(self, solver: "Solver", model: Any) -> None:
+        self._solver, self._model = solver, model
+        self._members: dict[Domain, list[Any]] = _Lazy(self._members_of)
+        self._values: Interpretation = _Lazy(
+            lambda symbol: _Lazy(lambda row: self.read(symbol(*symbol.parameters), row))
+        )
+
+    @cached_property
+    def sizes(self) -> Sizes:
+        return {sort.name: len(self._members[sort]) for sort in self._solver.sorts}
+
+    def interpretation(self, symbols: Iterable[Symbol]) -> Interpretation:
+        """Raises `TypeError` for a symbol with an unbounded number among its arguments."""
+        return {
+            symbol: {row: self._values[symbol][row] for row in rows(symbol, self.sizes)}
+            for symbol in symbols
+        }
+
+    def value(self, term: Term, variables: dict[Term, Scalar] | None = None) -> Any:
+        """Raises `TypeError` for a quantifier over unbounded numbers."""
+        return evaluate(term, self._values, self.sizes, variables)
+
+    def read(self, term: Term, row: Sequence[Scalar]) -> Scalar:
+        """What z3 says of a symbol or a sum whose variables $0, $1, ... have the values `row`."""
+        free = sorted(term.free, key=lambda variable: int(variable.data[1:]))
+        arguments = [
+            part
+            for variable, value in zip(free, row, strict=True)
+            for part in self._encoded(value, variable.domain)
+        ]
+        *present, function = self._solver.functions[term]
+        if present and not z3.is_true(self._evaluated(present[0](*arguments))):
+            return None
+        return self._decoded(self._evaluated(function(*arguments)), term.domain)
+
+    def _evaluated(self, expression: Any) -> Any:
+        return self._model.eval(expression, model_completion=True)
+
+    def _members_of(self, domain: fo.Members | fo.Labels) -> list[Any]:
+        filler = self._solver.filler(domain)
+        sort = filler.sort()
+        if not self._solver.translation.is_free(domain):
+            return [sort.constructor(index)() for index in range(sort.num_constructors())]
+        members = [*(self._model.get_universe(sort) or [self._evaluated(filler)])]
+        if isinstance(domain, fo.Labels) or not domain.ordered:
+            return members
+        pair = (fo.variable(name, domain) for name in ("$0", "$1"))
+        [less] = self._solver.functions[fo.less(*pair)]
+        return sorted(
+            members, key=lambda x: sum(z3.is_true(self._evaluated(less(y, x))) for y in members)
+        )
+
+    def _encoded(self, value: Any, domain: Domain) -> list[Any]:
+        match domain:
+            case fo.Maybe(inner):
+                if value is None:
+                    return [False, self._solver.filler(inner)]
+                return [True, *self._encoded(value, inner)]
+            case fo.Labels(names):
+                return [self._members[domain][names.index(value)]]
+            case fo.Members():
+                return [self._members[domain][value]]
+            case _:
+                return [value]
+
+    def _decoded(self, value: Any, domain: Domain) -> Scalar:
+        match domain:
+            case fo.Maybe(inner):
+                return self._decoded(value, inner)
+            case fo.Truth():
+                return bool(z3.is_true(value))
+            case fo.Numbers(low, high):
+                # z3 makes up 0 for a symbol that no formula has.
+                number = int(value.as_long())
+                number = number if low is None else max(low, number)
+                return number if high is None else min(high, number)
+            case _:
+                members = self._members[domain]
+                index = next((i for i, member in enumerate(members) if member.eq(value)), 0)
+                return domain.names[index] if isinstance(domain, fo.Labels) else index
+
+
+class Solver:
+    """Decides formulas over these `sorts`, of which some may have a `fixed` size. It translates
+    each formula once, however many queries have it."""
+
+    def __init__(self, sorts: Sequence[fo.Members], fixed: Sizes | None = None) -> None:
+        self.sorts, self.translation = sorts, Translation(fixed or {})
+        self.functions: dict[Term, list[Any]] = _Lazy(self._functions_of)
+        self._context = z3.Context()
+        self._parser, self._declared = z3.ParserContext(self._context), 0
+        self._parsed: dict[str, Any] = _Lazy(self._parse)
+        self._law_formulas: dict[Law, Term] = _Lazy(lambda law: law.formula)
+        self._useful: dict[Law, None] = {}
+
+    def check(
+        self, formulas: Sequence[Term], seconds: float, attempts: int = 12
+    ) -> Unsatisfiable | Model | Undecided:
+        """Each further attempt may take twice the effort. Raises `UntranslatableError`."""
+        deadline, formulas = time.monotonic() + seconds, skolemized(formulas)
+        sums = set(self.translation.needs(formulas)[1])
+        laws = [law for law in self._useful if sums.issuperset(self._sums_in(law))]
+        for attempt in range(attempts):
+            answer = self._attempt(formulas, laws, attempt, deadline)
+            if answer is not None:
+                return answer
+            if time.monotonic() >= deadline:
+                return Undecided("the time ran out")
+        return Undecided("z3 reached its resource limit")
+
+    def _sums_in(self, law: Law) -> list[Term]:
+        return self.translation.needs([self._law_formulas[law]])[1]
+
+    def _attempt(
+        self, formulas: Sequence[Term], laws: list[Law], attempt: int, deadline: float
+    ) -> Unsatisfiable | Model | Undecided | None:
+        """None if z3 gives up. The laws that were missing are added to `laws`."""
+        solver = z3.SimpleSolver(ctx=self._context)
+        solver.set("rlimit", EFFORT << attempt)
+        solver.set("random_seed", attempt)
+        solver.set("ematching", attempt % 2 == 0)
+        labels, axioms = list[Any](), set[Term]()
+        for _ in range(_MOST_ROUNDS):
+            terms = [*formulas, *(self._law_formulas[law] for law in laws)]
+            needed, sums = self.translation.needs(terms)
+            solver.add(*(self._formula(axiom) for axiom in needed if axiom not in axioms))
+            axioms.update(needed)
+            for term in terms[len(labels) :]:
+                labels.append(z3.Bool(len(labels), self._context))
+                solver.add(z3.Implies(labels[-1], self._formula(term)))
+            solver.set("timeout", max(1, int(1000 * (deadline - time.monotonic()))))
+            answer = solver.check(*labels)
+            if answer == z3.unknown:
+                return None
+            if answer == z3.unsat:
+                core = {label.get_id() for label in solver.unsat_core()}
+                used = [index for index, label in enumerate(labels) if label.get_id() in core]
+                own = tuple(laws[index - len(formulas)] for index in used if index >= len(formulas))
+                self._useful |= dict.fromkeys(own)
+                return Unsatisfiable(tuple(index for index in used if index < len(formulas)), own)
+            model = Model(self, solver.model())
+            try:
+                counting = (term for term in formulas if self.translation.needs([term])[1])
+                if all(map(model.value, counting)):
+                    return model
+                missing = self._missing_laws(model, sums, laws)
+            except TypeError:
+                return Undecided("a formula has both sums and quantifiers over all integers")
+            if not missing:
+                break
+            laws += missing
+        return Undecided("the laws of counting do not decide it")
+
+    def _missing_laws(self, model: Model, sums: Sequence[Term], known: list[Law]) -> list[Law]:
+        """The simplest laws that the model violates."""
+        missing = list[Law]()
+        for sort in self.sorts:
+            over_sort = [term for term in sums if term.arguments[0].domain == sort]
+            observed = [*dict.fromkeys(row for t in over_sort for row in _observed(model, t))]
+            for violated in violations([row for _, row in observed]) if observed else ():
+                laws = (
+                    _law(rule, [(sign, observed[index][0]) for sign, index in parts])
+                    for rule, parts in violated
+                )
+                new = islice(_unique(laws, known), _LAWS_AT_ONCE)
+                if added := [*new]:
+                    missing += added
+                    break
+        return missing
+
+    def _formula(self, term: Term) -> Any:
+        return self._parsed[self.translation.formula(term)]
+
+    def _parse(self, formula: str) -> Any:
+        new, self._declared = (
+            self.translation.declarations[self._declared :],
+            len(self.translation.declarations),
+        )
+        return self._parser.from_string(f"{' '.join(new)} (assert {formula})")[-1]
+
+    def filler(self, domain: Domain) -> Any:
+        text = self.translation.filler(domain)
+        return self._parsed[f"(= {text} {text})"].arg(0)
+
+    def _functions_of(self, term: Term) -> list[Any]:
+        """z3's functions for a symbol, a sum or an order: for a `Maybe`, first that which says
+        whether it has a value."""
+        constants = {x: Symbol(f"!of {x.data}", (), x.domain)() for x in term.free}
+        if term.op is not Op.SUM:
+            term, constants = fo.substituted(term, constants), {}
+        value, present = self.translation.text(term)
+        bound = " ".join(
+            f"({self.translation.text(x).value} {self.translation.sort(x.domain)})"
+            for x in constants
+        )
+        return [
+            self._parsed[f"(forall ((x Bool) {bound}) (= {text} {text}))"].body().arg(0).decl()
+            for text in ([present, value] if isinstance(term.domain, fo.Maybe) else [value])
+        ]
+
+
+def _observed(model: Model, total: Term) -> Iterator[tuple[Term, Observed]]:
+    """A sum for each value of its free variables."""
+    member, summand = total.arguments
+    free = fo.free_in_order(total)
+    for row in islice(product(*(fo.values(x.domain, model.sizes) for x in free)), _MOST_ROWS):
+        variables = dict(zip(free, row, strict=True))
+        summands = tuple(
+            model.value(summand, {**variables, member: value})
+            for value in fo.values(member.domain, model.sizes)
+        )
+        value = model.read(total, row)
+        assert isinstance(value, int)
+        yield total, Observed(summands, value)
+
+
+def _law(rule: Rule, parts: Sequence[tuple[int, Term]]) -> Law:
+    """For a combination of sums, each with free variables of its own."""
+    member = fo.variable("$member", parts[0][1].arguments[0].domain)
+    summands = []
+    for index, (sign, total) in enumerate(parts):
+        bound, summand = total.arguments
+        own = {x: fo.variable(f"{x.data}.{index}", x.domain) for x in total.free}
+        summands.append(scaled(sign, fo.substituted(summand, {**own, bound: member})))
+    return Law(rule, member, fo.add(*summands))
+
+
+def _unique(laws: Iterable[Law], known: Iterable[Law]) -> Iterator[Law]:
+    seen = set(known)
+    for law in laws:
+        if law not in seen:
+            seen.add(law)
+            yield law
