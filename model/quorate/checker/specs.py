@@ -1,0 +1,340 @@
+"""Specs as models, scenarios and claims.
+
+A family that is written as a spec has a frozen scenario of its own, with a property `instance`
+and a method `model` that returns `SpecModel(self.instance)`. `spec_claim` makes its claims.
+"""
+
+import inspect
+import itertools
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from functools import cached_property, lru_cache
+from typing import Any, Protocol
+
+import z3
+
+from quorate.checker.claim import Claim, Expectation
+from quorate.checker.model import Scenario
+from quorate.errors import EvidenceError, InputError, Place
+from quorate.evidence import spec_replay
+from quorate.system import (
+    ActionKind,
+    Always,
+    EachStep,
+    Fairness,
+    LeadsTo,
+    Property,
+    Sometimes,
+    System,
+    Trace,
+)
+from quorate.system import first_order as fo
+from quorate.system.grounding import Grounding, TooLarge, ground
+from quorate.system.spec.compiler import (
+    CompiledSpec,
+    Reachable,
+    Requirement,
+    Response,
+    compile_spec,
+)
+from quorate.system.spec.instance import Method, SpecInstance, place_of
+from quorate.system.spec.interpreter import Interpreter, SpecError, SpecRun, SpecStep
+from quorate.system.spec.language import Role, Spec
+from quorate.system.spec.types import SortType
+from quorate.text import agreeing, enumerated
+
+NO_ERRORS = "no-errors"
+"""The built-in property. It is asked of a `SpecModel` with `errors`."""
+
+PROPERTIES = (Role.ALWAYS, Role.EACH_STEP, Role.SOMETIMES, Role.LEADS_TO, Role.LEMMA)
+
+
+@lru_cache(maxsize=64)
+def compiled(instance: SpecInstance, without: tuple[Requirement, ...] = ()) -> CompiledSpec:
+    """Cached, since the models with and without `errors` share it."""
+    return compile_spec(instance, without)
+
+
+@dataclass(frozen=True, eq=False)
+class SpecModel:
+    """A spec of one size, `without` some of its requirements. With `errors`, an action that raises
+    an exception is a step that sets a flag; otherwise it is no step.
+
+    Its parts are made on first use, which raises `InputError` for a spec that cannot be compiled or
+    is too large.
+    """
+
+    instance: SpecInstance
+    errors: bool = False
+    without: tuple[Requirement, ...] = ()
+
+    @cached_property
+    def compiled(self) -> CompiledSpec:
+        return compiled(self.instance, self.without)
+
+    @cached_property
+    def grounding(self) -> Grounding:
+        spec = self.compiled
+        terms = [p.formula for p in spec.properties.values() if isinstance(p, fo.Invariant | Reachable)]
+        if self.errors and spec.errors is not None:
+            source, terms = spec.errors.system, [spec.errors.invariant.formula]
+        else:
+            source = spec.system
+            for response in spec.properties.values():
+                source = _monitored(source, response) if isinstance(response, Response) else source
+        members = self.instance.members.items()
+        names = {sort.__name__: [member.name for member in every] for sort, every in members}
+        try:
+            return ground(source, names, terms)
+        except TooLarge as error:
+            raise InputError(str(error), self._place(error.symbol)) from None
+
+    def _place(self, symbol: fo.Symbol | None) -> Place:
+        owner = getattr(self.instance.spec, symbol.name.partition(".")[0], None) if symbol else None
+        return place_of(owner if inspect.isfunction(owner) else self.instance.spec)
+
+    @property
+    def system(self) -> System:
+        return self.grounding.system
+
+    def run(self, trace: Trace) -> SpecRun:
+        """The trace in the values of the spec."""
+        spec, decode = self.compiled, self.grounding.decode
+        parameters = {action.name: action.parameters for action in self.grounding.source.actions}
+        initial, *states = (spec.decode(decode(s, spec.system.variables)) for s in trace.states)
+        steps = (
+            SpecStep(
+                step.action,
+                spec.decode_arguments(step.action, decode(step.inputs, parameters[step.action])),
+                state,
+            )
+            for step, state in zip(trace.steps, states, strict=True)
+        )
+        return SpecRun(initial, tuple(steps), trace.loop_start)
+
+    def confirm(self, trace: Trace, claim: Property) -> None:
+        """Raises `EvidenceError` unless CPython agrees that the trace refutes the claim. It cannot
+        leave out requirements, and does not know properties that are not methods."""
+        methods = {method.name: method for method in self.instance.methods}
+        try:
+            if claim.name == NO_ERRORS and not self.without:
+                self.error(trace)
+            elif claim.name in methods and not self.without:
+                spec_replay.confirm(Interpreter(self.instance), self.run(trace), methods[claim.name])
+        except EvidenceError as error:
+            raise EvidenceError(
+                f"PYTHON DISAGREES with the run that was found: {error}. This is a bug in quorate; "
+                "trust no verdict about this spec, and please report it"
+            ) from None
+
+    def error(self, trace: Trace) -> SpecError:
+        """What goes wrong at the end of a run that refutes no-errors."""
+        python = Interpreter(self.instance)
+        return spec_replay.error_of(python, self.run(trace), has_failed=self._has_failed(trace))
+
+    def _has_failed(self, trace: Trace) -> bool:
+        errors = self.compiled.errors if self.errors else None
+        return bool(errors and self.grounding.decode(trace.final, [errors.failed])[errors.failed][()])
+
+    def property_of(self, name: str) -> Property:
+        """What a method claims. For a `sometimes` or an action, that it never happens."""
+        spec, formula = self.compiled, self.grounding.formula
+        if name == NO_ERRORS:
+            if not self.errors:
+                raise ValueError("no-errors is asked of a SpecModel with errors=True")
+            return Always(name, formula(spec.errors.invariant.formula if spec.errors else fo.TRUE))
+        if name in self.system.action:
+            return EachStep(name, {name: z3.BoolVal(False)})
+        match spec.properties[name]:
+            case fo.Invariant(formula=term):
+                return Always(name, formula(term))
+            case Reachable():
+                return self.cover(name).never
+            case fo.StepInvariant(formulas=terms):
+                return EachStep(name, {action: formula(term) for action, term in terms.items()})
+            case Response() as response:
+                pending = _pending(spec.system, response)
+                return LeadsTo(
+                    name,
+                    formula(pending() if pending else fo.and_(response.admissible, response.trigger)),
+                    formula(response.goal),
+                    calm=tuple(a.name for a in spec.system.actions if a.kind is not ActionKind.FAULT),
+                    fair=(),
+                    waiting=z3.BoolVal(True),
+                    ranking=(),
+                    fairness=tuple(itertools.chain(*map(self._fairness, spec.system.actions))),
+                )
+
+    def cover(self, name: str) -> Sometimes:
+        """The situation of a `sometimes` method."""
+        situation = self.compiled.properties[name]
+        if not isinstance(situation, Reachable):
+            raise ValueError(f"{name} is not marked with @q.sometimes")
+        return Sometimes(name, self.grounding.formula(situation.formula))
+
+    def _fairness(self, action: fo.Transition) -> Iterator[Fairness]:
+        """One assumption for each choice of the parameters that are members."""
+        (method,) = (method for method in self.instance.actions if method.name == action.name)
+        if not method.fair:
+            return
+        named = {f"{method.name}.{n}" for n, type_ in method.parameters if isinstance(type_, SortType)}
+        members = [parameter for parameter in action.parameters if parameter.name in named]
+        if len(members) != len(named):
+            raise ValueError(f"the members that {method.name} takes cannot be told apart")
+        sizes, formula = self.grounding.sizes, self.grounding.formula
+        possible = action.guard
+        for parameter in action.parameters:
+            possible = possible if parameter in members else _for_some(parameter, possible, sizes)
+        for row in itertools.product(*(fo.values(member.result, sizes) for member in members)):
+            chosen = {m: fo.literal(value, m.result) for m, value in zip(members, row, strict=True)}
+            is_chosen = fo.and_(*(fo.equal(member(), value) for member, value in chosen.items()))
+            yield Fairness(
+                f"{method.name}({', '.join(map(str, row))})",
+                {method.name: formula(is_chosen)},
+                formula(fo.substituted(possible, {}, chosen)),
+                strong=method.fair == "strong",
+            )
+
+
+def _for_some(parameter: fo.Symbol, formula: fo.Term, sizes: fo.Sizes) -> fo.Term:
+    """`formula` holds for some value of the parameter, which may be a table."""
+    rows = itertools.product(*(fo.values(domain, sizes) for domain in parameter.arguments))
+    entries = {row: fo.fresh(parameter.result) for row in rows}
+    table = next(iter(entries.values()))
+    for row, entry in entries.items():
+        keys = zip(parameter.parameters, row, strict=True)
+        is_row = fo.and_(*(fo.equal(key, fo.literal(value, key.domain)) for key, value in keys))
+        table = fo.if_(is_row, entry, table)
+    formula = fo.substituted(formula, {}, {parameter: table})
+    for entry in entries.values():
+        formula = fo.bind(fo.Op.EXISTS, entry, formula)
+    return formula
+
+
+def _pending(system: fo.FirstOrderSystem, response: Response) -> fo.Symbol | None:
+    """A variable that remembers the trigger until the goal. `LeadsTo` is only about runs without a
+    fault after the trigger, so it would miss a request that a fault makes the system forget."""
+    has_faults = any(action.kind is ActionKind.FAULT for action in system.actions)
+    is_needed = has_faults and response.trigger is not fo.TRUE
+    return fo.Symbol(f"{response.name} is pending", (), fo.Truth()) if is_needed else None
+
+
+def _monitored(system: fo.FirstOrderSystem, response: Response) -> fo.FirstOrderSystem:
+    """With the parameters of the property as constants of any value, and its `_pending`."""
+    system = replace(system, variables=(*system.variables, *response.parameters))
+    pending = _pending(system, response)
+    if pending is None:
+        return system
+    trigger, is_open = fo.and_(response.admissible, response.trigger), fo.not_(response.goal)
+    actions = (
+        replace(
+            action,
+            updates={
+                **action.updates,
+                pending: fo.and_(fo.or_(pending(), action.after(trigger)), action.after(is_open)),
+            },
+        )
+        for action in system.actions
+    )
+    return replace(
+        system,
+        variables=(*system.variables, pending),
+        initial=fo.and_(system.initial, fo.equal(pending(), fo.and_(trigger, is_open))),
+        actions=tuple(actions),
+    )
+
+
+class OfSpec(Scenario, Protocol):
+    """A scenario whose model is a `SpecModel`, or derived from it."""
+
+    @property
+    def instance(self) -> SpecInstance: ...
+
+
+@dataclass(frozen=True)
+class SpecMutant:
+    """A mutant that is a subclass of the spec, in which methods are overridden."""
+
+    name: str
+    sentence: str
+    spec: type[Spec]
+
+    def mutate(self, model: SpecModel) -> SpecModel:
+        return replace(model, instance=replace(model.instance, spec=self.spec))
+
+
+@dataclass(frozen=True)
+class PropertyOf:
+    """`Claim.make_property` for a method."""
+
+    method: str
+
+    def __call__(self, model: SpecModel) -> Property:
+        return model.property_of(self.method)
+
+
+@dataclass(frozen=True)
+class _CoverOf:
+    method: str
+
+    def __call__(self, model: SpecModel) -> Sometimes:
+        return model.cover(self.method)
+
+
+def claim_name(method: str) -> str:
+    return method.replace("_", "-")
+
+
+def summary(owner: object) -> str:
+    """The first paragraph of a docstring, on one line."""
+    return " ".join((owner.__doc__ or "").strip().partition("\n\n")[0].split())
+
+
+def spec_claim(scenario: OfSpec, method: str, /, cover: str = "", **parts: Any) -> Claim:
+    """The claim that a property method makes, or `NO_ERRORS`. For an action, it is that the action
+    can happen. `cover` names a `sometimes` method; `parts` replace those of the `Claim`."""
+    if method == NO_ERRORS:
+        defaults: Mapping[str, Any] = {
+            "name": NO_ERRORS,
+            "sentence": "no method raises an exception, or gives a value outside its type",
+            "violation": "a method raises an exception, or gives a value outside its type",
+        }
+    else:
+        defaults = _parts(scenario.instance, {m.name: m for m in scenario.instance.methods}[method])
+    return Claim(
+        **{"why": "", "shown": method, **defaults, **parts},
+        scenario=scenario,
+        make_property=PropertyOf(method),
+        make_cover=_CoverOf(cover) if cover else None,
+    )
+
+
+def _parts(instance: SpecInstance, method: Method) -> Mapping[str, Any]:
+    name = claim_name(method.name)
+    if method in instance.actions:
+        name, words = f"{name}-can-happen", f"{method.name} can happen"
+        return {"name": name, "sentence": words, "violation": f"{method.name} happens", **_SOMETIMES}
+    holds, violation = {
+        Role.SOMETIMES: ("holds in some reachable state", "holds"),
+        Role.EACH_STEP: ("holds for every step", "does not hold for the last step"),
+        Role.LEADS_TO: ("reaches its goal after each trigger", "never reaches its goal"),
+    }.get(method.role, ("holds in every reachable state", "does not hold"))
+    return {
+        "name": name,
+        "sentence": summary(method.function).removesuffix(".") or f"{method.name} {holds}",
+        "violation": f"{method.name} {violation}",
+        "assuming": _fairness_in_words(instance) if method.role is Role.LEADS_TO else "",
+        **(_SOMETIMES if method.role is Role.SOMETIMES else {}),
+    }
+
+
+_SOMETIMES: Mapping[str, Any] = {"is_sometimes": True, "expectation": Expectation.REFUTED}
+
+
+def _fairness_in_words(instance: SpecInstance) -> str:
+    parts = []
+    for strength in ("weak", "strong"):
+        if names := [action.name for action in instance.actions if action.fair == strength]:
+            parts.append(f"{enumerated(names)} {agreeing(names, 'is', 'are')} {strength}ly fair")
+    parts = parts or ['a run may stop at any time, since no action has fair="weak" or "strong"']
+    return "; ".join([*parts, *(["faults stop in the end"] if instance.with_role(Role.FAULT) else [])])

@@ -1,0 +1,151 @@
+"""Replays a run of a compiled spec in CPython, so that a fault of the compiler is no verdict."""
+
+import contextlib
+import itertools
+from collections.abc import Iterator
+
+from quorate.errors import EvidenceError
+from quorate.system.spec.instance import MISSING, Method
+from quorate.system.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState
+from quorate.system.spec.language import Role
+from quorate.system.spec.types import SortType, UnsupportedType, values_of
+
+_MOST_STARTS = 2000
+"""A run does not say how `init` was called. If there are more ways, its start is not checked."""
+
+
+def confirm(python: Interpreter, run: SpecRun, claim: Method) -> None:
+    """Raises `EvidenceError` unless `run` refutes the property, or reaches a `sometimes`."""
+    _check_steps(python, run)
+    states = [run.initial, *(step.state for step in run.steps)]
+
+    def value(arguments: Arguments, *states: SpecState) -> object:
+        try:
+            return python.evaluate(claim, arguments, *states)
+        except SpecError:
+            return None
+
+    def waits_for_ever(arguments: Arguments) -> bool:
+        is_waiting = False
+        for number, state in enumerate(states):
+            pair = value(arguments, state)
+            trigger, goal = pair if isinstance(pair, tuple) else (False, False)
+            is_waiting = not goal and (is_waiting or bool(trigger))
+            if number >= (run.loop_start or 0) and not is_waiting:
+                return False
+        return True
+
+    def is_shown(arguments: Arguments) -> bool:
+        match claim.role:
+            case Role.ACTION | Role.FAULT:
+                return bool(run.steps) and run.steps[-1].action == claim.name
+            case Role.SOMETIMES:
+                return bool(value(arguments, states[-1]))
+            case Role.EACH_STEP:
+                return not value(arguments, *states[-2:])
+            case Role.LEADS_TO:
+                return waits_for_ever(arguments)
+            case _:
+                return not value(arguments, states[-1])
+
+    # Parameters that are unbounded integers cannot be tried.
+    with contextlib.suppress(UnsupportedType):
+        choices = [{}] if claim in python.instance.actions else python.choices(claim)
+        if not any(map(is_shown, choices)):
+            raise EvidenceError(f"{claim.name} has another value at its end")
+        if claim.role is Role.LEADS_TO:
+            _check_fairness(python, run, states)
+
+
+def error_of(python: Interpreter, run: SpecRun, *, has_failed: bool) -> SpecError:
+    """The error at the end of a run: of a property, or if it `has_failed`, of its last step or of
+    the start. Raises `EvidenceError` if there is none."""
+    instance = python.instance
+    is_of_step = has_failed and bool(run.steps)
+    if is_of_step or not has_failed:
+        _check_steps(python, SpecRun(run.initial, run.steps[: -1 if is_of_step else None]))
+    states = [run.initial, *(step.state for step in run.steps)]
+    try:
+        if is_of_step:
+            (action,) = (method for method in instance.actions if method.name == run.steps[-1].action)
+            python.step(action, states[-2], run.steps[-1].arguments)
+        elif has_failed:
+            for _ in python.initial_states():
+                pass
+        else:
+            for method in instance.with_role(Role.ALWAYS, Role.LEMMA, Role.SOMETIMES, Role.LEADS_TO):
+                for arguments in python.choices(method):
+                    python.evaluate(method, arguments, states[-1])
+        for method in instance.with_role(Role.EACH_STEP):
+            pairs = itertools.pairwise(states[-2:]) if is_of_step else ()
+            for before, after in itertools.chain(pairs, _next_steps(python, states[-1])):
+                for arguments in python.choices(method):
+                    python.evaluate(method, arguments, before, after)
+    except SpecError as error:
+        return error
+    except UnsupportedType:
+        return SpecError("a method raises an exception, or gives a value outside its type")
+    raise EvidenceError("nothing raises an exception at its end")
+
+
+def _next_steps(python: Interpreter, state: SpecState) -> Iterator[tuple[SpecState, SpecState]]:
+    return ((state, step.state) for step in python.steps(state))
+
+
+def _check_steps(python: Interpreter, run: SpecRun) -> None:
+    if not _may_start(python, run.initial):
+        raise EvidenceError("no run starts in its first state")
+    actions = {method.name: method for method in python.instance.actions}
+    state = run.initial
+    for number, step in enumerate(run.steps, 1):
+        try:
+            after = python.step(actions[step.action], state, step.arguments)
+        except SpecError as error:
+            raise EvidenceError(f"in step {number}, {error}") from None
+        if after is None:
+            raise EvidenceError(f"step {number}, {step.action}, is not possible")
+        for name, value in after.items():
+            if value != step.state[name]:
+                raise EvidenceError(f"after step {number}, {name} is {value}, not {step.state[name]}")
+        state = step.state
+
+
+def _may_start(python: Interpreter, state: SpecState) -> bool:
+    instance = python.instance
+    if not instance.with_role(Role.INIT):
+        given = (attribute for attribute in instance.attributes if attribute.start is not MISSING)
+        return all(python.start(attribute) == state[attribute.name] for attribute in given)
+    free = (attribute.type for attribute in instance.attributes if attribute.start is MISSING)
+    chosen = (type_ for method in instance.with_role(Role.INIT) for _, type_ in method.parameters)
+    ways = 1
+    try:
+        for type_ in (*free, *chosen):
+            ways *= sum(1 for _ in itertools.islice(values_of(type_, instance.members), _MOST_STARTS))
+            if ways >= _MOST_STARTS:
+                return True
+        return state in python.initial_states()
+    except (UnsupportedType, SpecError):
+        return True
+
+
+def _check_fairness(python: Interpreter, run: SpecRun, states: list[SpecState]) -> None:
+    loop, states = run.steps[run.loop_start :], states[run.loop_start :]
+    for action in python.instance.actions:
+        taken = {_members(action, step.arguments) for step in loop if step.action == action.name}
+        if action.role is Role.FAULT and taken:
+            raise EvidenceError(f"the fault {action.name} happens for ever")
+        if action.fair:
+            enabled = [set(_enabled(python, action, state)) for state in states]
+            if (set.union if action.fair == "strong" else set.intersection)(*enabled) - taken:
+                raise EvidenceError(f"its loop is not fair to {action.name}")
+
+
+def _enabled(python: Interpreter, action: Method, state: SpecState) -> Iterator[tuple[object, ...]]:
+    for arguments in python.choices(action):
+        with contextlib.suppress(SpecError):
+            if python.step(action, state, arguments) is not None:
+                yield _members(action, arguments)
+
+
+def _members(action: Method, arguments: Arguments) -> tuple[object, ...]:
+    return tuple(arguments[name] for name, type_ in action.parameters if isinstance(type_, SortType))
