@@ -1,4 +1,4 @@
-"""Cluster files as tests: `pytest cluster.toml` runs a test for each claim about the cluster.
+"""Cluster files and specs as tests: `pytest cluster.toml` runs a test for each claim.
 
 A file is collected if it is named on the command line, or if its name matches a pattern in the
 setting `quorate_files`. A test fails if its claim should hold and is refuted, and the failure shows
@@ -7,6 +7,7 @@ that never happens. If nothing was promised about the claim, it passes, and the 
 answer. A refutation that the file accepts is an expected failure.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatch
 from functools import cached_property
@@ -24,12 +25,15 @@ if TYPE_CHECKING:
 
 SUFFIXES = {".toml", ".json"}
 
+_SPEC = re.compile(rb"^class \w+\(.*\b(Spec|violates)\b", re.MULTILINE)
+_TESTS = re.compile(rb"^((async )?def test|class Test|CLAIMS\b)", re.MULTILINE)
+
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Adds the setting that names the files to collect."""
     parser.addini(
         "quorate_files",
-        "patterns of the names of cluster files and exports, each claim about them a test",
+        "patterns of the names of cluster files, exports and specs, each claim about them a test",
         type="args",
         default=[],
     )
@@ -37,17 +41,25 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> "ClusterFile | None":
     """Collects a cluster file that was asked for."""
-    if file_path.suffix not in SUFFIXES or file_path.name == "pyproject.toml":
+    if file_path.suffix not in {*SUFFIXES, ".py"} or file_path.name == "pyproject.toml":
         return None
     patterns: list[str] = parent.config.getini("quorate_files")
     named = parent.session.isinitpath(file_path)
     if not named and not any(fnmatch(file_path.name, pattern) for pattern in patterns):
+        return None
+    if file_path.suffix == ".py" and not _defines_specs(file_path):
         return None
     # pytest gives all files outside its root folder the same empty id.
     is_inside = file_path.is_relative_to(parent.config.rootpath)
     nodeid = None if is_inside else _one_line(file_path.as_posix())
     collector: ClusterFile = ClusterFile.from_parent(parent, path=file_path, nodeid=nodeid)
     return collector
+
+
+def _defines_specs(path: Path) -> bool:
+    """By its text: a module of tests must not be run twice, and its specs are fixtures."""
+    source = path.read_bytes()
+    return b"quorate" in source and bool(_SPEC.search(source)) and not _TESTS.search(source)
 
 
 class ClusterFile(pytest.File):
@@ -60,8 +72,10 @@ class ClusterFile(pytest.File):
         except InputError as error:
             raise self.CollectError(_one_line(str(error))) from None
         for claim in loaded.family.claims(loaded.config):
-            item = ClaimItem.from_parent(self, name=_one_line(claim.title))
-            item.title = claim.title
+            subject = claim.subject.name if self.path.suffix == ".py" else ""
+            name = f"{claim.title}[{subject}]" if subject else claim.title
+            item = ClaimItem.from_parent(self, name=_one_line(name))
+            item.title, item.subject = claim.title, subject
             yield item
 
     @cached_property
@@ -81,11 +95,21 @@ class ClaimItem(pytest.Item):
 
     parent: ClusterFile
     title: str
+    subject: str
+    """The spec and its size; empty for a cluster."""
 
     def runtest(self) -> None:
         results = [
-            r for r in self.parent.results if r.claim.title == self.title and not r.is_implied
+            r
+            for r in self.parent.results
+            if r.claim.title == self.title
+            and self.subject in {"", r.claim.subject.name}
+            and not r.is_implied
         ]
+        if self.subject and not results:
+            pytest.skip("it is refuted for a smaller size")
+        if any(not r.is_promised and r.verdict == "never reached" for r in results if r.is_claim):
+            pytest.skip("the action can never happen")
         outcomes = {result.outcome for result in results}
         if outcomes & {quorate.Outcome.NOT_AS_EXPECTED, quorate.Outcome.UNDECIDED}:
             raise ClaimFailed("\n\n".join(map(_explanation, results)))

@@ -1,6 +1,6 @@
 """Checks the claims about configurations, compares two of them, and looks for repairs."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from os import PathLike
 from pathlib import Path
@@ -9,11 +9,13 @@ from typing import Any, TypeAlias
 from quorate.checker.advice import Advice, find_advice
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Comparison, Differences, by_title, changed_lines
-from quorate.checker.family import Family, Loaded, default_family, families, head_of
+from quorate.checker.family import Loaded, default_family, families, head_of
+from quorate.checker.guards import unneeded_guards
 from quorate.checker.model import Subject
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Result
 from quorate.checker.selection import Progress, Selection, VariantSelection, solve, solve_together
+from quorate.checker.spec_files import Settings, Sizes
 from quorate.errors import InputError, Place
 from quorate.report.drawing.renderer import renderer
 from quorate.report.files.labels import Called, always, labels
@@ -35,16 +37,23 @@ def optional_path(path: AnyPath | None) -> Path | None:
     return None if path is None else Path(path)
 
 
-def load(path: AnyPath, supplement: AnyPath | None = None) -> Loaded[Any]:
+def load(
+    path: AnyPath, supplement: AnyPath | None = None, settings: Settings | None = None
+) -> Loaded[Any]:
     """The configuration in a file or folder, read by the family that recognises it. A file that
     ends in `.py` is a claim file, and is run. Raises `InputError`."""
     file, head = Path(path), head_of(Path(path))
-    candidates: Sequence[Family[Any]] = (CLAIM_FILES, *families().values())
-    family = next((f for f in candidates if f.recognises(file, head)), default_family())
+    if CLAIM_FILES.recognises(file, head):
+        return CLAIM_FILES.read(file, optional_path(supplement), settings)
+    if settings:
+        raise InputError("only a spec has sizes and constants; leave them out", Place.of(file))
+    family = next((f for f in families().values() if f.recognises(file, head)), default_family())
     return family.read(file, optional_path(supplement))
 
 
-def load_all(paths: Sequence[AnyPath], supplement: AnyPath | None = None) -> list[Loaded[Any]]:
+def load_all(
+    paths: Sequence[AnyPath], supplement: AnyPath | None = None, settings: Settings | None = None
+) -> list[Loaded[Any]]:
     """Raises a single `InputError` with everything that is wrong in any of the files."""
     if not paths:
         raise InputError("there is nothing to check; name a file")
@@ -55,7 +64,7 @@ def load_all(paths: Sequence[AnyPath], supplement: AnyPath | None = None) -> lis
     loaded, errors = [], list[InputError]()
     for path in paths:
         try:
-            loaded.append(load(path, supplement))
+            loaded.append(load(path, supplement, settings))
         except InputError as error:
             errors.append(error)
     if errors:
@@ -70,13 +79,20 @@ def check(
     output: AnyPath | None = None,
     limits: Limits | None = None,
     progress: Show = ignore,
+    sizes: Mapping[str, Sizes] | None = None,
+    constants: Mapping[str, Any] | None = None,
+    mutants: bool = False,
 ) -> CheckReport:
-    """Decides the claims about the cluster in each file: all that apply, or only these `claims`.
+    """Decides the claims about the cluster or specs in each file: all, or only these `claims`.
 
     `supplement` is a file with what an export does not contain. Pictures and certificates are
-    written into the folder `output`. Raises `InputError` if the input cannot be used.
+    written into the folder `output`. `sizes` and `constants` replace those of specs; with `mutants`,
+    notes name their guards that no property needs. Raises `InputError` if the input cannot be used.
     """
-    each = check_each(paths, claims, supplement, output, limits, progress)
+    settings = Settings(sizes or {}, constants or {})
+    each = check_each(
+        paths, claims, supplement, output, limits, progress, settings=settings, mutants=mutants
+    )
     return CheckReport([*each])
 
 
@@ -90,6 +106,8 @@ def check_each(  # noqa: PLR0917 - those of `check`
     *,
     explain: bool = False,
     plain: bool = False,
+    settings: Settings | None = None,
+    mutants: bool = False,
 ) -> Iterator[Checked]:
     """As `check`, with each cluster as soon as it is done. `explain` is faster for callers that
     read every counterexample. `plain` leaves out generic claims."""
@@ -97,7 +115,7 @@ def check_each(  # noqa: PLR0917 - those of `check`
         writer = ArtifactWriter(optional_path(output), render)
         writer.ready()
         try:
-            every = load_all(paths, supplement)
+            every = load_all(paths, supplement, settings)
         except InputError as error:
             writer.draw_error(error)
             raise
@@ -109,9 +127,14 @@ def check_each(  # noqa: PLR0917 - those of `check`
             # A wrong name is reported before any work is done.
             selection.queries()
         for loaded, selection, called in zip(every, selections, file_labels(every), strict=True):
-            yield check_loaded(
+            checked = check_loaded(
                 loaded, selection, limits, Progress(progress), writer, called, explain=explain
             )
+            if mutants:
+                notes = unneeded_guards(selection, checked.results, limits, Progress(progress))
+                noted = replace(checked.loaded, notes=(*checked.loaded.notes, *notes))
+                checked = replace(checked, loaded=noted)
+            yield checked
 
 
 def check_loaded(  # noqa: PLR0917 - what, how far, where to

@@ -15,9 +15,10 @@ from quorate.checker.claim_files import load_claims
 from quorate.checker.explanation import Heading, Outline, Outlined, OutlineStep, outline_of
 from quorate.checker.files import read_bytes
 from quorate.checker.model import Explanation
+from quorate.checker.spec_files import Settings
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.system import Bits, Enumeration, Single, Sort, Value
-from quorate.system.traces import line_in
+from quorate.system.traces import from_line, line_in
 from quorate.text import escaped
 
 _BOX_WIDTH = 70
@@ -56,11 +57,23 @@ def show(trace: str, claims: Path | None = None) -> ShownTrace:
     """Replays a trace line, or the one in a file or, for `-`, in the standard input. `claims` is
     the claim file that it comes from, if its system is the user's own."""
     text = trace if line_in(trace) is not None else _read(trace)
-    own = tuple(load_claims(claims)) if claims is not None else ()
-    replayed = Replayed(line_in(text) or text, Families(own))
+    line = line_in(text) or text
+    own = tuple(load_claims(claims, _settings(line))) if claims is not None else ()
+    replayed = Replayed(line, Families(own))
     return ShownTrace(
         replayed, OutdatedRun(replayed) if replayed.objection else replayed.explained()
     )
+
+
+def _settings(line: str) -> Settings:
+    """The sizes and constants of the spec that the line is about; none for other lines."""
+    data = from_line(line)
+    stored = [data.get(key) if isinstance(data, dict) else None for key in ("sizes", "constants")]
+    is_of_spec = isinstance(data, dict) and "spec" in data
+    sizes, constants = (
+        [*map(str, s)] if is_of_spec and isinstance(s, list) else [] for s in stored
+    )
+    return Settings.parse(sizes, constants)
 
 
 def _read(name: str) -> str:

@@ -1,11 +1,15 @@
 """Decides the claims of claim files, with their mutants and covers."""
 
+from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
 from quorate.analysis.check import AnyPath, Show, file_labels, ignore, optional_path, placed
 from quorate.checker.claim_files import CLAIM_FILES
+from quorate.checker.guards import unneeded_guards
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection, solve
+from quorate.checker.spec_files import Settings, Sizes
 from quorate.report.files.certificates import write_certificates
 from quorate.report.files.gallery import refuse_others_page, write_gallery
 from quorate.report.files.output import as_far_as_possible
@@ -24,12 +28,14 @@ def verify(
     table: AnyPath | None = None,
     limits: Limits | None = None,
     progress: Show = ignore,
+    sizes: Mapping[str, Sizes] | None = None,
+    constants: Mapping[str, Any] | None = None,
 ) -> VerifyReport:
     """Decides the claims in a claim file or in a folder of them, which are run.
 
     The folder `gallery` gets the best picture of each kind of violation, or `all_pictures`. The
     folder `certificates` gets those of all proofs, and the file `table` a line for each query.
-    Raises `InputError` if the input cannot be used.
+    `sizes` and `constants` replace those of specs. Raises `InputError` if the input cannot be used.
     """
     source = Path(path)
     pictures, proofs, rows = map(optional_path, (gallery, certificates, table))
@@ -39,7 +45,7 @@ def verify(
         refuse_others_page(pictures)
     if rows is not None:
         refuse_unwritable_file(rows, [source])
-    loaded = CLAIM_FILES.read(source, None)
+    loaded = CLAIM_FILES.read(source, None, Settings(sizes or {}, constants or {}))
     selection = Selection(CLAIM_FILES, loaded.config, mutants=True)
     results = solve(selection, limits or Limits(), Progress(progress), certify=proofs is not None)
     [called] = file_labels([loaded])
@@ -56,4 +62,8 @@ def verify(
         if rows is not None:
             write(rows, plain_table([*map(row, results)]))
 
-    return VerifyReport(placed(loaded, results), as_far_as_possible(draw, certify, tabulate))
+    written = as_far_as_possible(draw, certify, tabulate)
+    notes = (
+        [] if source.is_dir() else unneeded_guards(selection, results, limits, Progress(progress))
+    )
+    return VerifyReport(placed(loaded, results), written, notes)

@@ -150,6 +150,6 @@ def replay_query(query: Query, trace: Trace) -> None:
     found."""
     model = query.model()
     if query.kind is QueryKind.COVER:
-        replay(model.system, trace, query.claim.make_cover(model).formula)
+        replay(model.system, trace, query.claim.cover(model).formula)
     else:
         replay_refutation(model.system, trace, query.claim.make_property(model))

@@ -60,13 +60,16 @@ class Claim:
     to answer, in `check` and in a review; its good answer is yes. A claim that `is_generic` shows
     what is so in every subject of its kind, and a plain `check` leaves it out.
 
-    For the decision: `make_property` and `make_cover` make formulas from the model. The cover
-    is the situation that the claim is about, which must be reachable. `path` names actions that
-    lead there, so that no search is needed. `mutants` are rules to break; the claim must be refuted
-    with each. `depth_bound` limits the search for counterexamples, in steps. `shown_along` names
-    the actions of a known counterexample that would take long to find. `is_liveness` marks claims
-    about infinite runs, which assume fairness, and `static` those about the configuration alone,
-    which assume nothing about runs.
+    For the decision: `make_property` and `make_cover` make formulas from the model. The cover is
+    the situation that the claim is about, which must be reachable; None if it has none. `path`
+    names actions that lead there, so that no search is needed. `mutants` are rules to break; the
+    claim must be refuted with each. `depth_bound` limits the search for counterexamples, in steps.
+    `shown_along` names the actions of a known counterexample that would take long to find.
+    `is_liveness` marks claims about infinite runs, which assume fairness, and `static` those about
+    the configuration alone, which assume nothing about runs. A claim that `is_sometimes` says that
+    a situation can arise: its property is that it never does, and the run that refutes this is no
+    counterexample. A claim is decided only `unless_refuted` is: the same claim about a smaller
+    system.
 
     To explain a run only once: a run that refutes a claim in `shown_by`, under the same
     scenario, also refutes this one. `mirrors` names what another claim with this name is
@@ -80,7 +83,7 @@ class Claim:
     violation: str
     scenario: Scenario
     make_property: Callable[[Any], Property]
-    make_cover: Callable[[Any], Sometimes]
+    make_cover: Callable[[Any], Sometimes] | None
     path: tuple[str, ...] = ()
     expectation: Expectation = Expectation.HOLDS
     mutants: tuple[Mutant, ...] = ()
@@ -100,6 +103,8 @@ class Claim:
     implies: tuple[str, ...] = ()
     refused: Callable[["Claim"], str] | None = None
     why_never: Callable[["Claim"], str | None] | None = None
+    is_sometimes: bool = False
+    unless_refuted: "Claim | None" = field(default=None, compare=False, repr=False)
     topic: str = field(default="", compare=False)
     is_generic: bool = field(default=False, compare=False)
     topic_rank: int = field(default=0, compare=False)
@@ -124,6 +129,12 @@ class Claim:
     def file_name(self) -> str:
         """What files about the claim are called; no other claim about the subject is called so."""
         return self.label or slug(self.title)
+
+    def cover(self, model: Any) -> Sometimes:
+        """Raises `ValueError` for a claim without one."""
+        if self.make_cover is None:
+            raise ValueError(f"{self.title} has no cover")
+        return self.make_cover(model)
 
     def frame(self, mutant: Mutant | None, because: Causes | None = None) -> Context:
         """Everything in the explanation of a run that is not about the run itself."""

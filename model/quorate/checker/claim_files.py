@@ -1,24 +1,32 @@
-"""Claim files: Python files with a tuple CLAIMS, loaded by path as pytest loads tests."""
+"""Claim files: Python files with specs or a tuple CLAIMS, loaded by path as pytest loads tests."""
 
 import contextlib
 import io
-import runpy
+import sys
+import traceback
+import types
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from quorate._compat import uses_old_claims
 from quorate.checker.claim import Claim
-from quorate.checker.failures import what_and_where
+from quorate.checker.failures import is_own, what_and_where
 from quorate.checker.family import Family, Loaded
 from quorate.checker.model import Mutant
+from quorate.checker.naming import digest
 from quorate.checker.query import Query, queries_about
+from quorate.checker.spec_files import Settings, SpecScenario, place_of_claim, spec_claims, specs_in
 from quorate.errors import Ended, InputError, Place, QuorateError
+from quorate.system.spec.language import Spec
 from quorate.text import escaped
 
 _NO_CLAIMS = "CLAIMS is empty, so nothing would be decided"
+
+SPECS = "specs"
+"""The subfolder whose files belong to a folder of claim files."""
 
 
 @dataclass(frozen=True)
@@ -27,15 +35,16 @@ class ClaimFiles:
 
     path: Path
     loaded: Mapping[Claim, Path] | None = field(default=None, compare=False)
+    settings: Settings = field(default_factory=Settings)
 
     def __getstate__(self) -> dict[str, object]:
-        return {"path": self.path, "loaded": None}
+        return {"path": self.path, "loaded": None, "settings": self.settings}
 
     @cached_property
     def files(self) -> Mapping[Claim, Path]:
         """Raises `InputError` as `load_claims` does. What the files print was printed before."""
         with contextlib.redirect_stdout(io.StringIO()):
-            return self.loaded or claims_with_files(self.path)
+            return self.loaded or claims_with_files(self.path, self.settings)
 
     @property
     def name(self) -> str:
@@ -55,10 +64,13 @@ class _ClaimFileFamily(Family[ClaimFiles]):
     def recognises(self, path: Path, head: bytes) -> bool:
         return path.suffix.lower() == ".py" and not path.is_dir()
 
-    def read(self, path: Path, supplement: Path | None) -> Loaded[ClaimFiles]:
+    def read(
+        self, path: Path, supplement: Path | None, settings: Settings | None = None
+    ) -> Loaded[ClaimFiles]:
         if supplement is not None:
             raise InputError("a claim file takes no supplement; leave out --with", Place.of(path))
-        return Loaded(self, ClaimFiles(path, claims_with_files(path)), Place.of(path).source)
+        files = ClaimFiles(path, claims_with_files(path, settings), settings or Settings())
+        return Loaded(self, files, Place.of(path).source)
 
     def claims(self, config: ClaimFiles) -> Iterable[Claim]:
         return config.files
@@ -70,7 +82,7 @@ class _ClaimFileFamily(Family[ClaimFiles]):
         return config.path.read_text(encoding="utf-8", errors="replace")
 
     def places(self, config: ClaimFiles, claims: Sequence[Claim]) -> Sequence[Place]:
-        return [Place.of(config.files[claim]) for claim in claims]
+        return [place_of_claim(claim) or Place.of(config.files[claim]) for claim in claims]
 
     def encode(self, scenario: object) -> NoReturn:
         raise TypeError("a scenario of a claim file is stored by the title of its claim")
@@ -88,18 +100,29 @@ def queries_of(claims: Iterable[Claim]) -> Sequence[Query]:
     return [query for claim in claims for query in queries_about(claim, thorough=True)]
 
 
-def load_claims(path: Path) -> Iterator[Claim]:
+def load_claims(path: Path, settings: Settings | None = None) -> Iterator[Claim]:
     """The claims of the file `path`, or of every claim file in the folder `path` by name. Nothing
     but Python is run. Raises `InputError` for a path without claims, and for claims that cannot be
     asked."""
-    yield from claims_with_files(path)
+    yield from claims_with_files(path, settings)
 
 
-def claims_with_files(path: Path) -> dict[Claim, Path]:
+def load_specs(path: Path) -> list[type[Spec]]:
+    """The specs that a file defines, in its order. Raises `InputError` if there is none."""
+    if not path.is_file() or path.suffix.lower() != ".py":
+        raise InputError("there is no such Python file; name the file of a spec", Place.of(path))
+    specs = specs_in(_run(path))
+    if not specs:
+        raise InputError("the file defines no spec; derive a class from q.Spec", Place.of(path))
+    return specs
+
+
+def claims_with_files(path: Path, settings: Settings | None = None) -> dict[Claim, Path]:
     """The same, each with the first file that makes it."""
     if not path.exists():
         raise InputError("there is no such file or folder", str(path))
-    files = sorted(path.glob("*.py")) if path.is_dir() else [path]
+    in_folder = [*sorted(path.glob("*.py")), *sorted(path.glob(f"{SPECS}/*.py"))]
+    files = in_folder if path.is_dir() else [path]
     if not files:
         raise InputError(
             "the folder contains no claim files (*.py with CLAIMS); if it describes a cluster, use "
@@ -112,17 +135,22 @@ def claims_with_files(path: Path) -> dict[Claim, Path]:
             f'check "{path}"',
             str(path),
         )
-    claims = _together(files)
+    claims = _together(files, settings or Settings())
     if not claims:
         raise InputError(_NO_CLAIMS, str(path))
+    if settings:
+        specs = {
+            c.scenario.instance.spec: None for c in claims if isinstance(c.scenario, SpecScenario)
+        }
+        settings.check_names([*specs], Place.of(path))
     return claims
 
 
-def _together(files: Iterable[Path]) -> dict[Claim, Path]:
+def _together(files: Iterable[Path], settings: Settings) -> dict[Claim, Path]:
     """A claim that is made several times, once, with all the mutants that it was given."""
     made: dict[Claim, tuple[Path, tuple[Mutant, ...]]] = {}
     for file in files:
-        for claim in _claims_in(file):
+        for claim in _claims_in(file, settings):
             bare = claim.with_mutants()
             first, known = made.get(bare, (file, ()))
             made[bare] = (
@@ -132,21 +160,58 @@ def _together(files: Iterable[Path]) -> dict[Claim, Path]:
     return {claim.with_mutants(*mutants): file for claim, (file, mutants) in made.items()}
 
 
-def _claims_in(file: Path) -> tuple[Claim, ...]:
+def _run(file: Path) -> dict[str, Any]:
+    """The names that the file defines. It can import the files beside it. If it defines a spec, it
+    stays a module, since annotations and source are found through that."""
+    module = types.ModuleType(f"_quorate_file_{digest(str(file.resolve()))}")
+    module.__file__, source, folder = str(file), b"", str(file.resolve().parent)
+    sys.modules[module.__name__] = module
+    sys.path.append(folder)
     try:
-        scope = runpy.run_path(str(file))
+        source = file.read_bytes()
+        exec(compile(source, str(file), "exec", dont_inherit=True), vars(module))
     except (QuorateError, KeyboardInterrupt, Ended):
         raise
     except BaseException as error:
-        raise InputError(
-            f"the claim file does not run: {what_and_where(error)}", str(file)
-        ) from error
+        if b"class " in source and b"CLAIMS" not in source:
+            raise _refusal(error, file) from error
+        reason = f"the claim file does not run: {what_and_where(error)}"
+        raise InputError(reason, str(file)) from error
+    finally:
+        sys.path.remove(folder)
+        if not specs_in(vars(module)):
+            del sys.modules[module.__name__]
+    return vars(module)
+
+
+def _refusal(error: BaseException, file: Path) -> InputError:
+    """The error at its line and column in a file of the user."""
+    text, place = " ".join(str(error).split()), Place.of(file)
+    frames = [f for f in traceback.extract_tb(error.__traceback__) if is_own(f.filename)]
+    if isinstance(error, SyntaxError):
+        text, place = (
+            error.msg,
+            Place(error.filename or str(file), error.lineno, column=error.offset),
+        )
+    elif frames:
+        place = Place(frames[-1].filename, frames[-1].lineno, column=(frames[-1].colno or 0) + 1)
+    what = ": ".join(filter(None, (type(error).__name__, text)))
+    return InputError(f"the file does not run ({what}); correct this line", place)
+
+
+def _claims_in(file: Path, settings: Settings) -> tuple[Claim, ...]:
+    scope = _run(file)
+    if "CLAIMS" not in scope and (specs := specs_in(scope)):
+        return tuple(claim for spec in specs for claim in spec_claims(spec, settings))
     claims = scope.get("CLAIMS")
     if isinstance(claims, tuple):
         # The claims of the first release are of another class, in `quorate._compat`.
         claims = tuple(c.upgraded() if hasattr(c, "upgraded") else c for c in claims)
     if not isinstance(claims, tuple) or not all(isinstance(c, Claim) for c in claims):
-        raise InputError("a claim file defines CLAIMS, a tuple of claims", str(file))
+        raise InputError(
+            "a claim file defines CLAIMS, a tuple of claims, or a class derived from q.Spec",
+            str(file),
+        )
     # In the first release, some files of a folder could have no claims.
     if not claims and not uses_old_claims(scope):
         raise InputError(_NO_CLAIMS, str(file))

@@ -314,7 +314,8 @@ def family_named(name: str) -> Family[Any]:
 
 def family_of(scenario: Scenario) -> Family[Any] | None:
     """None for a scenario that only a claim file knows."""
-    return families().get(getattr(scenario, "family", ""))
+    name = getattr(scenario, "family", "")
+    return families().get(name) if name else None
 
 
 def head_of(path: Path) -> bytes:

@@ -57,6 +57,11 @@ class Query:
                 return Expectation.NEVER_HAPPENS if never else Expectation.REFUTED
 
     @property
+    def is_about_reaching(self) -> bool:
+        """A run that answers it shows that a situation can arise, and is no counterexample."""
+        return self.kind is QueryKind.COVER or self.claim.is_sometimes
+
+    @property
     def title(self) -> str:
         match self.kind:
             case QueryKind.CLAIM:
@@ -89,6 +94,8 @@ class Query:
     def sentence(self) -> str:
         """What a proof of the query shows, in words."""
         match self.kind:
+            case QueryKind.CLAIM if self.claim.is_sometimes:
+                return f"this is false: {self.claim.sentence}"
             case QueryKind.CLAIM | QueryKind.MUTANT:
                 return self.claim.sentence
             case QueryKind.COVER:
@@ -130,7 +137,7 @@ class Query:
             case QueryKind.CLAIM | QueryKind.MUTANT:
                 return self.claim.make_property(model)
             case QueryKind.COVER:
-                return self.claim.make_cover(model).never
+                return self.claim.cover(model).never
 
 
 @lru_cache(maxsize=MOST_KEPT)
@@ -143,7 +150,7 @@ def queries_about(claim: Claim, *, thorough: bool) -> tuple[Query, ...]:
     """The claim itself and its cover, and with `thorough` its mutants."""
     mutants = claim.mutants if thorough else ()
     # The trace of a refuted claim already shows that its situation can happen.
-    cover = claim.expectation is not Expectation.REFUTED
+    cover = claim.expectation is not Expectation.REFUTED and claim.make_cover is not None
     return (
         Query(claim, QueryKind.CLAIM),
         *(Query(claim, QueryKind.MUTANT, mutant) for mutant in mutants),

@@ -112,14 +112,16 @@ class Result:
     @property
     def sentence(self) -> str:
         """What is claimed, with the steps that are not allowed."""
-        claimed = self.query.sentence
+        claimed = self.claim.sentence if self.claim.is_sometimes else self.query.sentence
         return f"{claimed}; {self.refused}" if self.refused else claimed
 
     @property
     def verdict(self) -> str:
         """The verdict for programs. A cover is reached or not."""
-        is_cover = self.query.kind is QueryKind.COVER
+        is_cover = self.query.is_about_reaching
         match self.answer:
+            case ProofFound() if is_cover:
+                return "never reached"
             case ProofFound():
                 return "proved on condition" if self.condition else "proved"
             case NeverHappens():
@@ -136,8 +138,10 @@ class Result:
     @property
     def verdict_text(self) -> str:
         """The verdict for people."""
-        is_cover = self.query.kind is QueryKind.COVER
+        is_cover = self.query.is_about_reaching
         match self.answer:
+            case ProofFound() if is_cover:
+                return "NEVER REACHED"
             case ProofFound():
                 proved = f"PROVED if {self.condition}" if self.condition else "PROVED"
                 return f"{proved}, some are refused" if self.refused else proved
@@ -215,7 +219,7 @@ class Result:
     @property
     def counterexample(self) -> Trace | None:
         """The trace that refutes the claim or its mutant. One that reaches a cover is none."""
-        return None if self.query.kind is QueryKind.COVER else self.trace
+        return None if self.query.is_about_reaching else self.trace
 
     @cached_property
     def run(self) -> "Run | None":

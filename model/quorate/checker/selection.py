@@ -11,7 +11,7 @@ from typing import Any
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.family import Family, Loaded
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.parallel.executor import JoinedQueries
+from quorate.checker.parallel.executor import ChosenQueries, JoinedQueries
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import COVER, SHOWN_COVER, Query, QueryKind, queries_about
 from quorate.checker.results import IMPORTER, Result, complete_results, explained
@@ -229,10 +229,25 @@ def solve_together(
     source = JoinedQueries(tuple(selections))
     progress, queries = progress or Progress(), source.queries()
     progress.total += len(queries)
-    arriving = run(queries, limits, certify=certify, source=source, watch=progress.waiting)
-    answered = []
-    with progress.doing():
+    answered: list[Result] = []
+
+    def decide(places: Sequence[int]) -> None:
+        chosen = [queries[place] for place in places]
+        part = ChosenQueries(source, tuple(places), tuple(query.title for query in chosen))
+        arriving = run(chosen, limits, certify=certify, source=part, watch=progress.waiting)
         for result in explained(arriving) if explain else arriving:
             answered.append(result)
             progress.done += 1
+
+    conditions = [query.claim.unless_refuted for query in queries]
+    with progress.doing():
+        decide([place for place, claim in enumerate(conditions) if claim is None])
+        if any(conditions):
+            refuted = {
+                None,
+                *(result.claim for result in answered if result.counterexample is not None),
+            }
+            later = [place for place, claim in enumerate(conditions) if claim not in refuted]
+            progress.total = progress.done + len(later)
+            decide(later)
     return [selection.completed(answered) for selection in selections]

@@ -16,6 +16,7 @@ from quorate.checker.naming import digest
 from quorate.checker.specs import (
     NO_ERRORS,
     PROPERTIES,
+    ShownMethod,
     SpecModel,
     claim_name,
     compiled,
@@ -65,9 +66,14 @@ class Settings:
         instances = [self.instance(spec) for spec in specs]
         sorts = [sort.__name__ for instance in instances for sort in instance.sorts]
         constants = [a.name for instance in instances for a in instance.attributes if a.is_constant]
-        for what, given, known in (("sort", self.sizes, sorts), ("constant", self.constants, constants)):
+        for what, given, known in (
+            ("sort", self.sizes, sorts),
+            ("constant", self.constants, constants),
+        ):
             for name in (name for name in given if name not in known):
-                remedy = f"use {enumerated([*dict.fromkeys(known)], 'or')}" if known else "leave it out"
+                remedy = (
+                    f"use {enumerated([*dict.fromkeys(known)], 'or')}" if known else "leave it out"
+                )
                 raise InputError(f"there is no {what} {name!r} in a spec here; {remedy}", place)
 
     def instance(self, spec: type[Spec]) -> SpecInstance:
@@ -133,13 +139,17 @@ def specs_in(scope: Mapping[str, Any]) -> list[type[Spec]]:
     defined = [
         value
         for value in scope.values()
-        if isinstance(value, type) and issubclass(value, Spec) and value.__module__ == scope["__name__"]
+        if isinstance(value, type)
+        and issubclass(value, Spec)
+        and value.__module__ == scope["__name__"]
     ]
 
     def is_checked(spec: type[Spec]) -> bool:
         if not any(spec in other.__mro__[1:] for other in defined):
             return True
-        marks = (getattr(v, "__quorate__", None) for base in spec.__mro__ for v in vars(base).values())
+        marks = (
+            getattr(v, "__quorate__", None) for base in spec.__mro__ for v in vars(base).values()
+        )
         roles = {mark.role for mark in marks if mark}
         return bool(roles & {Role.ACTION, Role.FAULT} and roles & {*PROPERTIES})
 
@@ -150,7 +160,9 @@ def sizes_in_words(sizes: Mapping[str, Any]) -> str:
     """ "3 Node with 2 Value", "any number of Client and Token"."""
     free = [name for name, size in sizes.items() if size is ANY]
     parts = [f"any number of {enumerated(free)}"] if free else []
-    counts = {name: len(size) if isinstance(size, Sequence) else size for name, size in sizes.items()}
+    counts = {
+        name: len(size) if isinstance(size, Sequence) else size for name, size in sizes.items()
+    }
     parts += (f"{count} {name}" for name, count in counts.items() if count is not ANY)
     return " with ".join(filter(None, (*parts[:1], enumerated(parts[1:]) if parts[1:] else "")))
 
@@ -326,23 +338,9 @@ def _refuse_unusable(model: SpecModel) -> CompiledSpec:
     return model.compiled
 
 
-def without_each_guard(claims: Iterable[Claim]) -> Iterator[Claim]:
-    """For claims about one size: the same claims, once without each requirement of an action.
-    Leaving one out only adds runs, so a `sometimes` cannot need it."""
-    for claim in claims:
-        scenario = claim.scenario
-        if isinstance(scenario, SpecScenario) and not claim.is_sometimes:
-            instance = scenario.instance
-            actions = {action.name for action in instance.actions}
-            for guard in compiled(instance, ()).requirements:
-                if actions.intersection(guard.actions):
-                    weaker = replace(scenario, without=(guard,))
-                    yield replace(claim, scenario=weaker, expectation=Expectation.OPEN, provided=None)
-
-
 def place_of_claim(claim: Claim) -> Place | None:
     """Where the method of a claim about a spec is defined."""
-    if not isinstance(claim.scenario, SpecScenario):
+    if not (isinstance(claim.scenario, SpecScenario) and isinstance(claim.shown, ShownMethod)):
         return None
     spec = claim.scenario.instance.spec
-    return place_of(getattr(spec, str(claim.shown), spec))
+    return place_of(getattr(spec, claim.shown.method, spec))

@@ -14,7 +14,8 @@ from typing import Any, Protocol
 import z3
 
 from quorate.checker.claim import Claim, Expectation
-from quorate.checker.model import Scenario
+from quorate.checker.model import Context, Explanation, Scenario
+from quorate.checker.spec_explanation import explain
 from quorate.errors import EvidenceError, InputError, Place
 from quorate.evidence import spec_replay
 from quorate.system import (
@@ -38,7 +39,7 @@ from quorate.system.spec.compiler import (
     compile_spec,
 )
 from quorate.system.spec.instance import Method, SpecInstance, place_of
-from quorate.system.spec.interpreter import Interpreter, SpecError, SpecRun, SpecStep
+from quorate.system.spec.interpreter import Interpreter, SpecRun, SpecStep
 from quorate.system.spec.language import Role, Spec
 from quorate.system.spec.types import SortType
 from quorate.text import agreeing, enumerated
@@ -75,7 +76,9 @@ class SpecModel:
     @cached_property
     def grounding(self) -> Grounding:
         spec = self.compiled
-        terms = [p.formula for p in spec.properties.values() if isinstance(p, fo.Invariant | Reachable)]
+        terms = [
+            p.formula for p in spec.properties.values() if isinstance(p, fo.Invariant | Reachable)
+        ]
         if self.errors and spec.errors is not None:
             source, terms = spec.errors.system, [spec.errors.invariant.formula]
         else:
@@ -112,29 +115,37 @@ class SpecModel:
         )
         return SpecRun(initial, tuple(steps), trace.loop_start)
 
+    def explanation(self, trace: Trace, context: Context) -> Explanation:
+        """A run that refutes no-errors is shown up to the state in which the error is possible."""
+        run, shown = self.run(trace), context.shown
+        if self._has_failed(trace):
+            run = replace(run, steps=run.steps[:-1])
+        method = shown.method if isinstance(shown, ShownMethod) else None
+        return explain(self.instance, run, context, method)
+
     def confirm(self, trace: Trace, claim: Property) -> None:
         """Raises `EvidenceError` unless CPython agrees that the trace refutes the claim. It cannot
         leave out requirements, and does not know properties that are not methods."""
         methods = {method.name: method for method in self.instance.methods}
+        python = Interpreter(self.instance)
         try:
             if claim.name == NO_ERRORS and not self.without:
-                self.error(trace)
+                spec_replay.confirm_error(
+                    python, self.run(trace), has_failed=self._has_failed(trace)
+                )
             elif claim.name in methods and not self.without:
-                spec_replay.confirm(Interpreter(self.instance), self.run(trace), methods[claim.name])
+                spec_replay.confirm(python, self.run(trace), methods[claim.name])
         except EvidenceError as error:
             raise EvidenceError(
                 f"PYTHON DISAGREES with the run that was found: {error}. This is a bug in quorate; "
                 "trust no verdict about this spec, and please report it"
             ) from None
 
-    def error(self, trace: Trace) -> SpecError:
-        """What goes wrong at the end of a run that refutes no-errors."""
-        python = Interpreter(self.instance)
-        return spec_replay.error_of(python, self.run(trace), has_failed=self._has_failed(trace))
-
     def _has_failed(self, trace: Trace) -> bool:
         errors = self.compiled.errors if self.errors else None
-        return bool(errors and self.grounding.decode(trace.final, [errors.failed])[errors.failed][()])
+        return bool(
+            errors and self.grounding.decode(trace.final, [errors.failed])[errors.failed][()]
+        )
 
     def property_of(self, name: str) -> Property:
         """What a method claims. For a `sometimes` or an action, that it never happens."""
@@ -156,9 +167,13 @@ class SpecModel:
                 pending = _pending(spec.system, response)
                 return LeadsTo(
                     name,
-                    formula(pending() if pending else fo.and_(response.admissible, response.trigger)),
+                    formula(
+                        pending() if pending else fo.and_(response.admissible, response.trigger)
+                    ),
                     formula(response.goal),
-                    calm=tuple(a.name for a in spec.system.actions if a.kind is not ActionKind.FAULT),
+                    calm=tuple(
+                        a.name for a in spec.system.actions if a.kind is not ActionKind.FAULT
+                    ),
                     fair=(),
                     waiting=z3.BoolVal(True),
                     ranking=(),
@@ -177,7 +192,9 @@ class SpecModel:
         (method,) = (method for method in self.instance.actions if method.name == action.name)
         if not method.fair:
             return
-        named = {f"{method.name}.{n}" for n, type_ in method.parameters if isinstance(type_, SortType)}
+        named = {
+            f"{method.name}.{n}" for n, type_ in method.parameters if isinstance(type_, SortType)
+        }
         members = [parameter for parameter in action.parameters if parameter.name in named]
         if len(members) != len(named):
             raise ValueError(f"the members that {method.name} takes cannot be told apart")
@@ -274,6 +291,14 @@ class PropertyOf:
 
 
 @dataclass(frozen=True)
+class ShownMethod:
+    """`Claim.shown`: the property that a run of a spec is explained by."""
+
+    spec: str
+    method: str
+
+
+@dataclass(frozen=True)
 class _CoverOf:
     method: str
 
@@ -302,7 +327,12 @@ def spec_claim(scenario: OfSpec, method: str, /, cover: str = "", **parts: Any) 
     else:
         defaults = _parts(scenario.instance, {m.name: m for m in scenario.instance.methods}[method])
     return Claim(
-        **{"why": "", "shown": method, **defaults, **parts},
+        **{
+            "why": "",
+            "shown": ShownMethod(scenario.instance.spec.__name__, method),
+            **defaults,
+            **parts,
+        },
         scenario=scenario,
         make_property=PropertyOf(method),
         make_cover=_CoverOf(cover) if cover else None,
@@ -313,7 +343,12 @@ def _parts(instance: SpecInstance, method: Method) -> Mapping[str, Any]:
     name = claim_name(method.name)
     if method in instance.actions:
         name, words = f"{name}-can-happen", f"{method.name} can happen"
-        return {"name": name, "sentence": words, "violation": f"{method.name} happens", **_SOMETIMES}
+        return {
+            "name": name,
+            "sentence": words,
+            "violation": f"{method.name} happens",
+            **_SOMETIMES,
+        }
     holds, violation = {
         Role.SOMETIMES: ("holds in some reachable state", "holds"),
         Role.EACH_STEP: ("holds for every step", "does not hold for the last step"),
@@ -337,4 +372,6 @@ def _fairness_in_words(instance: SpecInstance) -> str:
         if names := [action.name for action in instance.actions if action.fair == strength]:
             parts.append(f"{enumerated(names)} {agreeing(names, 'is', 'are')} {strength}ly fair")
     parts = parts or ['a run may stop at any time, since no action has fair="weak" or "strong"']
-    return "; ".join([*parts, *(["faults stop in the end"] if instance.with_role(Role.FAULT) else [])])
+    return "; ".join(
+        [*parts, *(["faults stop in the end"] if instance.with_role(Role.FAULT) else [])]
+    )

@@ -19,6 +19,7 @@ from quorate.checker.explanation import explanation_of
 from quorate.checker.family import default_family, family_named, family_of
 from quorate.checker.model import Causes, Context, Explanation, Mutant, Scenario
 from quorate.checker.query import Query, QueryKind
+from quorate.checker.spec_files import SpecScenario
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.replay import (
     Choice,
@@ -52,7 +53,8 @@ class Families:
         broken = {"deviation": mutant.name} if mutant is not None else {}
         family = family_of(claim.scenario)
         if family is None:
-            return {"own": claim.title, **broken}
+            stored = claim.scenario.stored() if isinstance(claim.scenario, SpecScenario) else {}
+            return {"own": claim.title, **stored, **broken}
         named = {} if family is default_family() else {"family": family.name}
         return {**family.encode(claim.scenario), **named, **broken}
 
@@ -259,7 +261,7 @@ class Replayed:
         if claim is None:
             replay(self.system, trace, z3.BoolVal(True))
         elif self._is_cover:
-            replay(self.system, trace, claim.make_cover(self.model).formula)
+            replay(self.system, trace, claim.cover(self.model).formula)
         else:
             replay_refutation(self.system, trace, claim.make_property(self.model))
         self.trace, self.judged = trace, claim is not None

@@ -19,7 +19,9 @@ from quorate.analysis.verify import verify as verify_claims
 from quorate.analysis.what_if import what_if as outcomes_of
 from quorate.checker.family import default_family, families
 from quorate.checker.parallel.run import Limits
+from quorate.checker.spec_files import Settings
 from quorate.cli.completion import ASKS_FOR_COMPLETION
+from quorate.cli.spec_options import with_settings
 from quorate.cli.streams import Printer, StatusLine, announce, complain
 from quorate.cli.watch import watch
 from quorate.errors import InputError, Place, input_arguments
@@ -33,6 +35,7 @@ from quorate.report.html import audit as audit_text
 from quorate.report.reports import Checked, CheckReport, Suite
 from quorate.report.text import check as check_text
 from quorate.report.text import questions
+from quorate.report.text import specs as spec_text
 from quorate.report.text import verify as verify_text
 from quorate.report.text.changes import advice_lines, comparison_lines
 from quorate.report.text.results import summary
@@ -177,6 +180,8 @@ def _publishing_errors(formats: Formats) -> Iterator[None]:
     help="Check again whenever a file is saved, until an interrupt; say first what changed.",
 )
 @supplement_option
+@with_settings
+@click.option("--mutants", is_flag=True, help="Name the guards of a spec that no property needs.")
 @with_limits
 @scheduler_option
 @with_formats
@@ -190,13 +195,15 @@ def check(
     claims: Sequence[str],
     watched: bool,
     supplement: Path | None,
+    settings: Settings,
+    mutants: bool,
     limits: Limits,
     formats: Formats,
     as_json: bool,
     quiet: bool,
     verbose: bool,
 ) -> None:
-    """Check the cluster in each FILE, or the claims in a claim file (*.py).
+    """Check the cluster in each FILE, or the specs or claims in a Python file.
 
     Prints a line for each question, then each failure step by step. The last line begins with PASS,
     FAIL or UNDECIDED. Failures are drawn if you name a folder with -o.
@@ -214,12 +221,17 @@ def check(
     def lines(checked: Checked) -> Iterator[str]:
         before = previous.get(checked.loaded.source) if watched else None
         previous[checked.loaded.source] = checked
-        if before is None:
+        is_spec = spec_text.are_of_specs(checked.results)
+        if is_spec:
+            yield from spec_text.lines(
+                checked.results, checked.notes, quiet=quiet, every_run=detailed
+            )
+        elif before is None:
             yield from (check_text.lines if detailed else questions.lines)(checked, quiet=quiet)
         else:
             yield from check_text.change_lines(before, checked)
         yield from check_text.file_lines(checked.written, output, quiet=quiet)
-        yield from [summary(checked.results)] if detailed and not quiet else ()
+        yield from [summary(checked.results)] if detailed and not (quiet or is_spec) else ()
         yield from [""] if len(files) > 1 and not quiet else ()
 
     def run(decided: Callable[[int], object]) -> int:
@@ -229,7 +241,16 @@ def check(
         explain = as_json or is_published
         with _publishing_errors(formats):
             for checked in checking.check_each(
-                files, claims, supplement, output, limits, status, explain=explain, plain=plain
+                files,
+                claims,
+                supplement,
+                output,
+                limits,
+                status,
+                explain=explain,
+                plain=plain,
+                settings=settings,
+                mutants=mutants,
             ):
                 clusters.append(checked)
                 decided(CheckReport(clusters).exit_code)
@@ -238,7 +259,10 @@ def check(
         printer.lines(_json(report.to_json()) if as_json else ())
         errors = [*report.errors, *_publish(report.suites, formats)]
         # With errors the exit code is 2, which no verdict agrees with.
-        printer.lines(() if as_json or errors else [questions.verdict_line(report)])
+        if spec_text.are_of_specs(report.results):
+            printer.lines(() if as_json or errors else [spec_text.verdict_line(report.results)])
+        else:
+            printer.lines(() if as_json or errors else [questions.verdict_line(report)])
         printer.end(errors)
         return report.exit_code
 
@@ -253,25 +277,35 @@ def check(
 )
 @_path_option("--certificates", text="Folder for the certificates of proofs.")
 @_path_option("--table", metavar="FILE", text="Also write a table with a line for each query.")
+@with_settings
 @with_limits
 @scheduler_option
 @with_formats
 @json_option
 @quiet_option
-def verify(path: Path, formats: Formats, *, as_json: bool, quiet: bool, **options: Any) -> None:
+def verify(
+    path: Path, formats: Formats, settings: Settings, *, as_json: bool, quiet: bool, **options: Any
+) -> None:
     """Check the claims in PATH, a claim file or a folder of them (default: proofs).
 
     Three things are asked about each claim: does it hold, is it refuted if a rule is broken on
-    purpose (its mutants), and can the situation that it is about happen (its cover).
+    purpose (its mutants), and can the situation that it is about happen (its cover). Of a
+    file with specs, the guards that no property needs are named.
     """
     formats.ready([path])
     with _publishing_errors(formats):
         status = StatusLine(shown=not (as_json or quiet)).write
-        report = verify_claims(path, progress=status, **options)
+        report = verify_claims(
+            path, progress=status, sizes=settings.sizes, constants=settings.constants, **options
+        )
     printer = Printer(leaves_files=formats.wanted)
-    printer.lines(
-        _json(report.to_json()) if as_json else verify_text.lines(report.results, quiet=quiet)
-    )
+    if as_json:
+        printer.lines(_json(report.to_json()))
+    elif spec_text.are_of_specs(report.results):
+        printer.lines(spec_text.lines(report.results, report.notes, quiet=quiet))
+        printer.lines(() if quiet or report.errors else [spec_text.verdict_line(report.results)])
+    else:
+        printer.lines(verify_text.lines(report.results, quiet=quiet))
     for why in report.written.failed:
         complain(why)
     printer.end([*report.errors, *_publish(report.suites, formats)])

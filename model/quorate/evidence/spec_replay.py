@@ -57,9 +57,9 @@ def confirm(python: Interpreter, run: SpecRun, claim: Method) -> None:
             _check_fairness(python, run, states)
 
 
-def error_of(python: Interpreter, run: SpecRun, *, has_failed: bool) -> SpecError:
-    """The error at the end of a run: of a property, or if it `has_failed`, of its last step or of
-    the start. Raises `EvidenceError` if there is none."""
+def confirm_error(python: Interpreter, run: SpecRun, *, has_failed: bool) -> None:
+    """Raises `EvidenceError` unless the run ends in an error: of a property, or if it `has_failed`,
+    of its last step or of the start."""
     instance = python.instance
     is_of_step = has_failed and bool(run.steps)
     if is_of_step or not has_failed:
@@ -67,13 +67,17 @@ def error_of(python: Interpreter, run: SpecRun, *, has_failed: bool) -> SpecErro
     states = [run.initial, *(step.state for step in run.steps)]
     try:
         if is_of_step:
-            (action,) = (method for method in instance.actions if method.name == run.steps[-1].action)
+            (action,) = (
+                method for method in instance.actions if method.name == run.steps[-1].action
+            )
             python.step(action, states[-2], run.steps[-1].arguments)
         elif has_failed:
             for _ in python.initial_states():
                 pass
         else:
-            for method in instance.with_role(Role.ALWAYS, Role.LEMMA, Role.SOMETIMES, Role.LEADS_TO):
+            for method in instance.with_role(
+                Role.ALWAYS, Role.LEMMA, Role.SOMETIMES, Role.LEADS_TO
+            ):
                 for arguments in python.choices(method):
                     python.evaluate(method, arguments, states[-1])
         for method in instance.with_role(Role.EACH_STEP):
@@ -81,10 +85,8 @@ def error_of(python: Interpreter, run: SpecRun, *, has_failed: bool) -> SpecErro
             for before, after in itertools.chain(pairs, _next_steps(python, states[-1])):
                 for arguments in python.choices(method):
                     python.evaluate(method, arguments, before, after)
-    except SpecError as error:
-        return error
-    except UnsupportedType:
-        return SpecError("a method raises an exception, or gives a value outside its type")
+    except (SpecError, UnsupportedType):
+        return
     raise EvidenceError("nothing raises an exception at its end")
 
 
@@ -106,7 +108,9 @@ def _check_steps(python: Interpreter, run: SpecRun) -> None:
             raise EvidenceError(f"step {number}, {step.action}, is not possible")
         for name, value in after.items():
             if value != step.state[name]:
-                raise EvidenceError(f"after step {number}, {name} is {value}, not {step.state[name]}")
+                raise EvidenceError(
+                    f"after step {number}, {name} is {value}, not {step.state[name]}"
+                )
         state = step.state
 
 
@@ -120,7 +124,9 @@ def _may_start(python: Interpreter, state: SpecState) -> bool:
     ways = 1
     try:
         for type_ in (*free, *chosen):
-            ways *= sum(1 for _ in itertools.islice(values_of(type_, instance.members), _MOST_STARTS))
+            ways *= sum(
+                1 for _ in itertools.islice(values_of(type_, instance.members), _MOST_STARTS)
+            )
             if ways >= _MOST_STARTS:
                 return True
         return state in python.initial_states()
@@ -148,4 +154,6 @@ def _enabled(python: Interpreter, action: Method, state: SpecState) -> Iterator[
 
 
 def _members(action: Method, arguments: Arguments) -> tuple[object, ...]:
-    return tuple(arguments[name] for name, type_ in action.parameters if isinstance(type_, SortType))
+    return tuple(
+        arguments[name] for name, type_ in action.parameters if isinstance(type_, SortType)
+    )

@@ -207,10 +207,12 @@ class CheckReport:
 
 @dataclass(frozen=True)
 class VerifyReport:
-    """The `results` of the claims of claim files, of their mutants and of their covers."""
+    """The `results` of the claims of claim files, of their mutants and of their covers. `notes`
+    name the guards of specs that no property needs."""
 
     results: Sequence[Result]
     written: Written
+    notes: Sequence[Note] = ()
 
     @property
     def errors(self) -> list[InputError]:
@@ -219,7 +221,8 @@ class VerifyReport:
 
     @property
     def exit_code(self) -> int:
-        return NOT_USABLE if self.errors else exit_code(self.results)
+        counted = (r for r in self.results if r.is_promised or not r.claim.is_sometimes)
+        return NOT_USABLE if self.errors else exit_code(counted)
 
     @property
     def suites(self) -> Iterator[Suite]:

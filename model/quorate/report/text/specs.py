@@ -1,0 +1,161 @@
+"""What `check` and `verify` print about specs: a line for each property, then what went wrong."""
+
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from typing import TypeVar
+
+from quorate.checker.claim import Expectation
+from quorate.checker.notes import Note
+from quorate.checker.query import ProofFound
+from quorate.checker.results import Outcome, Result
+from quorate.checker.spec_files import SpecScenario, sizes_in_words
+from quorate.checker.specs import summary
+from quorate.report.text.table import flowing
+from quorate.system.spec.language import Role
+from quorate.text import enumerated, escaped, number_of
+
+_Key = TypeVar("_Key", bound=Hashable)
+
+
+def are_of_specs(results: Sequence[Result]) -> bool:
+    return bool(results) and all(isinstance(r.claim.scenario, SpecScenario) for r in results)
+
+
+def _scenario(result: Result) -> SpecScenario:
+    scenario = result.claim.scenario
+    if not isinstance(scenario, SpecScenario):
+        raise TypeError(f"{result.title} is not about a spec")
+    return scenario
+
+
+def _grouped(results: Iterable[Result], key: Callable[[Result], _Key]) -> dict[_Key, list[Result]]:
+    groups: dict[_Key, list[Result]] = {}
+    for result in results:
+        groups.setdefault(key(result), []).append(result)
+    return groups
+
+
+def _properties(results: Iterable[Result]) -> list[list[Result]]:
+    """The results of each property at all sizes. That an action can happen is no property."""
+    promised = (result for result in results if result.is_promised)
+    return [*_grouped(promised, lambda r: (_scenario(r).instance.spec, r.claim.name)).values()]
+
+
+def lines(
+    results: Sequence[Result],
+    notes: Sequence[Note] = (),
+    *,
+    quiet: bool = False,
+    every_run: bool = False,
+) -> Iterator[str]:
+    """With `every_run`, also the runs of variants that are broken on purpose, and how to replay."""
+    for spec, own in _grouped(results, lambda result: _scenario(result).instance.spec).items():
+        shown = [p for p in _properties(own) if not (quiet and all(r.as_expected for r in p))]
+        if quiet and not shown:
+            continue
+        constants = ", ".join(f"{n} = {value}" for n, value in _scenario(own[0]).constants.items())
+        broken = f", broken on purpose{summary(spec) and ': '}{summary(spec)}"
+        heading = f"{spec.__name__}{constants and f' ({constants})'}"
+        yield flowing(escaped(heading + (broken if spec.__violates__ else "")))
+        width = max((len(sizes[0].claim.name) for sizes in shown), default=0)
+        yield from (escaped(f"  {p[0].claim.name:{width}}  {_answer(p)}") for p in shown)
+        yield from (flowing(escaped(f"  {remark}")) for remark in _remarks(own))
+        yield ""
+    for sizes in _properties(results):
+        for result in [r for r in sizes if r.run and (every_run or not r.as_expected)][:1]:
+            yield from _run(result, with_line=every_run)
+    if notes and not quiet:
+        yield from (flowing(escaped(f"Note: {note.where}: {note.text}.")) for note in notes)
+        yield ""
+
+
+def _run(result: Result, *, with_line: bool) -> Iterator[str]:
+    if result.run is not None:
+        yield from (flowing(result.run.text), "")
+        file = escaped(result.place.source) if result.place else "FILE"
+        for line in result.run.replay if with_line else ():
+            yield from (f'{line} --claims "{file}"', "")
+
+
+def _sizes(results: Sequence[Result]) -> str:
+    """ " for 3 and 7 Node", or nothing if the spec has no sort."""
+    every = [_scenario(result).sizes for result in results]
+    if not every[0]:
+        return ""
+    if len(every[0]) > 1 or any(_scenario(result).is_for_any_size for result in results):
+        return f" for {', and for '.join(map(sizes_in_words, every))}"
+    (sort,) = every[0]
+    return f" for {enumerated([str(sizes[sort]) for sizes in every])} {sort}"
+
+
+def _verdict(result: Result) -> str:
+    if result.is_undecided:
+        return "not decided"
+    return "REACHED" if result.verdict == "reached" else result.verdict_text
+
+
+def _answer(results: Sequence[Result]) -> str:
+    """The verdicts of one property, the worst first, each with the sizes that it is about."""
+    general = [
+        result
+        for result in results
+        if _scenario(result).is_for_any_size and result.verdict_text == "PROVED"
+    ]
+    if general and all(r.as_expected is not False for r in results):
+        # The proof for any size also covers the sizes that agree with it in the other sorts.
+        fixed = [pair for pair in _scenario(general[0]).sizes.items() if isinstance(pair[1], int)]
+        others = [r for r in results if any(p not in _scenario(r).sizes.items() for p in fixed)]
+        results = [*general, *others]
+    worst_first = sorted(results, key=lambda r: (r.as_expected is not False, r.is_undecided))
+    parts = []
+    for verdict, same in _grouped(worst_first, _verdict).items():
+        word, _, condition = verdict.partition(" if ")
+        parts.append(f"{word}{_sizes(same)}{condition and f', if {condition}'}")
+    first = results[0]
+    if _scenario(first).instance.spec.__violates__ and not first.is_undecided:
+        parts[0] += ", as intended" if first.as_expected else ", but it should be violated"
+    elif all(isinstance(r.answer, ProofFound) and r.as_expected for r in results):
+        is_partial = _scenario(first).sizes and not general
+        parts += ["not decided for other sizes"] if is_partial else []
+    text = "; ".join(parts)
+    return text if first.as_expected or not text.startswith("not") else f"NOT DECIDED{text[11:]}"
+
+
+def _remarks(results: Sequence[Result]) -> Iterator[str]:
+    instance = _scenario(results[0]).instance
+    for assumed in dict.fromkeys(filter(None, (result.claim.assuming for result in results))):
+        yield f"Assumed for leads_to: {assumed}."
+    for result in results:
+        if not result.is_promised and result.trace is None:
+            action = result.claim.sentence.removesuffix(" can happen")
+            how = "was not seen to happen" if result.is_undecided else "can never happen"
+            yield f"Warning: the action {action} {how}{_sizes([result])}."
+    undecided = (result for result in results if result.is_promised and result.is_undecided)
+    for reason, same in _grouped(undecided, lambda result: result.reason).items():
+        names = enumerated([f"{result.claim.name}{_sizes([result])}" for result in same])
+        yield f"Not decided: {names}: {reason}."
+    if not instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEADS_TO, Role.SOMETIMES):
+        yield "Warning: there is no property; mark a method with @q.always."
+
+
+def verdict_line(results: Sequence[Result]) -> str:
+    """The last line, which agrees with the exit code."""
+    properties = _properties(results)
+    for word, outcome in (("FAIL", Outcome.NOT_AS_EXPECTED), ("UNDECIDED", Outcome.UNDECIDED)):
+        if worst := [p for p in properties if any(r.outcome is outcome for r in p)]:
+            first = worst[0][0]
+            name = f"{first.claim.name} of {_scenario(first).instance.spec.__name__}"
+            more = f" (and {len(worst) - 1} more)" if len(worst) > 1 else ""
+            return escaped(f"{word}: {name}: {_answer(worst[0])}{more}.")
+    broken = sum(bool(_scenario(p[0]).instance.spec.__violates__) for p in properties)
+    reached = sum(p[0].claim.is_sometimes and p[0].trace is not None for p in properties)
+    counts = (
+        (len(properties) - broken - reached, "proved for the sizes named"),
+        (reached, "reached"),
+        (broken, "violated as intended"),
+    )
+    has_sizes = any(_scenario(result).sizes for result in results)
+    parts = [f"{n} {what if has_sizes else what.partition(' for')[0]}" for n, what in counts if n]
+    total = "1 property" if len(properties) == 1 else f"{len(properties)} properties"
+    dead = sum(r.claim.expectation is Expectation.OPEN and r.trace is None for r in results)
+    warnings = f" ({number_of(dead, 'warning')})" if dead else ""
+    return f"PASS: {total}{': ' if parts else ''}{', '.join(parts)}{warnings}."
