@@ -252,7 +252,7 @@ def _downgraded(claim: today.Claim, cluster: Cluster) -> FirstClaim:
             raise TypeError(f"{claim.title} is not about a Windows cluster")
     return FirstClaim(
         **_fields(claim, (*_OF_CLAIMS, "path")),
-        make_premise=claim.make_cover,
+        make_premise=claim.make_cover or claim.cover,
         teeth=cast("tuple[AnyDeviation, ...]", claim.mutants),
         deepest=claim.depth_bound,
         broken=claim.violation,

@@ -83,11 +83,12 @@ def check(
     constants: Mapping[str, Any] | None = None,
     mutants: bool = False,
 ) -> CheckReport:
-    """Decides the claims about the cluster or specs in each file: all, or only these `claims`.
+    """Decides the claims about the cluster or specs in each file: all, or these `claims`.
 
     `supplement` is a file with what an export does not contain. Pictures and certificates are
-    written into the folder `output`. `sizes` and `constants` replace those of specs; with `mutants`,
-    notes name their guards that no property needs. Raises `InputError` if the input cannot be used.
+    written into the folder `output`. `sizes` and `constants` replace those of specs. With
+    `mutants`, notes name their guards that no property needs. Raises `InputError` if the input
+    cannot be used.
     """
     settings = Settings(sizes or {}, constants or {})
     each = check_each(

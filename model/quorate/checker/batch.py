@@ -13,7 +13,8 @@ from quorate.checker.model import Model
 from quorate.checker.portfolio import ChoosesEngines, Engines
 from quorate.checker.query import Query, QueryKind, answer
 from quorate.checker.results import Result
-from quorate.errors import TruthValueError
+from quorate.checker.specs import SpecModel
+from quorate.errors import EvidenceError, TruthValueError
 from quorate.evidence.binding import Bound
 from quorate.evidence.obligation import Discharged
 from quorate.system import Property, Proved, Refuted, Sometimes, Unknown, Verdict
@@ -74,7 +75,10 @@ def decide_batch(
         asked: Property | Sometimes | None = None
         try:
             asked = _asked(model, query)
-            verdict = _verdict(checker, query, asked)
+            if isinstance(model, SpecModel) and not isinstance(asked, Sometimes):
+                verdict = _spec_verdict(checker, model, query, asked)
+            else:
+                verdict = _verdict(checker, query, asked)
         except (Exception, SystemExit) as error:
             verdict = _unknown("this cannot be asked", error)
         is_certified = certify and query.kind is not QueryKind.MUTANT
@@ -125,6 +129,18 @@ def _verdict(checker: Checker, query: Query, asked: Property | Sometimes) -> Ver
             return checker.decide(asked, claim.depth_bound, claim.shown_along)
         case _:
             assert_never(query.expectation)
+
+
+def _spec_verdict(checker: Checker, model: SpecModel, query: Query, asked: Property) -> Verdict:
+    """Whatever is expected, the engines without a bound are asked early: no author has chosen a
+    depth. A run counts only if CPython agrees."""
+    verdict = checker.decide(asked, query.claim.depth_bound, query.claim.shown_along)
+    if isinstance(verdict, Refuted):
+        try:
+            model.confirm(verdict.trace, asked)
+        except EvidenceError as error:
+            return Unknown(str(error), MODEL)
+    return verdict
 
 
 def _certificate(
