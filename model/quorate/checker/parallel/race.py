@@ -68,7 +68,7 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
     running: dict[str, _Process] = {}
     try:
         for name, engine in engines.items():
-            task = pickle.dumps((engine, data, system.symmetries, depth_bound, deadline))
+            task = pickle.dumps((name, engine, data, system.symmetries, depth_bound, deadline))
             try:
                 running[name] = _Process(name, task, answers)
             except OSError as error:
@@ -179,7 +179,7 @@ def serve() -> None:
     # What an engine prints must not get into the answer.
     pipe = os.fdopen(os.dup(1), "wb")
     os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
-    engine, data, symmetries, depth_bound, deadline = pickle.load(sys.stdin.buffer)
+    name, engine, data, symmetries, depth_bound, deadline = pickle.load(sys.stdin.buffer)
     system = replace(system_of(data[0]), symmetries=symmetries)
     claim, known = property_of(data[1], system), lemmas_of(data[2], system)
     threading.Thread(target=_end_with_input, args=(folder,), daemon=True).start()
@@ -193,7 +193,7 @@ def serve() -> None:
             ]
             verdict = replace(verdict, invariant=())
     except Exception as error:
-        verdict = Unknown(f"an engine failed: {error!r}", "portfolio")
+        verdict = Unknown(f"{name} failed: {error!r}", name)
     with contextlib.suppress(OSError), pipe:
         pipe.write(pickle.dumps((verdict, found)))
     _end(folder)
