@@ -22,6 +22,7 @@ from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import families
 from quorate.checker.model import Model, Scenario
 from quorate.checker.query import COVER, Query, QueryKind, queries_about
+from quorate.checker.spec_files import Settings
 from quorate.checker.symmetry import are_one
 from quorate.checker.trace_lines import Families
 from quorate.errors import InputError
@@ -205,9 +206,11 @@ class Claims:
     _built: dict[Scenario, tuple[Model, Bound]] = field(default_factory=dict)
 
     @classmethod
-    def of(cls, files: Iterable[Path], supplement: Path | None = None) -> "Claims":
+    def of(
+        cls, files: Iterable[Path], supplement: Path | None = None, settings: Settings | None = None
+    ) -> "Claims":
         """`supplement` belongs to an export. Raises `InputError` for a file without claims."""
-        each = [_claims_in(file, supplement) for file in files]
+        each = [_claims_in(file, supplement, settings) for file in files]
         return cls(
             tuple(claim for claims in each for claim in claims.usual),
             tuple(claim for claims in each for claim in claims.by_name),
@@ -353,8 +356,12 @@ def _difference(then: object, now: object, key: str = "") -> str:
     return f"{key.lstrip('.')} was {was} and is {is_}"
 
 
-def _claims_in(file: Path, supplement: Path | None) -> Claims:
-    loaded = CLAIM_FILES.read(file, None) if _holds_claims(file) else load(file, supplement)
+def _claims_in(file: Path, supplement: Path | None, settings: Settings | None) -> Claims:
+    loaded = (
+        CLAIM_FILES.read(file, None, settings)
+        if _holds_claims(file)
+        else load(file, supplement, settings)
+    )
     family, config = loaded.family, loaded.config
     reasons = {claim: family.why_unknown(config, claim) for claim in family.claims(config)}
     on_request = family.claims_on_request(config)

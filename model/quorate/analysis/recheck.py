@@ -15,6 +15,7 @@ from quorate.analysis.matching import Claims, Gap, Key, Match, RuleComparison, c
 from quorate.checker.parallel.pool import NoResult, map_unordered
 from quorate.checker.parallel.run import Limits
 from quorate.checker.query import COVER
+from quorate.checker.spec_files import Settings, Sizes
 from quorate.errors import (
     ALL_AS_EXPECTED,
     NOT_AS_EXPECTED,
@@ -62,6 +63,7 @@ class Against:
     files: tuple[Path, ...] = ()
     supplement: Path | None = None
     complete: bool = False
+    settings: Settings | None = None
 
 
 @dataclass(frozen=True)
@@ -186,11 +188,14 @@ def recheck(
     supplement: AnyPath | None = None,
     complete: bool = False,
     limits: Limits | None = None,
+    sizes: Mapping[str, Sizes] | None = None,
+    constants: Mapping[str, Any] | None = None,
 ) -> RecheckReport:
     """Confirms every certificate below the folder in fresh solvers.
 
     With files to check `against`, a certificate must prove one of their claims; with `complete`,
-    each claim that should hold must have one. Raises `InputError` if the input cannot be used.
+    each claim that should hold must have one. `sizes` and `constants` replace those of specs.
+    Raises `InputError` if the input cannot be used.
     """
     if isinstance(against, str | PathLike):
         against = [against]
@@ -198,7 +203,10 @@ def recheck(
         raise InputError("--with belongs to a single export; name that with --against")
     if complete and not against:
         raise InputError("--complete needs the claims; name their file with --against")
-    claims = Against(tuple(map(Path, against)), optional_path(supplement), complete)
+    settings = Settings(sizes or {}, constants or {})
+    if settings and not against:
+        raise InputError("sizes and constants belong to a spec; name its file with --against")
+    claims = Against(tuple(map(Path, against)), optional_path(supplement), complete, settings)
     # The files may have changed since an earlier call.
     _claims.cache_clear()
     return RecheckReport(_confirmations(Path(folder), claims, limits or Limits()), claims)
@@ -397,7 +405,7 @@ def _of_first_format(path: Path, against: Against) -> _Checked:
 @lru_cache(maxsize=1)
 def _claims(against: Against) -> Claims:
     """The claims of the files, read once in each process."""
-    return Claims.of(against.files, against.supplement)
+    return Claims.of(against.files, against.supplement, against.settings)
 
 
 @dataclass(frozen=True)

@@ -423,17 +423,22 @@ def audit(folder: Path, output: Path, limits: Limits, *, as_json: bool, quiet: b
     help="With --against: demand a certificate for every claim that should hold.",
 )
 @supplement_option
+@with_settings
 @with_limits
 @json_option
 @quiet_option
-def recheck(directory: Path, *, as_json: bool, quiet: bool, **options: Any) -> None:
+def recheck(
+    directory: Path, settings: Settings, *, as_json: bool, quiet: bool, **options: Any
+) -> None:
     """Confirm every certificate in DIRECTORY and below it.
 
     Everything that has to be proved is rebuilt from the text of the system in the certificate. Each
     obligation is then decided from its file in a fresh z3, and in cvc5 if that is installed. No
     engine of quorate takes part.
     """
-    report = confirm_certificates(directory, **options)
+    report = confirm_certificates(
+        directory, sizes=settings.sizes, constants=settings.constants, **options
+    )
     _finish(_json(report.to_json()) if as_json else report.lines(quiet=quiet), report.exit_code)
 
 

@@ -8,6 +8,7 @@ from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim
 from quorate.checker.claim_files import load_claims
 from quorate.checker.query import Query, QueryKind, queries_about
+from quorate.checker.spec_files import SpecScenario
 from quorate.families.windows import groups, membership
 from quorate.families.windows.catalogue import claims_about
 from quorate.families.windows.groups.assumptions import in_any_reading
@@ -19,8 +20,8 @@ PROOFS = Path(__file__).resolve().parents[3] / "proofs"
 
 @cache
 def claims() -> tuple[Claim, ...]:
-    """All that `make verify` asks."""
-    return tuple(load_claims(PROOFS))
+    """All that `make verify` asks about clusters."""
+    return tuple(c for c in load_claims(PROOFS) if not isinstance(c.scenario, SpecScenario))
 
 
 def mutants() -> list[Query]:
