@@ -261,8 +261,10 @@ def _observed(model: Model, total: Term) -> Iterator[tuple[Term, Observed]]:
     """A sum for each value of its free variables."""
     member, summand = total.arguments
     free = fo.free_in_order(total)
+    # A law is violated or not by what z3 takes the sums inside the summand to be.
+    inner = {part: model.read(part, ()) for part in _closed_sums(summand)}
     for row in islice(product(*(fo.values(x.domain, model.sizes) for x in free)), _MOST_ROWS):
-        variables = dict(zip(free, row, strict=True))
+        variables = inner | dict(zip(free, row, strict=True))
         summands = tuple(
             model.value(summand, {**variables, member: value})
             for value in fo.values(member.domain, model.sizes)
@@ -270,6 +272,18 @@ def _observed(model: Model, total: Term) -> Iterator[tuple[Term, Observed]]:
         value = model.read(total, row)
         assert isinstance(value, int)
         yield total, Observed(summands, value)
+
+
+def _closed_sums(term: Term) -> Iterator[Term]:
+    waiting, seen = [term], set[Term]()
+    while waiting:
+        part = waiting.pop()
+        if part.height and part not in seen and part.op not in (Op.MIN, Op.MAX):
+            seen.add(part)
+            if part.op is Op.SUM and not part.free:
+                yield part
+            else:
+                waiting += part.arguments
 
 
 def _law(rule: Rule, parts: Sequence[tuple[int, Term]]) -> Law:
