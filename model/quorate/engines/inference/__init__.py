@@ -1,0 +1,1 @@
+"""Finds quantified inductive invariants of first-order systems, on small instances of them."""

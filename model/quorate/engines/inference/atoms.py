@@ -1,0 +1,315 @@
+"""What inferred lemmas can say: they are universally quantified clauses over these atoms."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import combinations, permutations, product
+from typing import NamedTuple
+
+from quorate.system import first_order as fo
+from quorate.system.first_order import (
+    Domain,
+    FirstOrderSystem,
+    Labels,
+    Maybe,
+    Members,
+    Numbers,
+    Op,
+    Symbol,
+    Term,
+    Truth,
+)
+
+_MOST_PARAMETERS = 4
+"""Of an atom that is more than a variable of the system. Each multiplies its instances."""
+
+
+@dataclass(frozen=True, eq=False)
+class Atom:
+    """A formula whose `parameters` are members of sorts or numbers. Of two clauses of one length,
+    the one with the lower `cost` is tried first."""
+
+    formula: Term
+    parameters: tuple[Term, ...]
+    cost: int = 0
+
+
+class Literal(NamedTuple):
+    """An atom about numbered variables, or its negation."""
+
+    atom: Atom
+    variables: tuple[int, ...]
+    positive: bool
+
+
+@dataclass(frozen=True, eq=False)
+class Cube:
+    """A conjunction. As a lemma, it says that no values of the variables satisfy it."""
+
+    literals: tuple[Literal, ...]
+
+    @cached_property
+    def domains(self) -> Mapping[int, Domain]:
+        """Of the variables, in the order of their first use."""
+        return {
+            variable: parameter.domain
+            for literal in self.literals
+            for variable, parameter in zip(literal.variables, literal.atom.parameters, strict=True)
+        }
+
+    @cached_property
+    def stages(self) -> Sequence[Sequence[Literal]]:
+        """For each number of first variables, the literals that need exactly so many."""
+        places = {variable: place + 1 for place, variable in enumerate(self.domains)}
+        stages: list[list[Literal]] = [[] for _ in range(len(places) + 1)]
+        for literal in self.literals:
+            stages[max(map(places.__getitem__, literal.variables), default=0)].append(literal)
+        return stages
+
+    @property
+    def cost(self) -> tuple[int, int]:
+        atoms = sum(literal.atom.cost for literal in self.literals)
+        return len(self.literals), atoms + len(self.domains)
+
+    @cached_property
+    def lemma(self) -> Term:
+        variables = {number: fo.fresh(domain) for number, domain in self.domains.items()}
+        disjuncts = []
+        for atom, numbers, positive in self.literals:
+            arguments = zip(atom.parameters, (variables[n] for n in numbers), strict=True)
+            formula = fo.substituted(atom.formula, dict(arguments))
+            disjuncts.append(fo.not_(formula) if positive else formula)
+        clause = fo.or_(*disjuncts)
+        for variable in reversed(variables.values()):
+            clause = fo.bind(Op.FORALL, variable, clause)
+        return clause
+
+
+def violation(invariant: Term) -> Cube:
+    """The cube whose lemma is the closed formula."""
+    while invariant.op is Op.FORALL and isinstance(invariant.arguments[0].domain, Members):
+        bound, body = invariant.arguments
+        invariant = fo.substituted(body, {bound: fo.fresh(bound.domain)})
+    atom = Atom(invariant, _free(invariant))
+    return Cube((Literal(atom, tuple(range(len(atom.parameters))), False),))
+
+
+def subterms(roots: Iterable[Term]) -> Iterator[Term]:
+    """Each once, in the order of the text."""
+    seen, stack = set[Term](), list(roots)[::-1]
+    while stack:
+        term = stack.pop()
+        if term not in seen:
+            seen.add(term)
+            yield term
+            stack += reversed(term.arguments)
+
+
+def formulas(system: FirstOrderSystem) -> list[Term]:
+    """All that the actions are made of."""
+    return [term for action in system.actions for term in (action.guard, *action.updates.values())]
+
+
+def conjuncts(formula: Term) -> list[Term]:
+    if formula.op is Op.AND:
+        return [conjunct for part in formula.arguments for conjunct in conjuncts(part)]
+    if formula.op is Op.FORALL:
+        bound, body = formula.arguments
+        return [fo.bind(Op.FORALL, bound, conjunct) for conjunct in conjuncts(body)]
+    return [formula]
+
+
+class Vocabulary:
+    """The atoms of a system and its properties, in `levels` that each extend the one before.
+
+    The first has the variables, comparisons of their values, and the system's comparisons of sums,
+    such as majorities, said of every set in the state. The second adds the system's own quantified
+    formulas, and the third new ones. Solvers decide lemmas of the lower levels more reliably.
+    """
+
+    def __init__(self, system: FirstOrderSystem, properties: Sequence[Term]) -> None:
+        self._system, self._state = system, frozenset(system.variables)
+        self._changing = {symbol for action in system.actions for symbol in action.updates}
+        self._terms = list(subterms([*properties, *formulas(system)]))
+        self._atoms: dict[Term, Atom] = {}
+        self._levels: list[tuple[Atom, ...]] = []
+
+    def level(self, number: int) -> tuple[Atom, ...]:
+        makers = (self._add_quantifier_free, self._add_own_quantified, self._add_new_quantified)
+        for add in makers[len(self._levels) : number + 1]:
+            add()
+            self._levels.append(tuple(self._atoms.values()))
+        return self._levels[number]
+
+    def _add(self, formula: Term, cost: int) -> None:
+        """With variables for the parameters of actions, and for each case of other variables."""
+        inputs = [s for s in _symbols(formula) if s not in self._state]
+        if any(symbol.arguments for symbol in inputs):
+            return
+        formula = fo.substituted(formula, {}, {s: fo.fresh(s.result) for s in inputs})
+        free = _free(formula)
+        if len(free) > _MOST_PARAMETERS and cost:
+            return
+        for cases in product(*(_cases(variable.domain) for variable in free)):
+            case = fo.substituted(formula, dict(zip(free, cases, strict=True)))
+            case = case.arguments[0] if case.op is Op.NOT else case
+            names = {v: fo.variable(f"#{n}", v.domain) for n, v in enumerate(_free(case))}
+            case = fo.substituted(case, names)
+            if case.op is not Op.LITERAL:
+                self._atoms.setdefault(case, Atom(case, tuple(names.values()), cost))
+
+    def _add_quantifier_free(self) -> None:
+        applied = [_applied(symbol) for symbol in self._system.variables]
+        domains: dict[Domain, None] = dict.fromkeys(self._system.sorts)
+        for symbol in self._system.variables:
+            domains |= {_inner(d): None for d in symbol.arguments if _is_number(d)}
+        for term in applied:
+            if isinstance(term.domain, Truth):
+                self._add(term, 0)
+                continue
+            if isinstance(term.domain, Maybe):
+                self._add(fo.equal(term, fo.literal(None, term.domain)), 0)
+            if not _is_number(term.domain):
+                self._add(fo.equal(term, fo.fresh(term.domain)), 0)
+        self._plain = tuple(self._atoms.values())
+        for domain in domains:
+            self._compare(fo.fresh(domain), fo.fresh(domain))
+        values = [t for t in applied if isinstance(_inner(t.domain), Members | Numbers)]
+        literals = [t for t in self._terms if t.op is Op.LITERAL and t.data is not None]
+        literals += [t for t in subterms([self._system.initial]) if t.op is Op.LITERAL]
+        literals = [t for t in dict.fromkeys(literals) if isinstance(t.domain, Members | Numbers)]
+        variables = [fo.fresh(domain) for domain in domains]
+        for left, right in (
+            *product(values, variables),
+            *combinations(values, 2),
+            *((term, _applied(term.data)) for term in values if term.arguments),
+            *product([*values, *variables], literals),
+        ):
+            self._compare(left, right)
+        for term in self._terms:
+            if term.op in (Op.APPLY, Op.EQUAL, Op.LESS) and isinstance(term.domain, Truth):
+                if term.symbols & self._state and not _has_choice(term):
+                    self._add(term, 1)
+        for term in self._terms:
+            if term.op in (Op.EQUAL, Op.LESS) and term.height:
+                self._count_other_sets(term)
+
+    def _compare(self, left: Term, right: Term) -> None:
+        domain = _inner(left.domain)
+        if domain != _inner(right.domain) and not (_is_number(domain) and _is_number(right.domain)):
+            return
+        cost = int(bool(left.symbols and right.symbols))
+        if isinstance(left.domain, Maybe) or isinstance(right.domain, Maybe):
+            self._add(fo.equal(_maybe(left), _maybe(right)), cost)
+        else:
+            self._add(fo.equal(left, right), cost)
+        if isinstance(domain, Members) and not domain.ordered:
+            return
+        for low, high in ((left, right), (right, left)):
+            below = _below(low, high)
+            if below is not None:
+                self._add(below, cost)
+
+    def _count_other_sets(self, comparison: Term) -> None:
+        """The comparison with each set of the state in the place of one that it counts."""
+        for total in subterms([comparison]):
+            if total.op is not Op.SUM or total.arguments[1].op is not Op.IF:
+                continue
+            bound, body = total.arguments
+            if body.arguments[0].symbols <= self._state - self._changing:
+                continue
+            for member, formula in self._sets(self._plain):
+                if member.domain == bound.domain and formula.symbols & self._changing:
+                    condition = fo.substituted(formula, {member: bound})
+                    counted = fo.bind(Op.SUM, bound, fo.if_(condition, *body.arguments[1:]))
+                    self._add(_replaced(comparison, total, counted), 2)
+
+    def _sets(self, atoms: Iterable[Atom]) -> Iterator[tuple[Term, Term]]:
+        """Each atom as a condition on each of its parameters that is a member of a sort."""
+        for atom in atoms:
+            names = {parameter: fo.fresh(parameter.domain) for parameter in atom.parameters}
+            formula = fo.substituted(atom.formula, names)
+            yield from ((v, formula) for v in names.values() if isinstance(v.domain, Members))
+
+    def _add_own_quantified(self) -> None:
+        for term in self._terms:
+            if isinstance(term.domain, Truth) and term.height and term.symbols & self._state:
+                if term.op not in (Op.AND, Op.OR, Op.NOT, Op.IF):
+                    self._add(term, 2)
+
+    def _add_new_quantified(self) -> None:
+        sets = list(self._sets(a for a in self._plain if a.formula.op is Op.APPLY))
+        for member, formula in sets:
+            self._add(fo.bind(Op.EXISTS, member, formula), 3)
+            self._add(fo.bind(Op.FORALL, member, formula), 3)
+            for other in _free(formula):
+                if other is not member and isinstance(other.domain, Members):
+                    self._add(fo.bind(Op.EXISTS, member, fo.bind(Op.EXISTS, other, formula)), 3)
+        for (member, formula), (other, second) in permutations(sets, 2):
+            if member.domain == other.domain and formula is not second:
+                shared = fo.substituted(second, {other: member})
+                if (formula.symbols | shared.symbols) & self._changing:
+                    if len(formula.free | shared.free) <= _MOST_PARAMETERS:
+                        for both in (fo.and_(formula, shared), fo.and_(formula, fo.not_(shared))):
+                            self._add(fo.bind(Op.EXISTS, member, both), 4)
+
+
+def _free(term: Term) -> tuple[Term, ...]:
+    return tuple(t for t in subterms([term]) if t in term.free)
+
+
+def _symbols(term: Term) -> Iterable[Symbol]:
+    return dict.fromkeys(t.data for t in subterms([term]) if t.op is Op.APPLY)
+
+
+def _has_choice(term: Term) -> bool:
+    return any(t.op in (Op.FORALL, Op.EXISTS, Op.MIN, Op.MAX) for t in subterms([term]))
+
+
+def _applied(symbol: Symbol) -> Term:
+    return symbol(*map(fo.fresh, symbol.arguments))
+
+
+def _inner(domain: Domain) -> Domain:
+    return domain.inner if isinstance(domain, Maybe) else domain
+
+
+def _is_number(domain: Domain) -> bool:
+    return isinstance(_inner(domain), Numbers)
+
+
+def _maybe(term: Term) -> Term:
+    return term if isinstance(term.domain, Maybe) else fo.some(term)
+
+
+def _below(low: Term, high: Term) -> Term | None:
+    """That both have a value and the first is lower. Only one of them may be a `Maybe`."""
+    match low.domain, high.domain:
+        case Maybe(), Maybe():
+            return None
+        case Maybe(), _:
+            return fo.less(fo.or_else(low, high), high)
+        case _, Maybe():
+            return fo.less(low, fo.or_else(high, low))
+        case _:
+            return fo.less(low, high)
+
+
+def _cases(domain: Domain) -> list[Term]:
+    """Terms that together have every value; members and numbers are a variable."""
+    match domain:
+        case Truth() | Labels():
+            return [fo.literal(value, domain) for value in fo.values(domain, {})]
+        case Maybe(inner):
+            return [fo.literal(None, domain), *map(fo.some, _cases(inner))]
+        case _:
+            return [fo.fresh(domain)]
+
+
+def _replaced(term: Term, old: Term, new: Term) -> Term:
+    """Outside binders."""
+    if term is old:
+        return new
+    if not term.height or term.op in fo.BINDERS:
+        return term
+    return fo.rebuilt(term, tuple(_replaced(argument, old, new) for argument in term.arguments))

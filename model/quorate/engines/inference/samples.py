@@ -1,0 +1,187 @@
+"""States of an instance from random runs. Thousands are simulated and searched at once: each bit of
+an integer, its lane, belongs to one state."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property, reduce
+from operator import or_
+from random import Random
+from typing import TypeAlias
+
+from quorate.engines.aig import FALSE, TRUE, Gate, Signal
+from quorate.engines.inference.atoms import Atom, Cube
+from quorate.engines.inference.instance import Graph, Instance, State, Step
+
+Lanes: TypeAlias = int
+Values: TypeAlias = dict[Signal, Lanes]
+
+
+def evaluate(gates: Iterable[Gate], values: Values, everywhere: Lanes) -> None:
+    for gate, left, right in gates:
+        values[gate] = lanes = values[left] & values[right]
+        values[gate + 1] = everywhere ^ lanes
+
+
+def with_negations(latches: Mapping[Signal, Lanes], everywhere: Lanes) -> Values:
+    negations = {latch + 1: everywhere ^ lanes for latch, lanes in latches.items()}
+    return {FALSE: 0, TRUE: everywhere, **latches, **negations}
+
+
+class Samples:
+    """`count` states of an instance, as the lanes in which each latch is true."""
+
+    def __init__(self, instance: Instance, latches: Mapping[Signal, Lanes], count: int) -> None:
+        self.instance, self.latches, self.count = instance, latches, count
+        self._everywhere = (1 << count) - 1
+        self._tables: dict[Atom, Mapping[tuple[int, ...], Lanes]] = {}
+
+    def __add__(self, other: "Samples") -> "Samples":
+        latches = {x: lanes | other.latches[x] << self.count for x, lanes in self.latches.items()}
+        return Samples(self.instance, latches, self.count + other.count)
+
+    @cached_property
+    def _values(self) -> Values:
+        return with_negations(self.latches, self._everywhere)
+
+    def table(self, atom: Atom) -> Mapping[tuple[int, ...], Lanes]:
+        """The states in which the atom holds, for all elements."""
+        if atom not in self._tables:
+            self.instance.spend()
+            signals = self.instance.signals(atom)
+            gates = self.instance.graph.below_signals(signals.values(), set())
+            values = dict(self._values) if gates else self._values
+            evaluate(gates, values, self._everywhere)
+            self._tables[atom] = {row: values[signal] for row, signal in signals.items()}
+        return self._tables[atom]
+
+    def state(self, lanes: Lanes) -> State:
+        """That of the first of the lanes."""
+        lane = lanes & -lanes
+        return frozenset(latch for latch, true in self.latches.items() if true & lane)
+
+    def satisfying(self, cube: Cube) -> tuple[dict[int, int], Lanes] | None:
+        """Elements for the variables of the cube, and the states in which they satisfy it."""
+        stages = [[(self.table(a), v, p) for a, v, p in stage] for stage in cube.stages]
+        variables = [(v, self.instance.elements(domain)) for v, domain in cube.domains.items()]
+        chosen: dict[int, int] = {}
+        element_of = chosen.__getitem__
+
+        def extended(depth: int, lanes: Lanes) -> Lanes:
+            for table, arguments, positive in stages[depth]:
+                true = lanes & table[tuple(map(element_of, arguments))]
+                lanes = true if positive else lanes ^ true
+                if not lanes:
+                    return 0
+            if depth == len(variables):
+                return lanes
+            variable, elements = variables[depth]
+            # Its own number first: that state is likely to be near the one that the cube is from.
+            for element in sorted(elements, key=variable.__ne__):
+                chosen[variable] = element
+                if satisfied := extended(depth + 1, lanes):
+                    return satisfied
+            return 0
+
+        lanes = extended(0, self._everywhere)
+        return (chosen, lanes) if lanes else None
+
+
+class _Action:
+    """Draws inputs that satisfy the guard. Where a conjunct of it is false, only the inputs that it
+    reads are drawn again; and of those only the entries of tables, if it reads any."""
+
+    def __init__(self, graph: Graph, step: Step) -> None:
+        self.step, self._guard = step, graph.below_signals([step.guard], set())
+        self.writes = graph.below_signals(step.writes.values(), set())
+        groups = (*step.entries, *step.scalars)
+        reads = {signal // 2: 1 << n for n, group in enumerate(groups) for signal in group}
+        for gate, left, right in self._guard:
+            reads[gate // 2] = reads.get(left // 2, 0) | reads.get(right // 2, 0)
+        operands, conjuncts = {gate: pair for gate, *pair in self._guard}, [step.guard]
+        for conjunct in conjuncts:
+            conjuncts += operands.pop(conjunct, ())
+        inner = {gate for gate, *_ in self._guard} - operands.keys()
+        by_inputs, entries = dict[int, list[Signal]](), (1 << len(step.entries)) - 1
+        for conjunct in dict.fromkeys(c for c in conjuncts if c not in inner):
+            read = reads.get(conjunct // 2, 0)
+            by_inputs.setdefault(read & entries or read, []).append(conjunct)
+        self._conjuncts = list(by_inputs.items())
+        self._groups = groups
+        self._tries = 1 + 3 * bool(step.scalars) + 8 * bool(step.entries)
+
+    def possible(self, values: Values, wanted: Lanes, random: Random) -> Lanes:
+        """Sets the inputs, and returns the lanes of `wanted` in which the guard then holds."""
+        everywhere = values[TRUE]
+        redrawn = [everywhere] * len(self._groups)
+        for _ in range(self._tries):
+            for group, lanes in zip(self._groups, redrawn, strict=True):
+                if lanes:
+                    kept = everywhere ^ lanes
+                    parts = _split(lanes, len(group), random)
+                    new = [values.get(x, 0) & kept | p for x, p in zip(group, parts, strict=True)]
+                    for signal, true in zip(group, new, strict=True):
+                        values[signal], values[signal ^ 1] = true, everywhere ^ true
+            evaluate(self._guard, values, everywhere)
+            if 2 * (wanted & values[self.step.guard]).bit_count() >= wanted.bit_count():
+                break
+            redrawn = [0] * len(self._groups)
+            for inputs, conjuncts in self._conjuncts:
+                false = reduce(or_, (values[conjunct ^ 1] for conjunct in conjuncts))
+                for group in bits(inputs):
+                    redrawn[group.bit_length() - 1] |= false
+        return wanted & values[self.step.guard]
+
+
+class Simulator:
+    def __init__(self, instance: Instance, random: Random) -> None:
+        self._instance, self._random = instance, random
+        self._actions = [_Action(instance.graph, step) for step in instance.steps]
+
+    def run(self, starts: Sequence[State], width: int, rounds: int) -> Samples:
+        """`width` runs, a multiple of 8. A round tries every action, and is sampled once."""
+        random, everywhere = self._random, (1 << width) - 1
+        latches = dict.fromkeys(self._instance.latches, 0)
+        for state, lanes in zip(starts, _shares(len(starts), width), strict=False):
+            for latch in state:
+                latches[latch] |= lanes
+        values = with_negations(latches, everywhere)
+        sampled = {latch: [lanes.to_bytes(width // 8)] for latch, lanes in latches.items()}
+        # Each run has actions that it takes rarely, or those that reset the state would dominate.
+        actions = [(action, random.getrandbits(width)) for action in self._actions]
+        for _ in range(rounds):
+            self._instance.spend()
+            random.shuffle(actions)
+            for action, frequent in actions:
+                rarely = random.getrandbits(width) & random.getrandbits(width)
+                wanted = random.getrandbits(width) & (frequent | rarely)
+                if taken := action.possible(values, wanted, random):
+                    evaluate(action.writes, values, everywhere)
+                    writes = action.step.writes.items()
+                    for latch, flip in [(x, (values[x] ^ values[y]) & taken) for x, y in writes]:
+                        values[latch] ^= flip
+                        values[latch + 1] ^= flip
+            for latch, parts in sampled.items():
+                parts.append(values[latch].to_bytes(width // 8))
+        joined = {latch: int.from_bytes(b"".join(parts)) for latch, parts in sampled.items()}
+        return Samples(self._instance, joined, width * (rounds + 1))
+
+
+def bits(mask: int) -> Iterator[int]:
+    while mask:
+        lowest = mask & -mask
+        yield lowest
+        mask ^= lowest
+
+
+def _split(lanes: Lanes, count: int, random: Random) -> list[Lanes]:
+    """Each lane goes to one of the parts, at random."""
+    parts = [lanes]
+    while len(parts) < count:
+        half = parts[0] & random.getrandbits(lanes.bit_length())
+        parts += [half, parts.pop(0) ^ half]
+    random.shuffle(parts)
+    return parts
+
+
+def _shares(count: int, width: int) -> list[Lanes]:
+    """Divides the lanes evenly."""
+    return [(1 << width * (n + 1) // count) - (1 << width * n // count) for n in range(count)]

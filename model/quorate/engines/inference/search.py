@@ -1,0 +1,277 @@
+"""Strengthens a property with lemmas until it is inductive on small instances.
+
+A SAT solver finds a step that breaks the property or a lemma. The shortest clause that excludes the
+state before it, and holds in all sampled states, becomes a lemma. If there is none, that state
+counts as reachable: runs from the step become samples, and the lemmas that they break are dropped.
+Short clauses tend to hold for every size, but nothing here proves that.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from itertools import count
+from random import Random
+from typing import TypeAlias
+
+from quorate.engines.contract import Remaining
+from quorate.engines.inference.atoms import Cube, Vocabulary, conjuncts, violation
+from quorate.engines.inference.instance import Instance, Solver, State, TooLarge
+from quorate.engines.inference.samples import Lanes, Samples, Simulator
+from quorate.engines.inference.separation import Separator
+from quorate.system.first_order import FirstOrderSystem, Invariant, Sizes, StepInvariant, Term
+
+ENGINE = "inference"
+
+Goal: TypeAlias = Cube | StepInvariant
+
+_ATTEMPTS = ((0, 6), (1, 6), (2, 6), (1, 12))
+"""The level of the vocabulary and the length of the longest clause. They take turns."""
+_TURN = 40
+"""Counterexamples to induction in the first turn of an attempt."""
+_STARTS, _RUNS, _ROUNDS = 24, 1024, 23
+_MOST_SIMULATIONS = 12
+"""Of one instance. They are what takes memory."""
+
+
+class _OutOfTime(Exception):
+    pass
+
+
+class _Size:
+    """An instance with its solver and its samples."""
+
+    def __init__(self, instance: Instance) -> None:
+        random = Random(0)
+        self.instance, self.solver = instance, Solver(instance)
+        self.simulator = Simulator(instance, random)
+        starts: dict[State, None] = {}
+        for attempt in range(_STARTS):
+            preferred = [random.choice(group) for group in instance.state]
+            random.shuffle(preferred)
+            start = self.solver.initial_state(preferred)
+            if start is None or (attempt == 5 and len(starts) == 1):
+                break
+            starts[start] = None
+        self.starts = list(starts)
+        self.samples = [self.simulator.run(self.starts, _RUNS, _ROUNDS)] if starts else []
+
+
+class Inference:
+    """Finds lemmas for the `properties` of a system. What is found for one property or size is
+    tried first for the next."""
+
+    def __init__(
+        self, system: FirstOrderSystem, properties: Iterable[Invariant | StepInvariant]
+    ) -> None:
+        terms: list[Term] = []
+        for claim in properties:
+            terms += [claim.formula] if isinstance(claim, Invariant) else claim.formulas.values()
+        self.system, self.vocabulary = system, Vocabulary(system, terms)
+        changing = {symbol for action in system.actions for symbol in action.updates}
+        axioms = (c for c in conjuncts(system.initial) if c.symbols.isdisjoint(changing))
+        self.axioms = [*map(violation, axioms)]
+        """What the start says about the constants."""
+        self.lemmas = [*self.axioms, *(violation(lemma.formula) for lemma in system.lemmas)]
+        self._sizes: dict[tuple[int, ...], _Size] = {}
+        self._remaining_seconds: Remaining = float
+
+    def proposals(
+        self,
+        claim: Invariant | StepInvariant,
+        fixed: Sizes,
+        remaining_seconds: Remaining,
+        smallest: int = 1,
+    ) -> Iterator[tuple[Term, ...]]:
+        """Lemmas that, with the claim, prove it on small instances; then for larger ones. The sorts
+        in `fixed` have these sizes, and the others at least `smallest` members. It ends when a run
+        breaks the claim, no lemmas are found or the time is over."""
+        self._remaining_seconds = remaining_seconds
+        goal = violation(claim.formula) if isinstance(claim, Invariant) else claim
+        stages, proposed = self._stages(fixed, smallest), set[frozenset[Term]]()
+        attempts: dict[tuple[int, int], _Attempt] = {}
+        with suppress(_OutOfTime, TooLarge):
+            for turn in count(1):
+                for kind in _ATTEMPTS:
+                    attempt = attempts[kind] = attempts.get(kind) or _Attempt(self, goal, *kind)
+                    while attempt.proves(stages, turn * _TURN):
+                        needed = attempt.pruned()
+                        self.lemmas = list(dict.fromkeys([*self.lemmas, *needed]))
+                        lemmas = dict.fromkeys(c.lemma for c in needed if c is not goal)
+                        if frozenset(lemmas) not in proposed:
+                            proposed.add(frozenset(lemmas))
+                            yield tuple(lemmas)
+                        attempt.stage += 1
+                    if attempt.is_refuted:
+                        return
+                if all(attempt.is_over for attempt in attempts.values()):
+                    return
+
+    def _stages(self, fixed: Sizes, smallest: int) -> list[list[tuple[int, ...]]]:
+        """The sizes of the instances that each proposal adds. A clause can hold just because two
+        sorts are of one size, so each sort is the largest in some. The last number is the reach of
+        unbounded integers."""
+
+        def sizes(size: int, largest: str = "", more: int = 0) -> tuple[int, ...]:
+            free = {sort.name: size + more * (sort.name == largest) for sort in self.system.sorts}
+            return *{**free, **fixed}.values(), max(size, 3)
+
+        names = [sort.name for sort in self.system.sorts if sort.name not in fixed]
+        top = max(4, smallest + 1)
+        stages = [[sizes(size) for size in range(smallest, top + 1)]]
+        if len(names) > 1:
+            stages[0][-1:-1] = (sizes(max(smallest, top - 2), name, 2) for name in names)
+            stages.append([sizes(top - 1, name, 2) for name in names])
+        return [*stages, [sizes(top + 1)], [sizes(top + 2)]]
+
+    def size(self, sizes: tuple[int, ...]) -> _Size:
+        if sizes not in self._sizes:
+            *members, reach = sizes
+            named = dict(zip((sort.name for sort in self.system.sorts), members, strict=True))
+            self._sizes[sizes] = _Size(Instance(self.system, named, reach, self._spend))
+        return self._sizes[sizes]
+
+    def _spend(self) -> None:
+        if self._remaining_seconds() <= 0:
+            raise _OutOfTime
+
+
+class _Attempt:
+    """The search with one vocabulary and one limit on the length of clauses."""
+
+    def __init__(self, inference: Inference, goal: Goal, level: int, longest: int) -> None:
+        self._inference, self._goal, self._longest = inference, goal, longest
+        self._atoms = inference.vocabulary.level(level)
+        self._given = [*inference.axioms, *([goal] if isinstance(goal, Cube) else ())]
+        self._lemmas = list(dict.fromkeys([*self._given, *inference.lemmas]))
+        self._sizes: dict[_Size, None] = {}
+        self._separators: dict[_Size, Separator] = {}
+        self._samples: list[Samples] = []
+        self._assumed: dict[_Size, Samples] = {}
+        """Runs from states that no clause excludes, but that may be unreachable."""
+        self._witnesses: list[tuple[Samples, Lanes]] = []
+        self._supports: dict[tuple[Cube | None, _Size], list[Cube]] = {}
+        """The lemmas that keep a step from breaking a lemma, or the goal (None)."""
+        self.stage, self.is_over, self.is_refuted = 0, False, False
+
+    def proves(self, stages: Sequence[Sequence[tuple[int, ...]]], steps: int) -> bool:
+        """Whether so many more lemmas make the goal inductive in the sizes up to its `stage`."""
+        self.is_over |= self.stage == len(stages)
+        if self.is_over:
+            return False
+        self._sizes |= dict.fromkeys(map(self._inference.size, stages[self.stage]))
+        for size in self._sizes:
+            for samples in size.samples:
+                if samples not in self._samples:
+                    self._add(samples)
+        for step in range(1, steps + 1):
+            if self.is_over:
+                break
+            if not any(self._is_unproved(*obligation) for obligation in self._obligations()):
+                return True
+            if step % 15 == 0:
+                self._explore()
+        return False
+
+    def pruned(self) -> list[Cube]:
+        """The lemmas that the goal needs, without those that the others make unnecessary."""
+        kept, supports = self._needed(), self._supports
+        for lemma in sorted(kept, key=lambda cube: cube.cost, reverse=True):
+            if lemma in self._given:
+                continue
+            others, changed = [cube for cube in kept if cube is not lemma], {}
+            for (user, size), support in supports.items():
+                if lemma in support and (user is None or user in others):
+                    another = size.solver.support(user or self._goal, others)
+                    if another is None:
+                        break
+                    changed[user, size] = another
+            else:
+                kept, supports = others, supports | changed
+        return kept
+
+    def _needed(self) -> list[Cube]:
+        """The lemmas that the goal rests on so far."""
+        needed, queue = dict.fromkeys(self._given), list[Cube | None]([None])
+        for user in queue:
+            for size in self._sizes:
+                new = [c for c in self._supports.get((user, size), ()) if c not in needed]
+                needed.update(dict.fromkeys(new))
+                queue += new
+        return list(needed)
+
+    def _obligations(self) -> Iterator[tuple[Cube | None, _Size, list[Cube]]]:
+        """What has no support yet, small sizes first; each with the lemmas that are needed."""
+        while True:
+            needed = self._needed()
+            users = [None, *(lemma for lemma in needed if lemma not in self._given)]
+            pairs = ((user, size) for size in self._sizes for user in users)
+            pair = next((pair for pair in pairs if pair not in self._supports), None)
+            if pair is None:
+                return
+            yield *pair, needed
+
+    def _is_unproved(self, user: Cube | None, size: _Size, needed: list[Cube]) -> bool:
+        """Finds its support, or else adds a lemma or drops one."""
+        goal, solver = user or self._goal, size.solver
+        if isinstance(goal, Cube) and solver.starts_in(goal):
+            size.starts.append(solver.before)
+            self._simulate(size, [solver.before], 128)
+            return True
+        support = solver.support(goal, list(dict.fromkeys([*needed, *self._lemmas])))
+        if support is None:
+            self._exclude(user, size, solver.before, solver.after)
+            return True
+        # A lemma that is not needed yet would have to be proved in turn, and may be false.
+        for lemma in sorted(support, key=lambda cube: cube.cost, reverse=True):
+            if lemma in support and lemma not in needed:
+                others = [c for c in support if c is not lemma and c not in needed]
+                smaller = solver.support(goal, [*needed, *others])
+                support = support if smaller is None else smaller
+        self._supports[user, size] = support
+        return False
+
+    def _exclude(self, user: Cube | None, size: _Size, before: State, after: State) -> None:
+        if size not in self._separators:
+            separator = Separator(size.instance, self._atoms, self._samples, self._witnesses)
+            self._separators[size] = separator
+        cube = self._separators[size].cube(before, self._longest)
+        if cube is not None:
+            self._lemmas.append(cube)
+        elif user is None:
+            self.is_over = True
+        else:
+            samples = size.simulator.run([before, after], 64, 7)
+            self._drop_broken(samples)
+            if size in self._assumed:
+                self._samples.remove(self._assumed[size])
+                samples = self._assumed[size] + samples
+            self._assumed[size] = samples
+            self._samples.append(samples)
+
+    def _explore(self) -> None:
+        """Simulates on from rare states. That refutes a false lemma sooner than its steps do."""
+        for size in self._sizes:
+            rare = [s.state(lane) for s, lane in self._witnesses[-200:] if s in size.samples]
+            if rare and len(size.samples) < _MOST_SIMULATIONS:
+                self._simulate(size, rare + size.starts[: len(rare) // 4 + 1], _RUNS)
+        self._witnesses.clear()
+
+    def _simulate(self, size: _Size, starts: Sequence[State], runs: int) -> None:
+        size.samples.append(size.simulator.run(starts, runs, _ROUNDS))
+        self._add(size.samples[-1])
+
+    def _add(self, reachable: Samples) -> None:
+        self.is_refuted |= self._drop_broken(reachable)
+        self._samples.append(reachable)
+
+    def _drop_broken(self, samples: Samples) -> bool:
+        """Returns whether the samples break the goal itself."""
+        broken = {lemma for lemma in self._lemmas if samples.satisfying(lemma)}
+        self._lemmas = [lemma for lemma in self._lemmas if lemma not in broken]
+        self._supports = {
+            (user, size): support
+            for (user, size), support in self._supports.items()
+            if user not in broken and broken.isdisjoint(support)
+        }
+        breaks_goal = not broken.isdisjoint(self._given)
+        self.is_over |= breaks_goal
+        return breaks_goal
