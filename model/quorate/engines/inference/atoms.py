@@ -105,6 +105,13 @@ def subterms(roots: Iterable[Term]) -> Iterator[Term]:
             stack += reversed(term.arguments)
 
 
+def constants(roots: Iterable[Term]) -> list[Term]:
+    """The numbers and members that the terms name, other than in the place of None."""
+    parts = (part for term in subterms(roots) if not _is_unwrapped(term) for part in term.arguments)
+    literals = (part for part in dict.fromkeys(parts) if part.op is Op.LITERAL)
+    return [term for term in literals if isinstance(term.domain, Members | Numbers)]
+
+
 def formulas(system: FirstOrderSystem) -> list[Term]:
     """All that the actions are made of."""
     return [term for action in system.actions for term in (action.guard, *action.updates.values())]
@@ -146,6 +153,10 @@ class Vocabulary:
         inputs = [s for s in _symbols(formula) if s not in self._state]
         if any(symbol.arguments for symbol in inputs):
             return
+        # The system reads the value of a Maybe only where it has one, so an atom must say that.
+        unwrapped = (t.arguments[0] for t in subterms([formula]) if _is_unwrapped(t))
+        absent = [_is_none(term) for term in unwrapped if term.free <= formula.free]
+        formula = fo.and_(*map(fo.not_, absent[::-1]), formula)
         formula = fo.substituted(formula, {}, {s: fo.fresh(s.result) for s in inputs})
         free = _free(formula)
         if len(free) > _MOST_PARAMETERS and cost:
@@ -168,16 +179,14 @@ class Vocabulary:
                 self._add(term, 0)
                 continue
             if isinstance(term.domain, Maybe):
-                self._add(fo.equal(term, fo.literal(None, term.domain)), 0)
+                self._add(_is_none(term), 0)
             if not _is_number(term.domain):
                 self._add(fo.equal(term, fo.fresh(term.domain)), 0)
         self._plain = tuple(self._atoms.values())
         for domain in domains:
             self._compare(fo.fresh(domain), fo.fresh(domain))
         values = [t for t in applied if isinstance(_inner(t.domain), Members | Numbers)]
-        literals = [t for t in self._terms if t.op is Op.LITERAL and t.data is not None]
-        literals += [t for t in subterms([self._system.initial]) if t.op is Op.LITERAL]
-        literals = [t for t in dict.fromkeys(literals) if isinstance(t.domain, Members | Numbers)]
+        literals = constants([*self._terms, self._system.initial])
         variables = [fo.fresh(domain) for domain in domains]
         for left, right in (
             *product(values, variables),
@@ -187,12 +196,15 @@ class Vocabulary:
         ):
             self._compare(left, right)
         for term in self._terms:
-            if term.op in (Op.APPLY, Op.EQUAL, Op.LESS) and isinstance(term.domain, Truth):
-                if term.symbols & self._state and not _has_choice(term):
-                    self._add(term, 1)
+            if self._is_atomic(term) and not _has_choice(term):
+                self._add(term, 1)
         for term in self._terms:
             if term.op in (Op.EQUAL, Op.LESS) and term.height:
                 self._count_other_sets(term)
+
+    def _is_atomic(self, term: Term) -> bool:
+        is_formula = isinstance(term.domain, Truth) and not term.symbols.isdisjoint(self._state)
+        return is_formula and term.op not in (Op.AND, Op.OR, Op.NOT, Op.IF)
 
     def _compare(self, left: Term, right: Term) -> None:
         domain = _inner(left.domain)
@@ -233,9 +245,8 @@ class Vocabulary:
 
     def _add_own_quantified(self) -> None:
         for term in self._terms:
-            if isinstance(term.domain, Truth) and term.height and term.symbols & self._state:
-                if term.op not in (Op.AND, Op.OR, Op.NOT, Op.IF):
-                    self._add(term, 2)
+            if self._is_atomic(term) and _has_choice(term):
+                self._add(term, 2)
 
     def _add_new_quantified(self) -> None:
         sets = list(self._sets(a for a in self._plain if a.formula.op is Op.APPLY))
@@ -248,10 +259,9 @@ class Vocabulary:
         for (member, formula), (other, second) in permutations(sets, 2):
             if member.domain == other.domain and formula is not second:
                 shared = fo.substituted(second, {other: member})
-                if (formula.symbols | shared.symbols) & self._changing:
-                    if len(formula.free | shared.free) <= _MOST_PARAMETERS:
-                        for both in (fo.and_(formula, shared), fo.and_(formula, fo.not_(shared))):
-                            self._add(fo.bind(Op.EXISTS, member, both), 4)
+                for both in (fo.and_(formula, shared), fo.and_(formula, fo.not_(shared))):
+                    if both.symbols & self._changing and len(both.free) <= _MOST_PARAMETERS:
+                        self._add(fo.bind(Op.EXISTS, member, both), 4)
 
 
 def _free(term: Term) -> tuple[Term, ...]:
@@ -276,6 +286,14 @@ def _inner(domain: Domain) -> Domain:
 
 def _is_number(domain: Domain) -> bool:
     return isinstance(_inner(domain), Numbers)
+
+
+def _is_none(term: Term) -> Term:
+    return fo.equal(term, fo.literal(None, term.domain))
+
+
+def _is_unwrapped(term: Term) -> bool:
+    return term.op is Op.OR_ELSE and term.arguments[1].op is Op.LITERAL
 
 
 def _maybe(term: Term) -> Term:

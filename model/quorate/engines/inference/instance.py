@@ -12,7 +12,7 @@ from itertools import combinations, islice, product
 from typing import Any, TypeAlias
 
 from quorate.engines.aig import FALSE, TRUE, Aig, Gate, Signal, dimacs
-from quorate.engines.inference.atoms import Atom, Cube, formulas, subterms
+from quorate.engines.inference.atoms import Atom, Cube, constants, formulas
 from quorate.system import first_order as fo
 from quorate.system.first_order import (
     Domain,
@@ -173,8 +173,8 @@ def _truth(signal: Signal) -> Cases:
 
 @dataclass(frozen=True)
 class Step:
-    """An action. Its inputs are `scalars` and the `entries` of tables. Each is a group of signals of
-    which exactly one is true. `writes` has the new value of each latch that can change."""
+    """An action. Its inputs are `scalars` and the `entries` of tables. Each is a group of signals
+    of which exactly one is true. `writes` has the new value of each latch that can change."""
 
     name: str
     frame: _Frame
@@ -193,8 +193,10 @@ class Instance:
         self, system: FirstOrderSystem, sizes: Sizes, reach: int, spend: Callable[[], None]
     ) -> None:
         self.system, self.sizes, self.spend, self.graph = system, sizes, spend, Graph()
-        literals = [t for t in subterms([system.initial, *formulas(system)]) if t.op is Op.LITERAL]
+        literals = constants([system.initial, *formulas(system)])
         self._named = {term.domain for term in literals}
+        values = (term for action in system.actions for term in action.updates.values())
+        literals += (term for term in values if term.op is Op.LITERAL)
         numbers = [term.data for term in literals if isinstance(term.domain, Numbers)]
         self._numbers = {*range(-1, reach + 2), *(n + d for n in numbers for d in (-1, 0, 1))}
         self._values: dict[Domain, tuple[Scalar, ...]] = {}
