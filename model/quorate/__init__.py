@@ -12,8 +12,12 @@ from quorate.version import __version__
 if TYPE_CHECKING:
     from quorate.analysis.audit import audit
     from quorate.analysis.check import advise, availability, check, compare, load
+    from quorate.analysis.conformance import play, reproduces, state_machine
+    from quorate.analysis.export import export
     from quorate.analysis.recheck import recheck
+    from quorate.analysis.replay import replay
     from quorate.analysis.review import review
+    from quorate.analysis.simulate import simulate, state_graph
     from quorate.analysis.verify import verify
     from quorate.analysis.what_if import what_if
     from quorate.checker.parallel.run import Limits
@@ -63,16 +67,23 @@ __all__ = [
     "compare",
     "each",
     "each_step",
+    "export",
     "fault",
     "init",
     "leads_to",
     "lemma",
     "load",
     "majority",
+    "play",
     "recheck",
+    "replay",
+    "reproduces",
     "require",
     "review",
+    "simulate",
     "sometimes",
+    "state_graph",
+    "state_machine",
     "verify",
     "what_if",
 ]
@@ -86,6 +97,10 @@ _MODULES = (
     "quorate.analysis.verify",
     "quorate.analysis.recheck",
     "quorate.analysis.what_if",
+    "quorate.analysis.simulate",
+    "quorate.analysis.replay",
+    "quorate.analysis.conformance",
+    "quorate.analysis.export",
     "quorate.checker.results",
     "quorate.checker.parallel.run",
 )

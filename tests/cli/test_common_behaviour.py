@@ -8,12 +8,13 @@ import click
 import pytest
 
 from quorate import __version__
-from quorate.cli import COMMANDS, commands, main
+from quorate.cli import COMMANDS, commands, main, spec_commands
 from quorate.cli.commands import SHELLS
 from quorate.errors import InputError
 from quorate.report.files.writing import write
 from tests.cli.running import in_a_process
 
+DEFINED = vars(commands) | vars(spec_commands)
 PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
 
 
@@ -23,7 +24,7 @@ def test_the_version_is_the_packages():
 
 @pytest.mark.parametrize("name", COMMANDS)
 def test_the_help_lists_a_command_as_it_says_itself(name):
-    command = vars(commands)[name.replace("-", "_")]
+    command = DEFINED[name.replace("-", "_")]
     assert isinstance(command, click.Command)
     said = " ".join((command.help or "").split())
     assert said.startswith(COMMANDS[name].rstrip("."))
@@ -41,7 +42,7 @@ def test_every_command_and_option_is_documented(name):
 
 
 def test_every_command_is_listed():
-    defined = {value.name for value in vars(commands).values() if isinstance(value, click.Command)}
+    defined = {value.name for value in DEFINED.values() if isinstance(value, click.Command)}
     assert defined == set(COMMANDS)
 
 

@@ -49,11 +49,12 @@ def _node_sorts(instance: SpecInstance) -> set[type]:
     """Those that send or receive; without such fields, those that have state of their own."""
     types = [part for attribute in instance.attributes for part in parts(attribute.type)]
     ends = [
-        type_
+        end
         for record in types
         if isinstance(record, RecordType)
         for name, type_ in record.fields
         if name in SENDERS + RECEIVERS
+        for end in parts(type_)
     ]
     keys = [a.type.key for a in instance.attributes if isinstance(a.type, DictType)]
     owners = {key.sort for key in keys if isinstance(key, SortType)}
@@ -67,9 +68,13 @@ def _actor(step: SpecStep, changed: Sequence[Change], nodes: set[type]) -> str:
 
     arguments = list(step.arguments.values())
     owners = [change.path[1] for change in changed if change.path[1:] and not is_mail(change)]
+    own = ends([item for change in changed for item in change.added], SENDERS)
+    own += ends([item for change in changed for item in change.removed], RECEIVERS)
+    if own and all(end is None for end in own):
+        return ""
     candidates = [
         *(owners if len(set(owners)) == 1 else ()),
-        *ends([item for change in changed for item in change.added], SENDERS),
+        *own,
         *(argument for argument in arguments if type(argument) in nodes),
         *ends(arguments, RECEIVERS),
     ]
@@ -92,7 +97,11 @@ def _other_lanes(steps: Sequence[tuple[SpecStep, Sequence[Change]]]) -> dict[str
             groups.remove(group)
             actions, names = actions | group[0], names | group[1]
         groups.append((actions, names))
-    return {a: ", ".join(sorted(names or actions)) for actions, names in groups for a in actions}
+    return {
+        action: ("owner of " if names else "") + ", ".join(sorted(names or actions))
+        for actions, names in groups
+        for action in actions
+    }
 
 
 def _used(

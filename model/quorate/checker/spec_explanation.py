@@ -53,7 +53,7 @@ def explain_run(
     """Of a run that no claim was asked about."""
     ending = f"No property fails in {number_of(len(run.steps), 'step')}."
     top = Heading(title, subject_of(instance), kind="spec")
-    return SpecExplanation(instance, run, top, violation, ending)
+    return SpecExplanation(instance, run, top, violation, ending, fails=bool(violation))
 
 
 def subject_of(instance: SpecInstance) -> str:
@@ -70,6 +70,7 @@ class SpecExplanation:
     heading: Heading
     violation: Violation | None
     ending: str
+    fails: bool = True
 
     @cached_property
     def _events(self) -> list[Event]:
@@ -165,7 +166,7 @@ class SpecExplanation:
         return to_itf(self.instance, self.run)
 
     def picture(self) -> str:
-        return picture(self.outline(), self.run, self._events, self._read)
+        return picture(self.outline(), self.run, self._events, self._read, fails=self.fails)
 
 
 _NOTHING = "nothing changes"

@@ -21,16 +21,22 @@ COMMANDS = {
     "compare": "Compare the verdicts about two clusters.",
     "completion": "Print the completion script of SHELL.",
     "convert": "Convert the cluster in FILE to a cluster file that you can edit.",
+    "export": "Write SPEC as TLA+ or AIGER, for other model checkers.",
     "export-script": "Print a script that exports the configuration of a cluster.",
+    "graph": "Count the reachable states of SPEC, or draw them.",
     "init": "Write a cluster file of the recommended design NAME, to edit and check.",
     "recheck": "Confirm every certificate in DIRECTORY and below it.",
+    "replay": "Check that SPEC allows the steps in the LOG of a program.",
     "review": "Write a page for the design review of the cluster in each FILE.",
     "schema": "Print a JSON Schema, for editors and programs.",
     "show": "Replay TRACE and explain it.",
+    "simulate": "Print random runs of SPEC, and check its safety properties on them.",
     "verify": "Check the claims in PATH, a claim file or a folder of them.",
     "what-if": "Show every outcome of some steps, such as crashes, for the cluster in FILE.",
 }
-"""The commands, in the order of the help. Each is a function of `commands`."""
+"""The commands, in the order of the help. Each is a function of `commands` or `spec_commands`."""
+
+_ABOUT_ONE_SPEC = ("export", "graph", "replay", "simulate")
 
 
 class _Group(click.Group):
@@ -43,7 +49,8 @@ class _Group(click.Group):
         if cmd_name not in COMMANDS:
             return None
         name = cmd_name.replace("-", "_")
-        command: click.Command = getattr(import_module("quorate.cli.commands"), name)
+        module = "spec_commands" if name in _ABOUT_ONE_SPEC else "commands"
+        command: click.Command = getattr(import_module(f"quorate.cli.{module}"), name)
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:

@@ -45,7 +45,9 @@ MESSAGE_COLORS = ("#0067A3", "#007A59", "#7B4FA3", "#7A5C00", "#00727F")
 Path = tuple[Any, ...]
 
 
-def picture(outline: Outline, run: SpecRun, events: Sequence[Event], read: Collection[Path]) -> str:
+def picture(
+    outline: Outline, run: SpecRun, events: Sequence[Event], read: Collection[Path], *, fails: bool
+) -> str:
     """`read` are the parts of the last state that the violated property reads."""
     if len(outline.actors) > 1 and any(event.received for event in events):
         body, fixed = _chart(run, events), dict(run.initial)
@@ -60,18 +62,19 @@ def picture(outline: Outline, run: SpecRun, events: Sequence[Event], read: Colle
         start, key = "Never changes", "Each row is the state after its step. Bold: changed by it."
         key += " Red: read by the property that fails." if read else ""
     width, heading = max(body.width, LEAST_WIDTH), outline.heading
+    color, fill = (WRONG, WRONG_FILL) if fails else (TEXT, FAINT)
     wrong, *reasons = outline.conclusion
     values = "; ".join(f"{name} = {shown(value)}" for name, value in fixed.items())
     about = [f"{label.capitalize()}: {text.rstrip('.')}." for label, text in heading.lines()]
     above = [
-        _text("title", [heading.title], width, size=15, bold=True, color=WRONG),
+        _text("title", [heading.title], width, size=15, bold=True, color=color),
         _text("about", about, width, size=11),
         _text("start", [f"{start}: {values}."] if fixed else [], width, color=DOWN_TEXT),
     ]
     room = width - 2 * PAD
-    verdict = _text("wrong", [wrong], room, size=11, bold=True, color=WRONG)
+    verdict = _text("wrong", [wrong], room, size=11, bold=True, color=color)
     ending = column([verdict, _text("reasons", [*reasons, *outline.notes], room)], 2)
-    frame = Box("end", 0, 0, width, ending.height + 2 * PAD, WRONG_FILL, WRONG, 1.4, "rounded")
+    frame = Box("end", 0, 0, width, ending.height + 2 * PAD, fill, color, 1.4, "rounded")
     blocks = [
         column(above, 3),
         body,

@@ -65,21 +65,22 @@ def as_written(path: Path) -> bytes:
     return path.read_bytes().replace(b"\r\n", b"\n")
 
 
-def write(path: Path, text: str) -> None:
+def write(path: Path, text: str | bytes) -> None:
     """Replaces the file in one step, and creates its folders. A file with the same text is left
     alone, and so is a link to the file. Raises `InputError` if the file cannot be written."""
+    content = text if isinstance(text, bytes) else text.encode()
     try:
         if _is_stream(path):
-            path.write_text(text, encoding="utf-8", newline="\n")
+            path.write_bytes(content)
             return
         path = Path(os.path.realpath(path)) if path.is_symlink() else path
         path.parent.mkdir(parents=True, exist_ok=True)
-        if path.is_file() and as_written(path) == text.encode():
+        if path.is_file() and as_written(path) == content:
             return
         handle, draft = tempfile.mkstemp(dir=path.parent, prefix=".", suffix=".part")
         try:
-            with os.fdopen(handle, "w", encoding="utf-8", newline="\n") as file:
-                file.write(text)
+            with os.fdopen(handle, "wb") as file:
+                file.write(content)
             # The draft is private; the file gets the permissions that the umask gives to any new
             # file.
             mask = os.umask(0)

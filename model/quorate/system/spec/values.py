@@ -106,6 +106,27 @@ def _changes(path: tuple[Any, ...], old: Any, new: Any) -> Iterator[Change]:
         yield Change(path, f"{place(path)}: {shown(old)} -> {shown(new)}")
 
 
+def mismatches(observed: Mapping[tuple[Any, ...], Any], state: SpecState, who: str) -> list[str]:
+    """Where values, by their paths, differ from the state; of dicts only the keys that differ."""
+    absent = object()
+
+    def compared(path: tuple[Any, ...], seen: Any, expected: Any) -> Iterator[str]:
+        if isinstance(seen, dict) and isinstance(expected, dict):
+            for key in ordered(expected | seen):
+                yield from compared((*path, key), seen.get(key, absent), expected.get(key, absent))
+        elif seen != expected:
+            theirs, ours = ("absent" if v is absent else shown(v) for v in (seen, expected))
+            yield f"{place(path)} is {theirs} in {who} but {ours} in the spec"
+
+    return [
+        text
+        for path, seen in observed.items()
+        for text in compared(
+            path, seen, state[path[0]].get(path[1], absent) if path[1:] else state[path[0]]
+        )
+    ]
+
+
 def to_json(value: Any) -> Any:
     """A record is `{"Name": {fields}}`. A dict is an object if its keys are names, and else a list
     of pairs."""

@@ -1,0 +1,217 @@
+"""Drives an implementation by the steps of a spec, and compares states (docs/spec-to-code.md).
+
+A *driver* is a class that is made from the first state. It has a method for each action, and
+`state()`, which returns some attributes of the spec by name.
+"""
+
+import pprint
+import re
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+from random import Random
+from typing import Any, TypeAlias
+
+from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
+from quorate.checker.spec_explanation import SpecExplanation
+from quorate.errors import InputError
+from quorate.system.spec.debugger import Debugger
+from quorate.system.spec.instance import MISSING, Method, SpecInstance, place_of
+from quorate.system.spec.interpreter import Arguments, SpecRun, SpecState, SpecStep
+from quorate.system.spec.language import Disabled, Role
+from quorate.system.spec.sampling import Sampler
+from quorate.system.spec.types import Type, copied
+from quorate.system.spec.values import call, from_json, mismatches, named_json
+from quorate.text import enumerated
+
+Driver: TypeAlias = Callable[[dict[str, Any]], Any]
+Calls: TypeAlias = Sequence[tuple[str, Mapping[str, Any]]]
+"""Actions, each with its arguments as a log has them."""
+
+
+class Departure(AssertionError):
+    """The implementation refuses a step of the spec, or has another state after it."""
+
+
+class _Pair:
+    """A spec and an implementation that take the same steps."""
+
+    def __init__(self, instance: SpecInstance, driver: Driver, start: SpecState) -> None:
+        self.debugger, self.start, self.state = Debugger(instance), start, start
+        self.implementation = driver(copied(dict(start)))
+        self.steps: list[SpecStep] = []
+        for name in ("state", *(action.name for action in instance.actions)):
+            if not callable(getattr(self.implementation, name, None)):
+                reason = f"the driver has no method {name}; it needs state and one for each action"
+                raise InputError(reason, place_of(type(self.implementation)))
+        if differences := self._differences():
+            raise AssertionError(f"At the start, {differences}.")
+
+    def take(self, action: Method, arguments: Arguments) -> None:
+        """If the spec does not allow the step, the implementation must not change either."""
+        after = self.debugger.step(action, self.state, arguments)
+        step = SpecStep(action.name, arguments, self.state if after is None else after)
+        self.steps.append(step)
+        self.state = step.state
+        called = f"step {len(self.steps)}, {call(step.action, step.arguments)}"
+        called += ", which the spec does not allow" if after is None else ""
+        try:
+            getattr(self.implementation, step.action)(**copied(dict(step.arguments)))
+        except Disabled:
+            if after is not None:
+                raise Departure(f"The implementation refuses {called}.") from None
+        if differences := self._differences():
+            raise Departure(f"After {called}, {differences}.")
+
+    def _differences(self) -> str:
+        types = {a.name: a.type for a in self.debugger.instance.attributes}
+        seen = self.implementation.state()
+        if not isinstance(seen, Mapping) or not seen or seen.keys() - types.keys():
+            reason = f"state() must return a dict with some of the keys {', '.join(types)}"
+            raise InputError(reason, place_of(type(self.implementation)))
+        observed = {(name,): self.debugger.value(v, types[name]) for name, v in seen.items()}
+        return enumerated(mismatches(observed, self.state, "the implementation"))
+
+
+def state_machine(
+    spec: SpecSource,
+    driver: Driver,
+    *,
+    refusals: bool = False,
+    name: str | None = None,
+    sizes: Sizes | None = None,
+    constants: Mapping[str, Any] | None = None,
+) -> Any:
+    """A `RuleBasedStateMachine` of hypothesis; pytest collects its `TestCase`. With `refusals` it
+    also tries steps that the spec does not allow."""
+    try:
+        from hypothesis import note, stateful, strategies  # noqa: PLC0415 - it is optional
+    except ImportError:
+        raise InputError("a state machine needs hypothesis; pip install hypothesis") from None
+    instance = instance_of(spec, name, sizes, constants)
+    if not instance.actions:
+        raise InputError(
+            "the spec has no actions; mark one with @q.action", place_of(instance.spec)
+        )
+    more = ["refusals=True"] if refusals else []
+    numbers = strategies.integers(0, 2**16)
+
+    class Machine(stateful.RuleBasedStateMachine):
+        pair: _Pair | None = None
+
+        @stateful.initialize(seed=numbers)
+        def start(self, seed: int) -> None:
+            self.pair = _Pair(instance, driver, Sampler(instance, Random(seed)).initial_state())
+
+        @stateful.rule(first=strategies.integers(0, len(instance.actions) - 1), seed=numbers)
+        def step(self, first: int, seed: int) -> None:
+            assert self.pair
+            sampler, state = Sampler(instance, Random(seed)), self.pair.state
+            sampler.look_at(state)
+            # The order does not depend on which steps are possible, so the same numbers tend to
+            # mean the same step when hypothesis removes earlier ones.
+            for action in instance.actions[first:] + instance.actions[:first]:
+                for arguments in sampler.choices(action):
+                    if (refusals and seed % 2) or sampler.step(
+                        action, state, arguments
+                    ) is not None:
+                        self.pair.take(action, arguments)
+                        return
+
+        def teardown(self) -> None:
+            if self.pair:
+                run = SpecRun(self.pair.start, tuple(self.pair.steps))
+                note(
+                    f"To repeat it: quorate.play(spec, driver, {_arguments(instance, run, *more)})"
+                )
+
+    Machine.__name__ = Machine.__qualname__ = f"{instance.spec.__name__}Machine"
+    return Machine
+
+
+def play(
+    spec: SpecSource,
+    driver: Driver,
+    steps: Calls,
+    *,
+    start: Mapping[str, Any] | None = None,
+    refusals: bool = False,
+    name: str | None = None,
+    sizes: Sizes | None = None,
+    constants: Mapping[str, Any] | None = None,
+) -> None:
+    """Raises `AssertionError` unless the implementation takes the steps as the spec does. `start`
+    is the whole first state; it is needed if the spec has several."""
+    instance = instance_of(spec, name, sizes, constants)
+    actions = {action.name: action for action in instance.actions}
+    if start is None:
+        initial = Sampler(instance, Random(0)).initial_state()
+    else:
+        initial = _read(instance, "the start", start, {a.name: a.type for a in instance.attributes})
+    pair = _Pair(instance, driver, initial)
+    for number, (called, data) in enumerate(steps, 1):
+        if called not in actions:
+            raise InputError(
+                f"step {number}: {called!r} is no action; use one of {', '.join(actions)}"
+            )
+        arguments = _read(instance, f"step {number}", data, dict(actions[called].parameters))
+        if not refusals and (why := pair.debugger.refusal(actions[called], pair.state, arguments)):
+            raise InputError(f"the spec does not allow step {number}, since {why} fails")
+        pair.take(actions[called], arguments)
+
+
+def reproduces(spec: SpecSource, driver: Driver, steps: Calls, **options: Any) -> bool:
+    """Whether the implementation follows a counterexample to its end. The options are those of
+    `play`. A difference at the start, or an exception of the driver, is an error and no answer."""
+    try:
+        play(spec, driver, steps, **options)
+    except Departure:
+        return False
+    return True
+
+
+def _read(
+    instance: SpecInstance, what: str, data: Mapping[str, Any], types: Mapping[str, Type]
+) -> Arguments:
+    if data.keys() != types.keys():
+        raise InputError(f"{what} needs exactly these: {', '.join(types) or 'nothing'}")
+    try:
+        return {n: from_json(data[n], type_, instance.member) for n, type_ in types.items()}
+    except ValueError as error:
+        raise InputError(f"a value of {what} does not fit the spec; {error}") from None
+
+
+def _arguments(instance: SpecInstance, run: SpecRun, *more: str) -> str:
+    """Those of `play` after the driver, as source code."""
+    steps = "".join(f"    {(s.action, named_json(s.arguments))!r},\n" for s in run.steps)
+    options: dict[str, Any] = {}
+    if instance.members:
+        options["sizes"] = {s.__name__: [m.name for m in ms] for s, ms in instance.members.items()}
+    if instance.constants:
+        options["constants"] = named_json({name: run.initial[name] for name in instance.constants})
+    if instance.with_role(Role.INIT) or any(a.start is MISSING for a in instance.attributes):
+        options["start"] = named_json(run.initial)
+    named = (f"{name}={pprint.pformat(v, sort_dicts=False)}" for name, v in options.items())
+    return ",\n".join([f"[\n{steps}]", *more, *named])
+
+
+def pytest_source(explanation: SpecExplanation, path: Path, driver: str) -> str:
+    """A test file that fails as long as the implementation follows a counterexample. `path` is that
+    of the spec, and `driver` has the form `module:Class`."""
+    module, _, class_name = driver.partition(":")
+    if not all(part.isidentifier() for part in (*module.split("."), class_name)):
+        raise InputError(f"{driver!r} names no driver; write module:Class")
+    if path.is_dir():
+        raise InputError("a test names the file of its spec; give that with --claims", str(path))
+    instance, run = explanation.instance, explanation.run
+    if run.loop_start is not None:
+        raise InputError(
+            "this run never ends, so no test can play it; use one of a safety property"
+        )
+    violated = explanation.violation.method.name if explanation.violation else "the_property"
+    arguments = _arguments(instance, run, f"name={instance.spec.__name__!r}")
+    inner = re.sub("(?m)^", " " * 8, f"{path.as_posix()!r},\n{class_name},\n{arguments},")
+    return (
+        f"import quorate\nfrom {module} import {class_name}\n\n\n"
+        f"def test_the_implementation_does_not_violate_{violated}():\n"
+        f"    assert not quorate.reproduces(\n{inner}\n    )\n"
+    )

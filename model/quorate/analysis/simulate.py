@@ -1,0 +1,191 @@
+"""Runs a spec without a solver: at random, or through all its states."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from random import Random
+from typing import Any
+
+from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
+from quorate.checker.spec_explanation import SpecExplanation, explain_run, subject_of
+from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, InputError
+from quorate.report.drawing.state_graph import state_graph_picture
+from quorate.system.spec.debugger import Debugger, Violation
+from quorate.system.spec.instance import MISSING, SpecInstance, place_of
+from quorate.system.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep, key
+from quorate.system.spec.sampling import Sampler, count
+from quorate.text import number_of
+
+MOST_COUNTED, MOST_DRAWN, MOST_CHOICES = 100_000, 300, 100_000
+
+
+@dataclass(frozen=True)
+class Simulation:
+    """If a property fails, it does so in the last of the `runs`."""
+
+    seed: int
+    runs: tuple[SpecExplanation, ...]
+
+    @property
+    def violation(self) -> Violation | None:
+        return self.runs[-1].violation
+
+    @property
+    def exit_code(self) -> int:
+        return NOT_AS_EXPECTED if self.violation else ALL_AS_EXPECTED
+
+    def lines(self, *, quiet: bool = False) -> Iterator[str]:
+        for run in self.runs:
+            yield from (run.text(), "") if run.violation or not quiet else ()
+        if self.violation:
+            yield f"FAIL: {self.violation.name} fails in run {len(self.runs)} of seed {self.seed}."
+        else:
+            steps = number_of(sum(len(run.run.steps) for run in self.runs), "step")
+            runs = number_of(len(self.runs), "run")
+            yield f"No safety property fails in {runs} with {steps}. That is no proof."
+
+    def to_json(self) -> dict[str, Any]:
+        violated = self.violation and self.violation.name
+        return {"seed": self.seed, "violated": violated, "runs": [r.data() for r in self.runs]}
+
+
+def simulate(
+    spec: SpecSource,
+    *,
+    name: str | None = None,
+    sizes: Sizes | None = None,
+    constants: Mapping[str, Any] | None = None,
+    seed: int = 0,
+    runs: int = 1,
+    steps: int = 20,
+) -> Simulation:
+    """Random runs of at most `steps` steps, up to the first in which a safety property fails."""
+    if runs < 1 or steps < 0:
+        raise InputError("a simulation needs one run or more, and no negative number of steps")
+    instance = instance_of(spec, name, sizes, constants)
+    sampler, explained = Sampler(instance, Random(seed)), []
+    for number in range(1, runs + 1):
+        run, violation = _random_run(sampler, steps)
+        explained.append(explain_run(instance, run, f"Run {number} of seed {seed}", violation))
+        if violation:
+            break
+    return Simulation(seed, tuple(explained))
+
+
+def _random_run(sampler: Sampler, length: int) -> tuple[SpecRun, Violation | None]:
+    try:
+        state = initial = sampler.initial_state()
+    except SpecError as error:
+        raise InputError(f"{error}; correct the start", place_of(sampler.instance.spec)) from None
+    steps: list[SpecStep] = []
+    violation = sampler.unsafe([state])
+    while not violation and len(steps) < length:
+        step, violation = _random_step(sampler, state)
+        if step is None:
+            break
+        steps.append(step)
+        state = step.state
+    return SpecRun(initial, tuple(steps)), violation
+
+
+def _random_step(sampler: Sampler, state: SpecState) -> tuple[SpecStep | None, Violation | None]:
+    """A step that changes nothing is taken only if a property fails for it."""
+    sampler.look_at(state)
+    actions = sampler.instance.actions
+    for action in sampler.random.sample(actions, len(actions)):
+        for arguments in sampler.choices(action):
+            try:
+                after = sampler.step(action, state, arguments)
+            except SpecError as error:
+                return None, Violation(action, arguments, error)
+            if after is not None:
+                violation = sampler.unsafe([state, after])
+                if violation or after != state:
+                    return SpecStep(action.name, arguments, after), violation
+    return None, None
+
+
+@dataclass(frozen=True)
+class StateGraph:
+    """The first `starts` of the `states` are initial. `edges` has, for two different states by
+    their numbers, the steps between them. `unsafe` are the states in which an invariant fails."""
+
+    instance: SpecInstance
+    states: tuple[SpecState, ...]
+    starts: int
+    edges: Mapping[tuple[int, int], list[SpecStep]]
+    unsafe: Mapping[int, str]
+
+    @property
+    def exit_code(self) -> int:
+        return NOT_AS_EXPECTED if self.unsafe else ALL_AS_EXPECTED
+
+    def summary(self) -> str:
+        states = number_of(len(self.states), "distinct state")
+        unsafe = f"; an invariant fails in {len(self.unsafe)} of them" if self.unsafe else ""
+        return f"{subject_of(self.instance)}: {states}{unsafe}."
+
+    def to_json(self) -> dict[str, Any]:
+        return {"states": len(self.states), "edges": len(self.edges), "unsafe": len(self.unsafe)}
+
+    def picture(self) -> str:
+        """As DOT source."""
+        if len(self.states) > MOST_DRAWN:
+            raise _too_many(self.instance, MOST_DRAWN, "drawn")
+        return state_graph_picture(
+            self.summary(), self.states, self.starts, self.edges, self.unsafe
+        )
+
+
+def state_graph(
+    spec: SpecSource,
+    *,
+    name: str | None = None,
+    sizes: Sizes | None = None,
+    constants: Mapping[str, Any] | None = None,
+    most: int = MOST_COUNTED,
+) -> StateGraph:
+    """Every reachable state. Raises `InputError` if there are more than `most`."""
+    instance = instance_of(spec, name, sizes, constants)
+    choices = {m.name: dict(m.parameters).values() for m in instance.methods}
+    starts = [a.type for a in instance.attributes if a.start is MISSING]
+    for what, types in (*choices.items(), ("the start", starts)):
+        if count(types, instance.members) > MOST_CHOICES:
+            reason = f"{what} has more than {MOST_CHOICES:,} choices; use smaller types or sizes"
+            raise InputError(reason, place_of(instance.spec))
+    try:
+        return _explored(Debugger(instance), most)
+    except SpecError as error:
+        reason = f"{error}; quorate check shows the run that leads there"
+        raise InputError(reason, place_of(instance.spec)) from None
+
+
+def _explored(debugger: Debugger, most: int) -> StateGraph:
+    states: list[SpecState] = []
+    numbers: dict[Any, int] = {}
+
+    def number(state: SpecState) -> int:
+        index = numbers.setdefault(key(state), len(states))
+        if index == most:
+            raise _too_many(debugger.instance, most, "drawn" if most == MOST_DRAWN else "counted")
+        if index == len(states):
+            states.append(state)
+        return index
+
+    starts = len(set(map(number, debugger.initial_states())))
+    edges: dict[tuple[int, int], list[SpecStep]] = {}
+    unsafe = {}
+    for source, state in enumerate(states):
+        if violation := debugger.unsafe([state]):
+            unsafe[source] = violation.name
+        for step in debugger.steps(state):
+            if (target := number(step.state)) != source:
+                shared = SpecStep(step.action, step.arguments, states[target])
+                edges.setdefault((source, target), []).append(shared)
+    return StateGraph(debugger.instance, tuple(states), starts, edges, unsafe)
+
+
+def _too_many(instance: SpecInstance, most: int, verb: str) -> InputError:
+    reason = (
+        f"at most {most:,} states are {verb}, and this spec has more; make it smaller with --size"
+    )
+    return InputError(reason, place_of(instance.spec))

@@ -1,0 +1,60 @@
+"""Chooses the spec, its sizes and its constants for the commands that are about one spec."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any, TypeAlias
+
+from quorate.checker.claim_files import load_specs
+from quorate.checker.spec_files import Settings
+from quorate.errors import InputError, Place
+from quorate.system.spec.instance import MISSING, SpecInstance, place_of
+from quorate.system.spec.interpreter import Interpreter
+from quorate.system.spec.language import ANY, Spec
+from quorate.system.spec.types import UnsupportedType
+from quorate.text import enumerated
+
+SpecSource: TypeAlias = type[Spec] | str | Path
+Sizes: TypeAlias = Mapping[str, Any]
+"""By the name of a sort, the number of its members or their names."""
+
+
+def instance_of(
+    source: SpecSource, name: str | None, sizes: Sizes | None, constants: Mapping[str, Any] | None
+) -> SpecInstance:
+    """`name` chooses a class of a file; by default, the one that is not broken on purpose. Raises
+    `InputError`."""
+    spec = source if isinstance(source, type) else _chosen(Path(source), name)
+    place = place_of(spec) if isinstance(source, type) else Place.of(Path(source))
+    numbers, names = {}, {}
+    for sort, size in (sizes or {}).items():
+        listed = list(size) if isinstance(size, Sequence) and not isinstance(size, str) else [size]
+        if all(isinstance(item, str) and listed.count(item) == 1 for item in listed):
+            numbers[sort], names[sort] = len(listed), listed
+        elif len(listed) == 1 and listed != [ANY]:
+            numbers[sort] = listed[0]
+        else:
+            raise InputError(f"give one size, or different names, as in {sort}=3 or {sort}=a,b,c")
+    settings = Settings(numbers, constants or {})
+    settings.check_names([spec], place)
+    instance = settings.instance(spec)
+    instance = replace(instance, sizes={**instance.sizes, **names})
+    for attribute in (a for a in instance.attributes if a.start is not MISSING):
+        try:
+            Interpreter(instance).start(attribute)
+        except UnsupportedType as error:
+            raise InputError(str(error), place_of(spec, attribute.name)) from None
+    return instance
+
+
+def _chosen(path: Path, name: str | None) -> type[Spec]:
+    specs = load_specs(path)
+    if name is None:
+        fitting = [spec for spec in specs if not spec.__violates__] or specs
+    else:
+        fitting = [spec for spec in specs if spec.__name__ == name]
+    if len(fitting) != 1:
+        problem = "the file has several specs" if fitting else f"the file has no spec {name!r}"
+        choice = enumerated([spec.__name__ for spec in specs], "or")
+        raise InputError(f"{problem}; choose {choice} with --spec", Place.of(path))
+    return fitting[0]

@@ -1,0 +1,137 @@
+"""The commands that run one spec, or write it for other tools."""
+
+from collections.abc import Callable
+from functools import wraps
+from pathlib import Path
+from typing import Any
+
+import click
+
+from quorate.analysis import simulate as running
+from quorate.analysis.export import export as exported
+from quorate.analysis.replay import replay as replayed
+from quorate.checker.spec_files import Settings
+from quorate.checker.spec_logs import json_lines
+from quorate.cli.spec_options import with_settings
+from quorate.errors import Place
+from quorate.report.drawing.layout import svg
+from quorate.report.files.writing import json_text, refuse_unwritable_file, write
+
+PATH = click.Path(path_type=Path)
+
+json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
+
+
+def with_spec(command: Callable[..., Any]) -> Callable[..., Any]:
+    """Adds SPEC, --spec, --size and --const, as the arguments of the functions in `analysis`."""
+
+    @click.argument("spec", type=PATH)
+    @click.option("--spec", "name", metavar="CLASS", help="Which spec of the file.")
+    @with_settings
+    @wraps(command)
+    def run(settings: Settings, **rest: Any) -> Any:
+        return command(sizes=settings.sizes, constants=settings.constants, **rest)
+
+    return run
+
+
+def _output_option(*suffixes: str, text: str) -> Callable[[Callable[..., Any]], Any]:
+    def checked(_: click.Context, __: click.Parameter, path: Path | None) -> Path | None:
+        if path and path.suffix not in suffixes:
+            raise click.BadParameter(f"name a file that ends in {' or '.join(suffixes)}")
+        if path:
+            refuse_unwritable_file(path, ())
+        return path
+
+    return click.option("-o", "--output", type=PATH, metavar="FILE", callback=checked, help=text)
+
+
+@click.command()
+@with_spec
+@click.option("--seed", type=int, default=0, show_default=True, help="Fixes the random choices.")
+@click.option(
+    "--runs",
+    type=click.IntRange(1, 100_000),
+    default=1,
+    show_default=True,
+    help="The number of runs.",
+)
+@click.option(
+    "--steps",
+    type=click.IntRange(0, 100_000),
+    default=20,
+    show_default=True,
+    help="The most steps in a run.",
+)
+@_output_option(
+    ".jsonl",
+    ".json",
+    ".svg",
+    text="Write the last run as a log (.jsonl), ITF (.json) or a picture (.svg).",
+)
+@json_option
+@click.option("-q", "--quiet", is_flag=True, help="Print only a run in which a property fails.")
+def simulate(*, output: Path | None, as_json: bool, quiet: bool, **options: Any) -> None:
+    """Print random runs of SPEC, and check its safety properties on them."""
+    result = running.simulate(**options)
+    click.echo(
+        json_text(result.to_json()).rstrip() if as_json else "\n".join(result.lines(quiet=quiet))
+    )
+    if output:
+        last = result.runs[-1]
+        forms: dict[str, Callable[[], str]] = {
+            ".jsonl": lambda: json_lines(last.run),
+            ".json": lambda: json_text(last.itf()),
+            ".svg": lambda: svg(last.picture()),
+        }
+        write(output, forms[output.suffix]())
+    raise SystemExit(result.exit_code)
+
+
+@click.command()
+@with_spec
+@_output_option(
+    ".svg", ".dot", text=f"Draw the graph, if it has at most {running.MOST_DRAWN} states."
+)
+@json_option
+def graph(*, output: Path | None, as_json: bool, **options: Any) -> None:
+    """Count the reachable states of SPEC, or draw them."""
+    result = running.state_graph(
+        **options, most=running.MOST_DRAWN if output else running.MOST_COUNTED
+    )
+    click.echo(json_text(result.to_json()).rstrip() if as_json else result.summary())
+    if output:
+        write(output, svg(result.picture()) if output.suffix == ".svg" else result.picture())
+    raise SystemExit(result.exit_code)
+
+
+@click.command()
+@with_spec
+@click.argument("log", type=PATH)
+@json_option
+def replay(*, as_json: bool, **options: Any) -> None:
+    """Check that SPEC allows the steps in the LOG of a program.
+
+    LOG is ITF, or JSON Lines with the keys action, arguments and state. What a line leaves out is
+    searched for.
+    """
+    result = replayed(**options)
+    click.echo(json_text(result.to_json()).rstrip() if as_json else "\n".join(result.lines()))
+    raise SystemExit(result.exit_code)
+
+
+@click.command()
+@with_spec
+@click.option(
+    "--to",
+    type=click.Choice(["tla", "aiger"]),
+    default="tla",
+    show_default=True,
+    help="The format.",
+)
+@click.option("-o", "--output", type=PATH, required=True, help="Folder for the files.")
+def export(output: Path, **options: Any) -> None:
+    """Write SPEC as TLA+ or AIGER, for other model checkers."""
+    for name, content in exported(**options).items():
+        write(output / name, content)
+        click.echo(Place.of(output / name))
