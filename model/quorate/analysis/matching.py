@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any, TypeAlias, assert_never
 
 from quorate.analysis.check import load
+from quorate.checker.any_size import AnySizeModel
 from quorate.checker.certify import statement
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.claim_files import CLAIM_FILES
@@ -27,6 +28,7 @@ from quorate.checker.symmetry import are_one
 from quorate.checker.trace_lines import Families
 from quorate.errors import InputError
 from quorate.evidence.binding import UNREADABLE, Bound
+from quorate.evidence.first_order_data import FirstOrderBound, claim_data
 from quorate.evidence.manifest import Manifest, Statement
 from quorate.evidence.texts import json_object, json_text
 from quorate.system import Bits, Single, System
@@ -50,11 +52,13 @@ class RuleComparison:
     differences: str | None = None
 
 
-def compare(manifest: Manifest, stored: Bound) -> RuleComparison:
+def compare(manifest: Manifest, stored: Bound | FirstOrderBound) -> RuleComparison:
     """Compares a certificate, whose system is `stored`, with the cluster that it contains."""
     statement = manifest.statement
     if "own" in statement.scenario:
         return RuleComparison(remarks=(_ONLY_FORMULAS,))
+    if isinstance(stored, FirstOrderBound):
+        return RuleComparison(("a proof for any size cannot be about the cluster that it names",))
     try:
         today = _build(json_text(statement.scenario))
     except (InputError, *UNREADABLE) as error:
@@ -203,7 +207,7 @@ class Claims:
     usual: tuple[Claim, ...]
     by_name: tuple[Claim, ...] = ()
     not_asked: Mapping[Claim, str] = field(default_factory=dict)
-    _built: dict[Scenario, tuple[Model, Bound]] = field(default_factory=dict)
+    _built: dict[Scenario, tuple[Model, Bound | FirstOrderBound]] = field(default_factory=dict)
 
     @classmethod
     def of(
@@ -217,7 +221,7 @@ class Claims:
             {claim: why for claims in each for claim, why in claims.not_asked.items()},
         )
 
-    def match(self, manifest: Manifest, stored: Bound) -> Match:
+    def match(self, manifest: Manifest, stored: Bound | FirstOrderBound) -> Match:
         """Compares the certificate, whose system is `stored`, with every query that has its
         title and its scenario."""
         statement = manifest.statement
@@ -242,6 +246,8 @@ class Claims:
 
         def has(claim: Claim, kind: QueryKind) -> bool:
             query = Query(claim, kind)
+            if kind is QueryKind.COVER and claim.make_cover is None:
+                return False
             if (claim.subject.name, query.stored_title) in objected:
                 return True
             return self._key(query) in covered
@@ -264,7 +270,9 @@ class Claims:
             if claim.expectation is Expectation.HOLDS:
                 yield claim, Gap.UNKNOWN
 
-    def _compare(self, query: Query, manifest: Manifest, stored: Bound) -> RuleComparison:
+    def _compare(
+        self, query: Query, manifest: Manifest, stored: Bound | FirstOrderBound
+    ) -> RuleComparison:
         """It has no objections if the certificate answers this query."""
         then = manifest.statement
         now = replace(statement(query, then.scenario), also=then.also)
@@ -279,12 +287,15 @@ class Claims:
                 remarks.append(f"its words are not confirmed; today they are: {now.sentence}")
         try:
             model, today = self._model(query.claim.scenario)
-            property_ = property_data(query.asks(model))
+            asked: Any = query.asks(model)
+            property_ = property_data(asked) if isinstance(today, Bound) else claim_data(asked)
         except (ValueError, TypeError) as error:
             return RuleComparison((*objections, f"the claim cannot be made today: {error}"))
-        differences = rule_differences(stored, today)
+        differences = "" if stored.text == today.text else "the system"
         if differences:
             objections.append("the claim is about another system today; prove it again")
+        if differences and isinstance(stored, Bound) and isinstance(today, Bound):
+            differences = rule_differences(stored, today)
             # A claim file can change without quorate.
             if "own" not in then.scenario and not may_be_of_other_rules(manifest, stored, today):
                 return RuleComparison(tuple(objections))
@@ -333,12 +344,13 @@ class Claims:
         where = _difference(then, now)
         return f"it was proved under another scenario than that of today: {where}; prove it again"
 
-    def _model(self, scenario: Scenario) -> tuple[Model, Bound]:
+    def _model(self, scenario: Scenario) -> tuple[Model, Bound | FirstOrderBound]:
         """Keeps only the last model: certificates about the same system come one after another."""
         if scenario not in self._built:
             self._built.clear()
             model = scenario.model()
-            self._built[scenario] = (model, Bound(model.system))
+            bound = model.bound if isinstance(model, AnySizeModel) else Bound(model.system)
+            self._built[scenario] = (model, bound)
         return self._built[scenario]
 
 
@@ -376,7 +388,7 @@ def _holds_claims(file: Path) -> bool:
     """Whether this is a claim file or a folder of them, and not a cluster file."""
     if file.is_dir():
         return any(file.rglob("*.py")) or not any(file.iterdir())
-    return file.suffix.lower() == ".py"
+    return CLAIM_FILES.recognises(file, b"")
 
 
 def _is_alike(query: Query, other: Query) -> bool:

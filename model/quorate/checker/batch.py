@@ -5,19 +5,21 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import assert_never
 
-from quorate.checker.certify import Certifier, manifest_path, statement
+from quorate.checker.any_size import AnySizeModel, AnySizeProver
+from quorate.checker.certify import Certifier, any_size_files, manifest_path, statement
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
 from quorate.checker.failures import what_and_where
 from quorate.checker.model import Model
 from quorate.checker.portfolio import ChoosesEngines, Engines
-from quorate.checker.query import Query, QueryKind, answer
+from quorate.checker.query import ProofFound, Query, QueryKind, answer
 from quorate.checker.results import Result
 from quorate.checker.specs import SpecModel
 from quorate.errors import EvidenceError, TruthValueError
 from quorate.evidence.binding import Bound
 from quorate.evidence.obligation import Discharged
 from quorate.system import Property, Proved, Refuted, Sometimes, Unknown, Verdict
+from quorate.system.first_order import Invariant, StepInvariant
 
 MODEL = "model"
 
@@ -63,7 +65,11 @@ def decide_batch(
         engines = engines or Engines()
         if isinstance(model, ChoosesEngines):
             engines = model.engines(engines)
-        checker = Checker(model.system, clock.remaining, engines, met or Discharged())
+        checker: Checker | AnySizeProver
+        if isinstance(model, AnySizeModel):
+            checker = AnySizeProver(model, clock.remaining)
+        else:
+            checker = Checker(model.system, clock.remaining, engines, met or Discharged())
     except (Exception, SystemExit) as error:
         refused = _unknown("there is no such system", error)
         yield from (Result(query, refused, clock.elapsed(), {}) for query in queries)
@@ -71,6 +77,9 @@ def decide_batch(
     built()
     for query in queries:
         clock.restart()
+        if isinstance(checker, AnySizeProver):
+            yield _for_any_size(checker, query, clock, certify=certify)
+            continue
         files: dict[str, str] = {}
         asked: Property | Sometimes | None = None
         try:
@@ -92,6 +101,25 @@ def decide_batch(
         plain_answer = answer(verdict, cover)
         situation = "" if cover is None else cover.name
         yield Result(query, plain_answer, clock.elapsed(), files, situation=situation)
+
+
+def _for_any_size(prover: AnySizeProver, query: Query, clock: Clock, *, certify: bool) -> Result:
+    try:
+        claim: object = query.claim.make_property(prover.model)
+        if query.kind is QueryKind.COVER or not isinstance(claim, Invariant | StepInvariant):
+            raise TypeError(
+                "for any size, a claim is an Invariant or StepInvariant without a cover"
+            )
+        verdict = prover.prove(claim)
+        if isinstance(verdict, Unknown):
+            return Result(query, verdict, clock.elapsed(), {})
+        proof, engine = verdict
+        is_certified = certify and query.kind is QueryKind.CLAIM
+        files = any_size_files(prover.model.bound, query, claim, proof) if is_certified else {}
+    except (Exception, SystemExit) as error:
+        return Result(query, _unknown("this cannot be asked", error), clock.elapsed(), {})
+    names = tuple(lemma.name for lemma in proof.invariant)
+    return Result(query, ProofFound(names, engine), clock.elapsed(), files)
 
 
 def _unknown(what: str, error: BaseException) -> Unknown:

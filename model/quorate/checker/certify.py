@@ -1,8 +1,8 @@
 """Writes the certificate of a proof: the text of its system, a file for each obligation, and the
 manifest that lists them."""
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, replace
 from typing import Any
 
 from quorate.checker.claim import Claim
@@ -10,11 +10,14 @@ from quorate.checker.naming import digest, slug
 from quorate.checker.query import Query, QueryKind
 from quorate.evidence.binding import Bound
 from quorate.evidence.contents import SYSTEM_SUFFIX
+from quorate.evidence.first_order import AnySizeProof, Question, questions
+from quorate.evidence.first_order_data import FirstOrderBound, claim_data, hints_data
 from quorate.evidence.manifest import Listed, Manifest, Statement
 from quorate.evidence.obligation import Obligation
 from quorate.evidence.rebuild import Proof
 from quorate.evidence.texts import sha256
 from quorate.system import Property, Proved
+from quorate.system.first_order import Invariant, StepInvariant
 from quorate.system.serialization import lemmas_data, property_data
 
 
@@ -56,32 +59,43 @@ class Certifier:
     ) -> dict[str, str]:
         """The texts by their paths; `manifest_at` is that of the manifest."""
         complete = Proof.of(self.bound, claim, proof)
-        files: dict[str, str] = {}
-        entries: dict[Listed, None] = {}
-        for obligation in complete.owed():
-            text = obligation.to_smt2()
-            name = _name(obligation, text)
-            files[name] = text
-            entries[
-                Listed(obligation.role, obligation.name, name, sha256(text), obligation.expected)
-            ] = None
-        system = f"{digest(self.bound.text)}{SYSTEM_SUFFIX}"
-        files[system] = self.bound.text
-        folder, _, name = manifest_at.rpartition("/")
-        files[name] = Manifest(
-            about,
-            system,
-            sha256(self.bound.text),
-            property_data(claim),
-            tuple(lemmas_data(proof.invariant)),
-            proof.reduced,
-            tuple(entries),
-            tuple(complete.exempt()),
-        ).text()
-        return {f"{folder}/{name}": text for name, text in files.items()}
+        lemmas, exempt = tuple(lemmas_data(proof.invariant)), tuple(complete.exempt())
+        manifest = Manifest(about, "", "", property_data(claim), lemmas, proof.reduced, (), exempt)
+        return _files(manifest, self.bound.text, complete.owed(), manifest_at)
 
 
-def _name(obligation: Obligation, text: str) -> str:
+def any_size_files(
+    bound: FirstOrderBound, query: Query, claim: Invariant | StepInvariant, proof: AnySizeProof
+) -> dict[str, str]:
+    """As `Certifier.files`, for a proof about a first-order system."""
+    claimed, lemmas = claim_data(claim), tuple(map(claim_data, proof.invariant))
+    hints = hints_data(proof)
+    manifest = Manifest(statement(query), "", "", claimed, lemmas, False, (), (), hints=hints)
+    obligations = questions(bound.system, bound.fixed, claim, proof)
+    return _files(manifest, bound.text, obligations, manifest_path(query))
+
+
+def _files(
+    manifest: Manifest, system: str, obligations: Iterable[Obligation | Question], manifest_at: str
+) -> dict[str, str]:
+    """Completes the manifest with the text of the `system` and the obligations."""
+    files: dict[str, str] = {}
+    entries: dict[Listed, None] = {}
+    for obligation in obligations:
+        text = obligation.to_smt2()
+        name = _name(obligation, text)
+        files[name] = text
+        entry = Listed(obligation.role, obligation.name, name, sha256(text), obligation.expected)
+        entries[entry] = None
+    system_file = f"{digest(system)}{SYSTEM_SUFFIX}"
+    files[system_file] = system
+    folder, _, name = manifest_at.rpartition("/")
+    complete = replace(manifest, system=system_file, system_sha256=sha256(system), owed=(*entries,))
+    files[name] = complete.text()
+    return {f"{folder}/{name}": text for name, text in files.items()}
+
+
+def _name(obligation: Obligation | Question, text: str) -> str:
     """The name ends in a digest of the text, so that claims share what is the same and nothing
     else."""
     return f"{slug(obligation.name)}-{digest(text)}.smt2"

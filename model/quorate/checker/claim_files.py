@@ -1,4 +1,5 @@
-"""Claim files: Python files with specs or a tuple CLAIMS, loaded by path as pytest loads tests."""
+"""Claim files: Python files with specs or a tuple CLAIMS, loaded by path as pytest loads tests;
+and VMT files."""
 
 import contextlib
 import io
@@ -19,11 +20,14 @@ from quorate.checker.model import Mutant
 from quorate.checker.naming import digest
 from quorate.checker.query import Query, queries_about
 from quorate.checker.spec_files import Settings, SpecScenario, place_of_claim, spec_claims, specs_in
+from quorate.checker.vmt_files import VMT, vmt_claims
 from quorate.errors import Ended, InputError, Place, QuorateError
 from quorate.system.spec.language import Spec
 from quorate.text import escaped
 
 _NO_CLAIMS = "CLAIMS is empty, so nothing would be decided"
+
+SUFFIXES = (".py", VMT)
 
 SPECS = "specs"
 """The subfolder whose files belong to a folder of claim files."""
@@ -62,7 +66,7 @@ class _ClaimFileFamily(Family[ClaimFiles]):
     name = "claim files"
 
     def recognises(self, path: Path, head: bytes) -> bool:
-        return path.suffix.lower() == ".py" and not path.is_dir()
+        return path.suffix.lower() in SUFFIXES and not path.is_dir()
 
     def read(
         self, path: Path, supplement: Path | None, settings: Settings | None = None
@@ -129,7 +133,7 @@ def claims_with_files(path: Path, settings: Settings | None = None) -> dict[Clai
             f'quorate check "{path}"',
             str(path),
         )
-    if path.is_file() and path.suffix.lower() != ".py":
+    if path.is_file() and path.suffix.lower() not in SUFFIXES:
         raise InputError(
             "this is not a claim file (*.py with CLAIMS); if it describes a cluster, use quorate "
             f'check "{path}"',
@@ -138,7 +142,7 @@ def claims_with_files(path: Path, settings: Settings | None = None) -> dict[Clai
     claims = _together(files, settings or Settings())
     if not claims:
         raise InputError(_NO_CLAIMS, str(path))
-    if settings:
+    if settings and path.suffix.lower() != VMT:
         specs = {
             c.scenario.instance.spec: None for c in claims if isinstance(c.scenario, SpecScenario)
         }
@@ -200,6 +204,8 @@ def _refusal(error: BaseException, file: Path) -> InputError:
 
 
 def _claims_in(file: Path, settings: Settings) -> tuple[Claim, ...]:
+    if file.suffix.lower() == VMT:
+        return tuple(vmt_claims(file, settings))
     scope = _run(file)
     if "CLAIMS" not in scope and (specs := specs_in(scope)):
         return tuple(claim for spec in specs for claim in spec_claims(spec, settings))

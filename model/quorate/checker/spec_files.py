@@ -10,6 +10,7 @@ from typing import Any, TypeAlias
 
 import z3
 
+from quorate.checker.any_size import AnySizeModel
 from quorate.checker.claim import Claim, Expectation, SideCondition
 from quorate.checker.model import Model
 from quorate.checker.naming import digest
@@ -24,6 +25,7 @@ from quorate.checker.specs import (
 )
 from quorate.errors import InputError, Place
 from quorate.system import expanded
+from quorate.system.first_order import TRUE, Invariant, StepInvariant
 from quorate.system.spec.compiler import CompiledSpec, Requirement
 from quorate.system.spec.instance import MISSING, SpecInstance, place_of
 from quorate.system.spec.language import ANY, Each, Role, Size, Sort, Spec
@@ -89,15 +91,7 @@ class Settings:
             if attribute.is_constant and attribute.name in self.constants
         }
         listed = {sort.__name__: self._sizes(sort) for sort in base.sorts}
-        finite = {name: [n for n in sizes if n is not ANY] or [3] for name, sizes in listed.items()}
-        runs: list[dict[str, int | Size]] = [
-            {name: sizes[min(run, len(sizes) - 1)] for name, sizes in finite.items()}
-            for run in range(max(map(len, finite.values()), default=1))
-        ]
-        if any(ANY in sizes for sizes in listed.values()):
-            runs.append({n: ANY if ANY in listed[n] else max(finite[n]) for n in listed})
-        distinct = (run for number, run in enumerate(runs) if run not in runs[:number])
-        return [SpecInstance(spec, run, constants) for run in distinct]
+        return [SpecInstance(spec, run, constants) for run in paired_sizes(listed, {})]
 
     def _sizes(self, sort: type[Sort]) -> Sequence[int | Size]:
         given = self.sizes.get(sort.__name__, sort.sizes)
@@ -110,6 +104,23 @@ class Settings:
             f"{sort.__name__} can have 1 to {MOST_MEMBERS} members, or any number; write {example}",
             "" if is_given else place_of(sort, "sizes"),
         )
+
+
+def paired_sizes(
+    listed: Mapping[str, Sequence[int | Size]], usual: Mapping[str, int]
+) -> list[dict[str, int | Size]]:
+    """The sizes of each run. A sort that lists only ANY starts with its `usual` size, or 3."""
+    finite = {
+        name: [n for n in sizes if n is not ANY] or [usual.get(name, 3)]
+        for name, sizes in listed.items()
+    }
+    runs: list[dict[str, int | Size]] = [
+        {name: sizes[min(run, len(sizes) - 1)] for name, sizes in finite.items()}
+        for run in range(max(map(len, finite.values()), default=1))
+    ]
+    if any(ANY in sizes for sizes in listed.values()):
+        runs.append({n: ANY if ANY in listed[n] else max(finite[n]) for n in listed})
+    return [run for number, run in enumerate(runs) if run not in runs[:number]]
 
 
 def _pairs(texts: Iterable[str], option: str, example: str) -> Iterator[tuple[str, str]]:
@@ -239,12 +250,26 @@ class SpecScenario:
         }
 
     def model(self) -> Model:
-        return self._model
+        return self._any_size_model() if self.is_for_any_size else self._model
+
+    def _any_size_model(self) -> AnySizeModel:
+        spec = compiled(self.instance, self.without)
+        system = spec.system
+        safety = {
+            n: p for n, p in spec.properties.items() if isinstance(p, Invariant | StepInvariant)
+        }
+        if self.errors:
+            system = spec.errors.system if spec.errors else system
+            safety[NO_ERRORS] = spec.errors.invariant if spec.errors else Invariant(NO_ERRORS, TRUE)
+        fixed = {
+            name: len(size) if isinstance(size, Sequence) else size
+            for name, size in self.sizes.items()
+            if size is not ANY
+        }
+        return AnySizeModel(system, safety, fixed, spec)
 
     @cached_property
     def _model(self) -> SpecModel:
-        if self.is_for_any_size:
-            raise ValueError("no proof for any size was found")
         return SpecModel(self.instance, self.errors, self.without)
 
 

@@ -12,6 +12,8 @@ import z3
 from quorate.errors import EvidenceError
 from quorate.evidence import invariants as certificate
 from quorate.evidence import liveness as progress
+from quorate.evidence.first_order_data import FORMAT as FIRST_ORDER_FORMAT
+from quorate.evidence.first_order_data import FirstOrderBound
 from quorate.evidence.obligation import Exemption, Obligation
 from quorate.evidence.texts import json_object, json_text
 from quorate.evidence.wellformed import WellFormed
@@ -116,6 +118,20 @@ class Bound:
     @cached_property
     def well_formed(self) -> WellFormed:
         return WellFormed(self.system)
+
+
+def any_bound(text: str) -> Bound | FirstOrderBound:
+    """As `bound`, also for the text of a first-order system."""
+    data = json_object(text)
+    if data.get("format") != FIRST_ORDER_FORMAT:
+        return bound(text)
+    try:
+        stored = FirstOrderBound.of(data)
+        if stored.text != text:
+            raise EvidenceError("its system is not written as systems are")
+    except UNREADABLE as error:
+        raise EvidenceError(f"this is not the text of a system: {error}") from error
+    return stored
 
 
 def bound(text: str) -> Bound:

@@ -17,6 +17,9 @@ from quorate.system.free_sorts import (
     within_bounds,
 )
 
+FIRST_ORDER = "first order"
+"""The first comment in the file of an obligation, by which `recheck` chooses solver options."""
+
 LARGEST_START = 5
 """An initial state is looked for with at most this many members of each sort."""
 
@@ -41,7 +44,7 @@ class Question:
     expected: str = UNSAT
 
     def to_smt2(self) -> str:
-        remarks = (self.name, f"expected {self.expected}")
+        remarks = (FIRST_ORDER, self.name, f"expected {self.expected}")
         return Translation(self.fixed).script(self.formulas, remarks)
 
 
@@ -55,20 +58,29 @@ class AnySizeProof:
     hints: tuple[Unsatisfiable, ...]
 
 
-def goals(
-    system: FirstOrderSystem, claim: Invariant | StepInvariant, invariant: Sequence[Invariant]
-) -> Iterator[Goal]:
-    """Initiation, consecution and implication. A solver assumes that variables are within their
+def invariant_goals(
+    system: FirstOrderSystem, invariant: Sequence[Invariant]
+) -> Iterator[tuple[Invariant, Goal]]:
+    """Initiation and consecution of each lemma. A solver assumes that variables are within their
     bounds, so it is shown too that every action keeps them there."""
     lemmas = tuple(lemma.formula for lemma in invariant)
     bounds = [Invariant(f"the bounds of {v.name}", within_bounds(v)) for v in system.variables]
     for lemma in invariant:
         denied = fo.not_(lemma.formula)
-        yield Goal(Role.INITIATION, f"initiation of {lemma.name}", (denied, system.initial))
+        yield lemma, Goal(Role.INITIATION, f"initiation of {lemma.name}", (denied, system.initial))
     for action, lemma in product(system.actions, (*invariant, *bounds)):
         if not lemma.formula.symbols.isdisjoint(action.updates):
             formulas = (fo.not_(action.after(lemma.formula)), action.guard, *lemmas)
-            yield Goal(Role.CONSECUTION, f"consecution of {lemma.name} by {action.name}", formulas)
+            name = f"consecution of {lemma.name} by {action.name}"
+            yield lemma, Goal(Role.CONSECUTION, name, formulas)
+
+
+def goals(
+    system: FirstOrderSystem, claim: Invariant | StepInvariant, invariant: Sequence[Invariant]
+) -> Iterator[Goal]:
+    """The invariant is inductive, and implies the claim."""
+    yield from (goal for _, goal in invariant_goals(system, invariant))
+    lemmas = tuple(lemma.formula for lemma in invariant)
     if isinstance(claim, Invariant):
         yield Goal(Role.IMPLICATION, "implication", (fo.not_(claim.formula), *lemmas))
         return

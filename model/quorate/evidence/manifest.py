@@ -79,7 +79,8 @@ class Manifest:
     `quorate.system.serialization` says them, of the system that the file `system` says. With
     `reduced` the invariant is one of the system that the query is reduced to
     (`quorate.system.transforms`). `version` and `build` name the quorate that wrote it; the first
-    certificates have no build."""
+    certificates have no build. A proof about a first-order system has `hints`, and its property and
+    lemmas are as `first_order_data` writes them."""
 
     statement: Statement
     system: str
@@ -91,6 +92,7 @@ class Manifest:
     exempt: tuple[Exemption, ...]
     version: str = __version__
     build: str = field(default_factory=build_digest)
+    hints: Mapping[str, Any] = field(default_factory=dict)
 
     @property
     def is_of_this_build(self) -> bool:
@@ -109,6 +111,7 @@ class Manifest:
             "property": self.claim,
             "reduced": self.reduced,
             "invariant": list(self.invariant),
+            **({"hints": self.hints} if self.hints else {}),
             "obligations": {role.value: list(_of_role(self.owed, role)) for role in Role},
             "nothing owed": {exemption.name: exemption.because for exemption in self.exempt},
         }
@@ -177,6 +180,7 @@ def _manifest(data: dict[str, Any]) -> Manifest:
         tuple(Exemption(name, _string(why)) for name, why in data["nothing owed"].items()),
         _string(data["quorate"]),
         _string(data.get("build", "")),
+        dict(data.get("hints", {})),
     )
 
 

@@ -1,12 +1,14 @@
 """Rebuilds the list of obligations of a certificate from the text of its system, and compares the
 two."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import UNREADABLE, Bound, bound
+from quorate.evidence.binding import UNREADABLE, Bound, any_bound
+from quorate.evidence.first_order import Question
+from quorate.evidence.first_order_data import FirstOrderBound
 from quorate.evidence.manifest import Listed, Manifest, manifest_of
 from quorate.evidence.obligation import Exemption, Obligation
 from quorate.evidence.texts import file_text, sha256
@@ -60,7 +62,7 @@ class Folder:
     """The certificates in a folder, which share files."""
 
     path: Path
-    _systems: dict[str, Bound | EvidenceError] = field(default_factory=dict)
+    _systems: dict[str, Bound | FirstOrderBound | EvidenceError] = field(default_factory=dict)
     _digests: dict[str, str] = field(default_factory=dict)
 
     def manifest(self, name: str) -> Manifest:
@@ -84,22 +86,16 @@ class Folder:
         """What is required, and what is not."""
         asked = self.system(manifest)
         try:
+            if isinstance(asked, FirstOrderBound):
+                return _listed(
+                    asked.questions(manifest.claim, manifest.invariant, manifest.hints)
+                ), []
             claim = property_of(dict(manifest.claim), asked.system)
             proof = self._proof(manifest, asked, claim)
         except UNREADABLE as error:
             raise EvidenceError(f"its claim or its lemmas say nothing: {error}") from error
         proof.check()
-        required = dict.fromkeys(
-            Listed(
-                obligation.role,
-                obligation.name,
-                "",
-                sha256(obligation.to_smt2()),
-                obligation.expected,
-            )
-            for obligation in proof.owed()
-        )
-        return list(required), list(proof.exempt())
+        return _listed(proof.owed()), list(proof.exempt())
 
     def _proof(self, manifest: Manifest, asked: Bound, claim: Property) -> Proof:
         asked.well_formed.check_claim(claim)
@@ -111,7 +107,7 @@ class Folder:
             raise EvidenceError("its lemmas are not written as lemmas are")
         return proof
 
-    def system(self, manifest: Manifest) -> Bound:
+    def system(self, manifest: Manifest) -> Bound | FirstOrderBound:
         """The system that the manifest names, by the digest of its text. Raises
         `EvidenceError` if its file is missing, damaged or another one."""
         name = manifest.system
@@ -136,9 +132,14 @@ class Folder:
                 yield f"{listed.file}: this file was changed"
 
 
-def _system(path: Path) -> Bound | EvidenceError:
+def _listed(obligations: Iterable[Obligation | Question]) -> list[Listed]:
+    listed = (Listed(o.role, o.name, "", sha256(o.to_smt2()), o.expected) for o in obligations)
+    return list(dict.fromkeys(listed))
+
+
+def _system(path: Path) -> Bound | FirstOrderBound | EvidenceError:
     try:
-        return bound(_read(path))
+        return any_bound(_read(path))
     except EvidenceError as error:
         return EvidenceError(f"{path.name}: {error}")
 

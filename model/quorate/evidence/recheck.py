@@ -1,12 +1,16 @@
 """Asks fresh solvers of obligations, from their files alone: z3 and, where installed, cvc5."""
 
 import importlib.util
+import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
+from typing import Any
 
 import z3
 
 from quorate.errors import EvidenceError
+from quorate.evidence.first_order import FIRST_ORDER
+from quorate.system.free_solver import ATTEMPTS, quantifier_solver
 
 Z3, CVC5 = "z3", "cvc5"
 
@@ -22,6 +26,13 @@ _CVC5_OPTIONS: Sequence[Mapping[str, str]] = (
 """The ways in which cvc5 is asked, until it knows. With the first, one SAT solver sees the bits of
 sets and everything else, and obligations about 64 nodes take seconds. With the defaults, they take
 minutes."""
+
+_CVC5_QUANTIFIER_OPTIONS: Sequence[Mapping[str, str]] = (
+    {"finite-model-find": "true"},
+    {"enum-inst": "true"},
+    {"mbqi": "true"},
+)
+"""The same for first-order obligations. The first decides EPR."""
 
 
 def solvers() -> tuple[str, ...]:
@@ -41,8 +52,22 @@ def recheck(path: Path, solver: str, seconds: float) -> str:
     return _ask_z3(path, script, seconds) if solver == Z3 else _ask_cvc5(path, script, seconds)
 
 
+def _is_first_order(script: str) -> bool:
+    return script.startswith(f"; {FIRST_ORDER}\n")
+
+
 def _ask_z3(path: Path, script: str, seconds: float) -> str:
-    solver = z3.Then("simplify", "propagate-values", "solve-eqs", "smt").solver()
+    if not _is_first_order(script):
+        solver = z3.Then("simplify", "propagate-values", "solve-eqs", "smt").solver()
+        return _ask_z3_once(path, script, seconds, solver)
+    answer, deadline = "unknown", time.monotonic() + seconds
+    for attempt in range(ATTEMPTS):
+        if answer == "unknown" and (left := deadline - time.monotonic()) > 0:
+            answer = _ask_z3_once(path, script, left, quantifier_solver(z3.Context(), attempt))
+    return answer
+
+
+def _ask_z3_once(path: Path, script: str, seconds: float, solver: Any) -> str:
     solver.set("timeout", max(1, int(seconds * 1000)))
     try:
         solver.from_string(script)
@@ -52,12 +77,13 @@ def _ask_z3(path: Path, script: str, seconds: float) -> str:
 
 
 def _ask_cvc5(path: Path, script: str, seconds: float) -> str:
-    if "(* " not in script:
+    ways = _CVC5_QUANTIFIER_OPTIONS if _is_first_order(script) else _CVC5_OPTIONS
+    if "(* " not in script and not _is_first_order(script):
         # Spares cvc5 the theories that the language does not have, which cost a sixth of its time.
         script = script.replace("(set-logic ALL)", "(set-logic QF_UFBVLIA)", 1)
     answer = "unknown"
-    for options in _CVC5_OPTIONS:
-        answer = _ask_cvc5_once(path, script, seconds / len(_CVC5_OPTIONS), options)
+    for options in ways:
+        answer = _ask_cvc5_once(path, script, seconds / len(ways), options)
         if not answer.startswith("unknown"):
             return answer
     return answer

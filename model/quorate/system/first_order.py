@@ -213,7 +213,8 @@ def implies(premise: Term, conclusion: Term) -> Term:
     return or_(not_(premise), conclusion)
 
 
-def _unbounded(domain: Domain) -> Domain:
+def unbounded(domain: Domain) -> Domain:
+    """Terms can be mixed if this is the same for their domains."""
     match domain:
         case Numbers():
             return Numbers()
@@ -224,9 +225,9 @@ def _unbounded(domain: Domain) -> Domain:
 
 
 def _common(left: Term, right: Term) -> Domain:
-    if _unbounded(left.domain) != _unbounded(right.domain):
+    if unbounded(left.domain) != unbounded(right.domain):
         raise TypeError(f"{left.domain} and {right.domain} cannot be mixed")
-    return left.domain if left.domain == right.domain else _unbounded(left.domain)
+    return left.domain if left.domain == right.domain else unbounded(left.domain)
 
 
 def if_(condition: Term, then: Term, otherwise: Term) -> Term:
@@ -294,7 +295,7 @@ def or_else(maybe: Term, default: Term) -> Term:
     if maybe.op in (Op.SOME, Op.LITERAL):
         return maybe.arguments[0] if maybe.op is Op.SOME else default
     _common(maybe, some(default))
-    return _term(Op.OR_ELSE, _unbounded(default.domain), (maybe, default))
+    return _term(Op.OR_ELSE, unbounded(default.domain), (maybe, default))
 
 
 def bind(op: Op, bound: Term, body: Term) -> Term:
@@ -305,7 +306,7 @@ def bind(op: Op, bound: Term, body: Term) -> Term:
     names = (f"_{height}" for height in itertools.count(body.height + 1))
     canonical = variable(next(name for name in names if name not in taken), bound.domain)
     body = substituted(body, {bound: canonical})
-    return _term(op, _unbounded(body.domain), (canonical, body))
+    return _term(op, unbounded(body.domain), (canonical, body))
 
 
 def _binder(op: Op) -> Callable[[Domain, Callable[[Term], Term]], Term]:
@@ -345,6 +346,38 @@ _MAKE: Mapping[Op, Callable[..., Term]] = {
     Op.SOME: some,
     Op.OR_ELSE: or_else,
 }
+
+
+def unsimplified(op: Op, arguments: tuple[Term, ...], symbol: Symbol | None = None) -> Term:
+    """Exactly this term, as it was stored. Raises `TypeError` unless the sorts fit."""
+    domain: Domain
+    sorts = [unbounded(argument.domain) for argument in arguments]
+    match op, sorts:
+        case Op.APPLY, _ if symbol and sorts == [*map(unbounded, symbol.arguments)]:
+            domain = symbol.result
+        case (Op.NOT, [_]) | (Op.AND | Op.OR, [_, _, *_]) if {*sorts} == {Truth()}:
+            domain = Truth()
+        case (Op.MULTIPLY | Op.DIVIDE, [_, _]) | (Op.ADD, [_, _, *_]) if {*sorts} == {Numbers()}:
+            domain = Numbers()
+        case Op.IF, [Truth(), _, _]:
+            domain = _common(*arguments[1:])
+        case (Op.EQUAL, [left, right]) | (Op.LESS, [Numbers() | Members() as left, right]) if (
+            left == right
+        ):
+            domain = Truth()
+        case Op.SOME, [_]:
+            return some(*arguments)
+        case Op.OR_ELSE, [Maybe(inner), default] if inner == default:
+            domain = default
+        case (
+            (Op.FORALL | Op.EXISTS, [_, Truth()])
+            | (Op.SUM, [_, Numbers()])
+            | (Op.MIN | Op.MAX, [_, Maybe(Numbers() | Members())])
+        ) if arguments[0].op is Op.VARIABLE:
+            domain = sorts[1]
+        case _:
+            raise TypeError(f"the arguments of {op.value} have the wrong sorts")
+    return _term(op, domain, arguments, symbol)
 
 
 def substituted(

@@ -25,6 +25,9 @@ EFFORT = 400_000
 machine. Quantifiers make z3 either quick or very slow, so it starts again with another seed, other
 settings and a higher limit."""
 
+ATTEMPTS = 12
+
+_SMALL = (2, 3, 4)
 _MOST_ROUNDS = 200
 _LAWS_AT_ONCE = 8
 _MOST_ROWS = 2_000
@@ -42,6 +45,14 @@ class Unsatisfiable:
 @dataclass(frozen=True)
 class Undecided:
     reason: str
+
+
+def quantifier_solver(context: Any, attempt: int) -> Any:
+    solver = z3.SimpleSolver(ctx=context)
+    solver.set("rlimit", EFFORT << attempt)
+    solver.set("random_seed", attempt)
+    solver.set("ematching", attempt % 2 == 0)
+    return solver
 
 
 class _Lazy(dict[Any, Any]):
@@ -149,22 +160,36 @@ class Solver:
         self._parser, self._declared = z3.ParserContext(self._context), 0
         self._parsed: dict[str, Any] = _Lazy(self._parse)
         self._law_formulas: dict[Law, Term] = _Lazy(lambda law: law.formula)
+        self._of_size: dict[int, Solver] = _Lazy(
+            lambda size: Solver(sorts, {sort.name: size for sort in sorts} | dict(fixed or {}))
+        )
         self._useful: dict[Law, None] = {}
 
     def check(
-        self, formulas: Sequence[Term], seconds: float, attempts: int = 12
+        self, formulas: Sequence[Term], seconds: float, attempts: int = ATTEMPTS
     ) -> Unsatisfiable | Model | Undecided:
         """Each further attempt may take twice the effort. Raises `UntranslatableError`."""
         deadline, formulas = time.monotonic() + seconds, skolemized(formulas)
         sums = set(self.translation.needs(formulas)[1])
         laws = [law for law in self._useful if sums.issuperset(self._sums_in(law))]
+        small = (self._small_model(formulas, size, deadline) for size in _SMALL)
         for attempt in range(attempts):
             answer = self._attempt(formulas, laws, attempt, deadline)
-            if answer is not None:
+            if isinstance(answer, Undecided):
+                return next(filter(None, small), answer)
+            if answer := answer or (next(small, None) if attempt else None):
                 return answer
             if time.monotonic() >= deadline:
                 return Undecided("the time ran out")
         return Undecided("z3 reached its resource limit")
+
+    def _small_model(self, formulas: Sequence[Term], size: int, deadline: float) -> Model | None:
+        """z3 often fails to find a model over free sorts, but not with their size given."""
+        height = max(formula.height for formula in formulas)
+        if not any(map(self.translation.is_free, self.sorts)) or size**height > _MOST_ROWS:
+            return None
+        answer = self._of_size[size]._attempt(formulas, [], 2, deadline)
+        return answer if isinstance(answer, Model) else None
 
     def _sums_in(self, law: Law) -> list[Term]:
         return self.translation.needs([self._law_formulas[law]])[1]
@@ -173,10 +198,7 @@ class Solver:
         self, formulas: Sequence[Term], laws: list[Law], attempt: int, deadline: float
     ) -> Unsatisfiable | Model | Undecided | None:
         """None if z3 gives up. The laws that were missing are added to `laws`."""
-        solver = z3.SimpleSolver(ctx=self._context)
-        solver.set("rlimit", EFFORT << attempt)
-        solver.set("random_seed", attempt)
-        solver.set("ematching", attempt % 2 == 0)
+        solver = quantifier_solver(self._context, attempt)
         labels, axioms = list[Any](), set[Term]()
         for _ in range(_MOST_ROUNDS):
             terms = [*formulas, *(self._law_formulas[law] for law in laws)]
@@ -206,6 +228,8 @@ class Solver:
                 return Undecided("a formula has both sums and quantifiers over all integers")
             if not missing:
                 break
+            if len(laws) > _LAWS_AT_ONCE << attempt + 2:
+                return None
             laws += missing
         return Undecided("the laws of counting do not decide it")
 

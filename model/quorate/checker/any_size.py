@@ -1,0 +1,138 @@
+"""Claims about every finite size of a first-order system.
+
+A scenario whose model is an `AnySizeModel` makes such claims. They are proved or UNKNOWN; a
+counterexample has a size, so it belongs to the same claim about that size.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import NoReturn, TypeAlias
+
+from quorate.errors import EvidenceError
+from quorate.evidence.first_order import AnySizeChecker, AnySizeProof, invariant_goals
+from quorate.evidence.first_order_data import FirstOrderBound
+from quorate.system import Unknown
+from quorate.system.first_order import (
+    FirstOrderSystem,
+    Invariant,
+    Sizes,
+    StepInvariant,
+    Symbol,
+    Term,
+)
+from quorate.system.free_solver import Solver, Unsatisfiable
+from quorate.system.free_sorts import UntranslatableError
+from quorate.system.spec.compiler import CompiledSpec
+
+Safety: TypeAlias = Invariant | StepInvariant
+
+LemmaFinder: TypeAlias = Callable[
+    ["AnySizeModel", Safety, Sequence[Invariant], Callable[[], float]],
+    Iterable[Sequence[Invariant]],
+]
+"""Given the lemmas that are known to hold and the remaining seconds, it proposes further ones. Each
+proposal is checked together with the known lemmas and the claim."""
+
+INDUCTION, INFERENCE = "induction", "inference"
+
+_HOUDINI_ATTEMPTS = 5
+
+
+@dataclass(frozen=True, eq=False)
+class AnySizeModel:
+    """The `properties` of a system, by name. The sorts in `fixed` have that size.
+
+    The rest is for `lemma_finders`: the `spec` that the system was compiled from, `small_sizes` at
+    which to study it, and `definitions` that are likely to occur in lemmas.
+    """
+
+    first_order: FirstOrderSystem
+    properties: Mapping[str, Safety]
+    fixed: Sizes = field(default_factory=dict)
+    spec: CompiledSpec | None = None
+    small_sizes: Sizes = field(default_factory=dict)
+    definitions: Mapping[Symbol, Term] = field(default_factory=dict)
+    lemma_finders: tuple[LemmaFinder, ...] = ()
+
+    @property
+    def system(self) -> NoReturn:
+        raise TypeError("a model of any size has no system of one size")
+
+    def property_of(self, name: str) -> Safety:
+        return self.properties[name]
+
+    @cached_property
+    def bound(self) -> FirstOrderBound:
+        return FirstOrderBound(self.first_order, self.fixed)
+
+
+@dataclass
+class AnySizeProver:
+    """All claims about one model. Lemmas that prove one claim are known for the next."""
+
+    model: AnySizeModel
+    remaining_seconds: Callable[[], float]
+    _known: tuple[Invariant, ...] | None = None
+
+    def prove(self, claim: Safety) -> tuple[AnySizeProof, str] | Unknown:
+        """A checked proof, and the name of the engine that found its lemmas."""
+        own = [claim] if isinstance(claim, Invariant) else []
+        objections: dict[tuple[Term, ...], EvidenceError] = {}
+        try:
+            for lemmas, engine, seconds in self._proposals(claim):
+                invariant = _distinct((*lemmas, *own))
+                key = tuple(lemma.formula for lemma in invariant)
+                if key in objections:
+                    continue
+                try:
+                    proof = self._checker.check(claim, invariant, seconds)
+                except EvidenceError as error:
+                    objections[key] = error
+                else:
+                    if engine == INFERENCE:
+                        self._known = proof.invariant
+                    return proof, engine
+        except UntranslatableError as error:
+            return Unknown(f"this cannot be said of any size: {error}", INDUCTION)
+        first = next(iter(objections.values()))
+        return Unknown(
+            f"no inductive invariant was found for any size; as written, {first}", INDUCTION
+        )
+
+    def _proposals(
+        self, claim: Safety
+    ) -> Iterator[tuple[Sequence[Invariant], str, Callable[[], float]]]:
+        kept = self.remaining_seconds() / 2 if self.model.lemma_finders else 0
+        yield self.model.first_order.lemmas, INDUCTION, lambda: self.remaining_seconds() - kept
+        if self._known is None:
+            others = (p for p in self.model.properties.values() if isinstance(p, Invariant))
+            self._known = self._inductive(_distinct((*self.model.first_order.lemmas, *others)))
+        known = self._known
+        yield known, INDUCTION, self.remaining_seconds
+        for find in self.model.lemma_finders:
+            for lemmas in find(self.model, claim, known, self.remaining_seconds):
+                yield (*known, *lemmas), INFERENCE, self.remaining_seconds
+
+    def _inductive(self, lemmas: Sequence[Invariant]) -> tuple[Invariant, ...]:
+        """Houdini: drops lemmas until the rest is inductive."""
+        system = self.model.first_order
+        solver = Solver(system.sorts, self.model.fixed)
+        while True:
+            failed = set[Invariant]()
+            for lemma, goal in invariant_goals(system, lemmas):
+                if lemma not in failed:
+                    seconds = self.remaining_seconds() / 4
+                    answer = solver.check(goal.formulas, seconds, _HOUDINI_ATTEMPTS)
+                    failed |= set() if isinstance(answer, Unsatisfiable) else {lemma}
+            if failed.isdisjoint(lemmas):
+                return tuple(lemmas)
+            lemmas = [lemma for lemma in lemmas if lemma not in failed]
+
+    @cached_property
+    def _checker(self) -> AnySizeChecker:
+        return AnySizeChecker(self.model.first_order, self.model.fixed)
+
+
+def _distinct(lemmas: Iterable[Invariant]) -> list[Invariant]:
+    return [*{lemma.formula: lemma for lemma in lemmas}.values()]
