@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, NamedTuple, TypeAlias
 
@@ -19,6 +19,7 @@ from quorate.checker.results import (
     exit_code,
     object_schema,
 )
+from quorate.checker.spec_files import SpecScenario
 from quorate.errors import NOT_USABLE, InputError, Place
 from quorate.text import escaped
 
@@ -111,6 +112,14 @@ class Checked:
         place = Place(self.loaded.source).relative()
         return Suite(self.name, self.description, place, self.notes, cases)
 
+    @property
+    def suites(self) -> list[Suite]:
+        """Specs have one for each size, because the titles of their claims do not name it."""
+        if not all(isinstance(result.claim.scenario, SpecScenario) for result in self.results):
+            return [self.suite]
+        first, *others = [*_by_subject(self.results)] or [self.suite]
+        return [replace(first, notes=self.notes), *others]
+
     def to_json(self) -> dict[str, Any]:
         return {
             "cluster": self.name,
@@ -199,7 +208,7 @@ class CheckReport:
 
     @property
     def suites(self) -> list[Suite]:
-        return [checked.suite for checked in self.clusters]
+        return [suite for checked in self.clusters for suite in checked.suites]
 
     def to_json(self) -> list[dict[str, Any]]:
         return [checked.to_json() for checked in self.clusters]
@@ -226,15 +235,19 @@ class VerifyReport:
 
     @property
     def suites(self) -> Iterator[Suite]:
-        subjects: dict[Subject, list[Result]] = {}
-        for result in self.results:
-            if not result.is_implied:
-                subjects.setdefault(result.claim.subject, []).append(result)
-        for subject, results in subjects.items():
-            yield Suite(subject.name, subject.name, results[0].place, (), results)
+        return _by_subject(self.results)
 
     def to_json(self) -> list[dict[str, Any]]:
         return [result.to_json() for result in self.results]
+
+
+def _by_subject(results: Iterable[Result]) -> Iterator[Suite]:
+    subjects: dict[Subject, list[Result]] = {}
+    for result in results:
+        if not result.is_implied:
+            subjects.setdefault(result.claim.subject, []).append(result)
+    for subject, own in subjects.items():
+        yield Suite(subject.name, subject.name, own[0].place, (), own)
 
 
 def cases_of(suites: Iterable[Suite]) -> list[Case]:
