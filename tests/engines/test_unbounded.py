@@ -29,6 +29,7 @@ from quorate.system import (
     Unknown,
     Variable,
 )
+from quorate.system.serialization import lemmas_data, lemmas_of
 from tests.engines.lock_server import lock_server
 from tests.engines.test_hostile_systems import certified
 from tests.sweeping import TIMES
@@ -189,3 +190,38 @@ def test_guessed_lemmas_are_used_if_they_hold_and_dropped_otherwise():
     unbounded = Unbounded(guessers=(lambda *_: guesses,), parallel=lambda _: {})
     verdict = Checker(system, minute, Engines(unbounded=unbounded)).decide(claim, 2)
     assert [lemma.name for lemma in verdict.invariant] == ["right", "found by k-induction"]
+
+
+def crashes(nodes, budget):
+    """Nodes crash and come back, and a counter limits how many are down."""
+    names = tuple(f"node {number}" for number in range(nodes))
+    up, who = Variable("up", Bits(names)), Variable("who", Single(names))
+    down = COUNT.term
+    crash = (up.term & who.term != 0, z3.ULT(down, budget))
+    actions = (
+        Action("crash", STEP, crash, {"up": up.term & ~who.term, "count": down + 1}, (who,)),
+        Action(
+            "start",
+            STEP,
+            (~up.term & who.term != 0,),
+            {"up": up.term | who.term, "count": down - 1},
+            (who,),
+        ),
+    )
+    size = z3.Sum([z3.If(up.term & 1 << n != 0, 1, 0) for n in range(nodes)])
+    system = System("crashes", (up, COUNT), (~up.term == 0, down == 0), actions)
+    return system, Always("majority", 2 * size > nodes)
+
+
+def test_ic3_over_counts_proves_a_majority_in_few_clauses_and_its_certificate_rechecks():
+    system, claim = crashes(11, 5)
+    checker, verdict = Checker(system, minute), ic3.over_counts(system, claim, 0, minute)
+    assert checker._checked(claim, verdict) == verdict
+    assert verdict.invariant[-1].formula.num_args() < 20
+    stored = lemmas_of(lemmas_data(verdict.invariant), system)
+    assert [lemma.in_unary for lemma in stored] == [True]
+    certified(checker.bound, claim, verdict)
+
+
+def test_ic3_over_counts_gives_up_on_a_false_claim():
+    assert isinstance(ic3.over_counts(*crashes(7, 4), 0, minute), Unknown)

@@ -17,6 +17,7 @@ from quorate.engines.contract import (
     Settler,
     Sufficiency,
 )
+from quorate.engines.predicates import large_sets
 from quorate.engines.unrolling import width
 from quorate.system import (
     Always,
@@ -43,6 +44,9 @@ MOST_BITS, MOST_STATES = 80, 5_000
 
 _QUICK_BITS, _QUICK_EFFORT, _QUICK_TERMS = 600, 6_000_000, 2_000
 """Within these limits, an attempt takes about two seconds at most."""
+
+_QUICK_SETS, _MOST_SETS = 12, 32
+"""IC3 over counts has predicates for each two sets."""
 
 
 def state_bits(system: System) -> int:
@@ -80,9 +84,12 @@ def _settled(system: System, claim: LeadsTo, remaining_seconds: Remaining) -> Re
 def _quick(system: System) -> Mapping[str, Searcher]:
     if state_bits(system) > _QUICK_BITS:
         return {}
-    if system.is_enumerable:
-        return {ic3.ENGINE: partial(ic3.search, effort=_QUICK_EFFORT)}
-    return {integers.K_INDUCTION: partial(integers.k_induction, most_terms=_QUICK_TERMS)}
+    if not system.is_enumerable:
+        return {integers.K_INDUCTION: partial(integers.k_induction, most_terms=_QUICK_TERMS)}
+    engines: dict[str, Searcher] = {ic3.ENGINE: partial(ic3.search, effort=_QUICK_EFFORT)}
+    if 0 < len(large_sets(system)) <= _QUICK_SETS:
+        engines[ic3.OVER_COUNTS] = partial(ic3.over_counts, effort=_QUICK_EFFORT)
+    return engines
 
 
 def _parallel(system: System) -> Mapping[str, Searcher]:
@@ -93,6 +100,8 @@ def _parallel(system: System) -> Mapping[str, Searcher]:
             integers.K_INDUCTION: integers.k_induction,
         }
     engines[ic3.ENGINE] = ic3.search
+    if 0 < len(large_sets(system)) <= _MOST_SETS:
+        engines[ic3.OVER_COUNTS] = ic3.over_counts
     if abc.program() is not None:
         engines[abc.ENGINE] = abc.search
     if state_bits(system) <= MOST_BITS:

@@ -62,7 +62,7 @@ def search(
 def _cubes(circuit: Circuit, table: str) -> Iterator[list[Signal]]:
     """The cubes that the invariant excludes. The table has a column for some of the latches of the
     AIGER file, and a row for each cube."""
-    latches, (fixed, _) = list(circuit.next), circuit.fixed
+    latches, fixed = list(circuit.next), circuit.fixed
     header = "".join(re.findall(r"^\.ilb(.*)", table, re.MULTILINE))
     columns = [int(number) for number in re.findall(r"\d+", header)]
     for row in re.findall(r"^([01-]+) 1\s*$", table, re.MULTILINE):
@@ -75,7 +75,7 @@ def _cubes(circuit: Circuit, table: str) -> Iterator[list[Signal]]:
 def _trace(circuit: Circuit, text: str) -> Trace:
     """ABC writes a line such as `pi3@2=1` for each input in each step, and one more step in which
     the output is true."""
-    (fixed, _), latches = circuit.fixed, list(circuit.next)
+    fixed, latches = circuit.fixed, list(circuit.next)
     signals = [*circuit.inputs, *latches]
     steps: dict[int, set[Signal]] = {}
     for number, step, value in re.findall(r"pi(\d+)@(\d+)=([01])", text):

@@ -80,7 +80,8 @@ class Circuit:
         """`known`, and one more stage: `claimed` holds, and the state is in none of the cubes,
         which are conjunctions of latches and their negations."""
         clauses = [Or(*(self._formulas[signal ^ 1] for signal in sorted(cube))) for cube in cubes]
-        return strengthened(self.system, known, name, And(claimed, *clauses))
+        invariant, counts = And(claimed, *clauses), bool(self.system.definitions)
+        return strengthened(self.system, known, name, invariant, in_unary=counts)
 
     def trace(self, start: Collection[Signal], steps: Iterable[Collection[Signal]]) -> Trace:
         """The run from the state in which the latches `start` are true, with these true inputs in
@@ -99,9 +100,8 @@ class Circuit:
         return Trace(initial, tuple(taken))
 
     @cached_property
-    def fixed(self) -> tuple[frozenset[Signal], bool]:
-        """The latches and negated latches that are true in every initial state, and whether every
-        state with these values is initial."""
+    def fixed(self) -> frozenset[Signal]:
+        """The latches and negated latches that are true in every initial state."""
         from pysat.solvers import Minisat22  # noqa: PLC0415 - most runs need no SAT solver
 
         with Minisat22(bootstrap_with=self.aig.clauses([self.initial])) as solver:
@@ -109,7 +109,7 @@ class Circuit:
             initial, fixed = dimacs(self.initial), set[Signal]()
             for latch in self.next:
                 fixed.update(x for x in (latch, latch ^ 1) if not solve([initial, -dimacs(x)]))
-            return frozenset(fixed), not solve([-initial, *map(dimacs, fixed)])
+            return frozenset(fixed)
 
     @cached_property
     def _formulas(self) -> Mapping[Signal, Formula]:
@@ -247,7 +247,7 @@ def aiger(circuit: Circuit, bad: Signal, assumed: Signal = TRUE, *, named: bool 
     with `not`. If there are several initial states, the first step loads one from further inputs,
     one for each latch, and a last latch says that this has happened.
     """
-    aig, (fixed, _) = circuit.aig, circuit.fixed
+    aig, fixed = circuit.aig, circuit.fixed
     inputs, bad = list(circuit.inputs), aig.both(bad, assumed)
     latches = {latch: aig.ite(assumed, after, latch) for latch, after in circuit.next.items()}
     names = [

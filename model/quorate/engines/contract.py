@@ -85,8 +85,16 @@ class Sufficiency(Protocol):
 
 
 def strengthened(
-    system: System, known: Sequence[Lemma], engine: str, invariant: Formula
+    system: System,
+    known: Sequence[Lemma],
+    engine: str,
+    invariant: Formula,
+    *,
+    in_unary: bool = False,
 ) -> tuple[Lemma, ...]:
     """`known`, and in a stage after them the invariant that an engine found with their help."""
     stage = 1 + max((lemma.stage for lemma in known), default=-1)
-    return (*known, Lemma(f"found by {engine}", invariant, stage, bool(system.definitions)))
+    return (
+        *known,
+        Lemma(f"found by {engine}", invariant, stage, bool(system.definitions), in_unary),
+    )

@@ -11,17 +11,20 @@ system are tried too. Each is checked, so a wrong symmetry costs only time.
 import heapq
 import math
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import count
+from functools import cached_property
+from itertools import count, pairwise
 from typing import TypeAlias
 
-from quorate.engines.aig import Signal, dimacs
+from quorate.engines.aig import Signal, Word, dimacs
 from quorate.engines.circuit import Circuit
-from quorate.engines.contract import Remaining
+from quorate.engines.contract import Remaining, strengthened
+from quorate.engines.predicates import counts
 from quorate.system import Always, HoldsTo, Lemma, Proved, Refuted, System, Trace, Unknown, Verdict
+from quorate.system.connectives import And, Not, Or
 
-ENGINE = "ic3"
+ENGINE, OVER_COUNTS = "ic3", "ic3 over counts"
 
 Cube: TypeAlias = frozenset[int]
 """A conjunction of literals of latches. A frame has the cubes that its clauses exclude."""
@@ -52,7 +55,7 @@ def search(
     try:
         circuit = Circuit(system)
         assumed = circuit.conjunction(lemma.formula for lemma in known)
-        problem = _Problem(circuit, circuit.signal(claim.formula) ^ 1, assumed)
+        problem = _Problem(circuit, circuit.signal(claim.formula) ^ 1, assumed, [*circuit.next])
     except TypeError as error:
         return Unknown(str(error), ENGINE)
     frames = _Frames(problem, remaining_seconds, effort)
@@ -68,31 +71,68 @@ def search(
     return Proved(circuit.lemmas(cubes, claim.formula, known, ENGINE), ENGINE)
 
 
+def over_counts(
+    system: System,
+    claim: Always,
+    depth_bound: int,  # noqa: ARG001 - it only proves
+    remaining_seconds: Remaining,
+    known: Sequence[Lemma] = (),
+    *,
+    effort: float = math.inf,
+) -> Proved | Unknown:
+    """IC3 with predicate abstraction: its clauses are about the sizes of sets. It gives up if these
+    do not tell the reachable states from those that break the claim."""
+    try:
+        circuit, predicates = Circuit(system), list(counts(system, claim))
+        chains = [[circuit.signal(formula) for formula in chain] for chain in predicates]
+        state = dict.fromkeys(signal & ~1 for chain in chains for signal in chain if signal > 1)
+        assumed = circuit.conjunction(lemma.formula for lemma in known)
+        problem = _Problem(circuit, circuit.signal(claim.formula) ^ 1, assumed, [*state])
+    except TypeError as error:
+        return Unknown(str(error), OVER_COUNTS)
+    literal = {signal: number for number, signal in problem.signal.items()}
+    formulas, weaker = {}, {}
+    for chain, meanings in zip(chains, predicates, strict=True):
+        kept = {literal[x]: meaning for x, meaning in zip(chain, meanings, strict=True) if x > 1}
+        formulas |= kept | {-number: Not(meaning) for number, meaning in kept.items()}
+        for fewer, more in pairwise(kept):
+            weaker |= {more: fewer, -fewer: -more}
+    try:
+        cubes = _PredicateFrames(problem, remaining_seconds, effort, weaker).run()
+    except _ExhaustedError:
+        return Unknown("no invariant about the sizes of sets was found", OVER_COUNTS)
+    assert not isinstance(cubes, Trace)
+    invariant = And(claim.formula, *(Or(*(formulas[-x] for x in sorted(cube))) for cube in cubes))
+    return Proved(strengthened(system, known, OVER_COUNTS, invariant, in_unary=True), OVER_COUNTS)
+
+
 class _ExhaustedError(Exception):
-    """The time or the effort is used up."""
+    """The time or the effort is used up, or the predicates are too coarse."""
 
 
 class _Problem:
     """The clauses of a step and of the start. A SAT call assigns every variable, and Python copies
     every value. So most gates are eliminated first, and the rest is numbered without gaps: the
-    latches, the inputs, and then all others."""
+    latches, the inputs, and then all others. The latches are the signals of `state`: those of the
+    circuit, or predicates about them."""
 
-    def __init__(self, circuit: Circuit, bad: Signal, assumed: Signal) -> None:
+    def __init__(self, circuit: Circuit, bad: Signal, assumed: Signal, state: Word) -> None:
         self.circuit, aig = circuit, circuit.aig
         self._numbers: dict[int, int] = {}
         self._skipped = 0
-        free = [*circuit.next, *circuit.inputs]
+        following = aig.substituted(state, circuit.next)
+        free = [*state, *circuit.inputs]
         self.signal = {self._literal(x ^ sign): x ^ sign for x in free for sign in (0, 1)}
-        self.latches = range(1, len(circuit.next) + 1)
+        self.latches = range(1, len(state) + 1)
         self.free = len(free)
         self.bad = self._literal(bad)
         self.after = {
             self._literal(latch ^ sign): self._literal(after ^ sign)
-            for latch, after in circuit.next.items()
+            for latch, after in zip(state, following, strict=True)
             for sign in (0, 1)
         }
-        step = [*aig.clauses([*circuit.next.values(), bad, assumed]), [dimacs(assumed)]]
-        start = [*aig.clauses([circuit.initial]), [dimacs(circuit.initial)]]
+        step = [*aig.clauses([*state, *following, bad, assumed]), [dimacs(assumed)]]
+        start = [*aig.clauses([*state, circuit.initial]), [dimacs(circuit.initial)]]
         kept = list(self._numbers)
         self.step = self._renumbered(_simplified(step, kept))
         self.size = len(self._numbers)
@@ -101,8 +141,6 @@ class _Problem:
         self._skipped = self.size - self.free
         self.start = self._renumbered(start)
         self.size_with_start = len(self._numbers) + self._skipped
-        fixed, self.start_is_cube = circuit.fixed
-        self.never_initial = frozenset(-self._literal(signal) for signal in fixed)
 
     def _literal(self, signal: Signal) -> int:
         return self._renumbered([[dimacs(signal)]])[0][0]
@@ -195,7 +233,9 @@ class _Frames:
         """With each cube, a state of the frame that steps into it, if one is known."""
         self._solvers: dict[int | None, _Solver] = {}
         self._start = _Solver(problem.start, problem.size_with_start, lambda: None)
-        self._symmetries = list(problem.symmetries())
+        self._never_initial = frozenset(
+            x for latch in problem.latches for x in (latch, -latch) if not self._start.solve([x])
+        )
         self._activity = Counter[int]()
         self._spent = 0
         self._run: Trace | None = None
@@ -251,10 +291,14 @@ class _Frames:
 
     def _is_initial(self, cube: Cube) -> bool:
         """Some state of the cube is."""
-        problem = self._problem
-        return problem.never_initial.isdisjoint(cube) and (
-            problem.start_is_cube or self._start.solve(list(cube))
+        has_one_start = len(self._never_initial) == len(self._problem.latches)
+        return self._never_initial.isdisjoint(cube) and (
+            has_one_start or self._start.solve(list(cube))
         )
+
+    @cached_property
+    def _symmetries(self) -> Sequence[Mapping[int, int]]:
+        return list(self._problem.symmetries())
 
     def _by_activity(self, literals: Iterable[int]) -> list[int]:
         """Those that are in many clauses come first, and so are more likely to be in a core."""
@@ -277,7 +321,7 @@ class _Frames:
         core = solver.core()
         part = frozenset([x for x in literals if after[x] in core])
         if self._is_initial(part):
-            excluding = [x for x in literals if x in self._problem.never_initial]
+            excluding = [x for x in literals if x in self._never_initial]
             return part.union(excluding[:1]) if excluding else cube
         return part
 
@@ -396,3 +440,40 @@ class _Frames:
             steps.append(problem.true_signals(first.inputs))
             first = first.successor
         return problem.circuit.trace(start, steps)
+
+
+class _PredicateFrames(_Frames):
+    """Frames over predicates. `weaker` has, for a literal, the next one that it implies."""
+
+    def __init__(
+        self,
+        problem: _Problem,
+        remaining_seconds: Remaining,
+        effort: float,
+        weaker: Mapping[int, int],
+    ) -> None:
+        super().__init__(problem, remaining_seconds, effort)
+        self._weaker, self._symmetries = weaker, ()
+
+    def _lifted(self, model: Sequence[int], target: Sequence[int]) -> Cube:
+        """Predicates do not determine the next state, so none can be left out."""
+        return frozenset(model[: len(self._problem.latches)])
+
+    def _by_activity(self, literals: Iterable[int]) -> list[int]:
+        return super()._by_activity(sorted(literals, key=abs))
+
+    def _generalized(self, cube: Cube, level: int) -> Cube:
+        cube = super()._generalized(cube, level)
+        literals = list(cube)
+        for literal in literals:
+            if literal in cube and literal in self._weaker:
+                larger = cube - {literal} | {self._weaker[literal]}
+                part = None if self._is_initial(larger) else self._blocked(larger, level)
+                if part is not None:
+                    cube = part
+                    literals.append(self._weaker[literal])
+        return cube
+
+    def _trace(self, first: _Obligation) -> Trace:
+        """The steps need not fit together."""
+        raise _ExhaustedError

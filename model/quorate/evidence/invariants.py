@@ -30,6 +30,7 @@ from quorate.system import (
 from quorate.system.connectives import And, Not, replaced
 from quorate.system.steps import after, of_step
 from quorate.system.terms import TermNode, constants
+from quorate.system.transforms.unary import in_unary
 
 
 def opaque(*formulas: Formula) -> tuple[Formula, ...]:
@@ -76,15 +77,16 @@ def stage_obligations(system: System, assumed: Sequence[Lemma]) -> Iterator[Obli
     own = tuple(lemma.formula for lemma in assumed if lemma.stage == stage)
     reads = _reads(lemma for lemma in assumed if lemma.stage == stage)
     violated = (*system.full_initial, Not(And(*own)))
-    yield _written_out(system, Role.INITIATION, f"initiation of stage {stage}", violated)
-    if any(lemma.written_out for lemma in assumed if lemma.stage == stage):
+    lemmas = [lemma for lemma in assumed if lemma.stage == stage]
+    yield _written_out(system, Role.INITIATION, f"initiation of stage {stage}", violated, lemmas)
+    if _is_written_out(lemmas):
         before = [lemma.formula for lemma in assumed]
         for action in system.actions:
             if touches(action, reads):
                 name = f"consecution of stage {stage} by {action.name}"
                 broken = Not(And(*_kept(system, action, assumed, stage)))
                 formulas = (*before, *action.full_guard, broken)
-                yield _written_out(system, Role.CONSECUTION, name, formulas)
+                yield _written_out(system, Role.CONSECUTION, name, formulas, lemmas)
         return
     yield from _by_theorems(system, assumed, stage, reads)
 
@@ -127,8 +129,9 @@ def claim_obligations(
 ) -> Iterator[Obligation]:
     """The invariant implies the property."""
     lemmas = tuple(lemma.formula for lemma in invariant)
-    if any(lemma.written_out for lemma in invariant):
-        yield _written_out(system, Role.IMPLICATION, "implication", (*lemmas, Not(claim.formula)))
+    if _is_written_out(invariant):
+        formulas = (*lemmas, Not(claim.formula))
+        yield _written_out(system, Role.IMPLICATION, "implication", formulas, invariant)
         return
     yield from theorem_obligations(system.definitions, claim.instances)
     instances = _formulas(claim.instances)
@@ -147,7 +150,7 @@ def step_obligations(
     step."""
     actions = [system.action[name] for name in claim.formulas]
     lemmas = tuple(lemma.formula for lemma in invariant)
-    is_written_out = any(lemma.written_out for lemma in invariant)
+    is_written_out = _is_written_out(invariant)
     if not is_written_out:
         used = [instance for action in actions for instance in action.instances]
         yield from theorem_obligations(system.definitions, used)
@@ -156,7 +159,7 @@ def step_obligations(
         then = of_step(system, action, claim.formulas[action.name])
         if is_written_out:
             formulas = (*lemmas, *action.full_guard, Not(then))
-            yield _written_out(system, Role.EACH_STEP, name, formulas)
+            yield _written_out(system, Role.EACH_STEP, name, formulas, invariant)
         else:
             yield kept(Role.EACH_STEP, name, action, lemmas, then, ())
 
@@ -233,9 +236,18 @@ def _helpful(action: Action, known: frozenset[str], assumed: Sequence[Lemma]) ->
     return [i for i in action.instances_about(known) if i.theorem.counts <= counted]
 
 
-def _written_out(system: System, role: Role, name: str, formulas: Iterable[Formula]) -> Obligation:
-    """An obligation in which defined functions are replaced by their definitions."""
+def _is_written_out(lemmas: Iterable[Lemma]) -> bool:
+    return any(lemma.written_out or lemma.in_unary for lemma in lemmas)
+
+
+def _written_out(
+    system: System, role: Role, name: str, formulas: Iterable[Formula], lemmas: Iterable[Lemma]
+) -> Obligation:
+    """An obligation in which defined functions are replaced by their definitions, and sums are in
+    unary if one of the `lemmas` asks for that."""
     parts = tuple(expanded(system.definitions, formula) for formula in formulas)
+    if any(lemma.in_unary for lemma in lemmas):
+        parts = in_unary(*parts)
     return Obligation(role, name, parts, written_out=True)
 
 

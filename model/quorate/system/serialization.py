@@ -102,6 +102,7 @@ def lemmas_data(lemmas: Iterable[Lemma]) -> list[Data]:
             "stage": lemma.stage,
             "formula": term_text(lemma.formula),
             "written out": lemma.written_out,
+            **({"in unary": True} if lemma.in_unary else {}),
         }
         for lemma in lemmas
     ]
@@ -284,6 +285,7 @@ class _Terms(dict[str, Term]):
                 self[entry["formula"]],
                 _stage(entry["stage"]),
                 written_out=entry["written out"] is True,
+                in_unary=entry.get("in unary") is True,
             )
             for entry in data
         )

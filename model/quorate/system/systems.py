@@ -23,13 +23,15 @@ class Lemma:
 
     Its proof may use lemmas of the same stage and of earlier ones. Names are unique. If it is
     `written_out`, its proof replaces defined functions by their definitions instead of using
-    theorems about them.
+    theorems about them. `in_unary` does the same, and then replaces comparisons of small sums by
+    formulas about Booleans (`quorate.system.transforms.unary`).
     """
 
     name: str
     formula: Formula
     stage: int = 0
     written_out: bool = False
+    in_unary: bool = False
 
     @cached_property
     def reads(self) -> frozenset[str]:
