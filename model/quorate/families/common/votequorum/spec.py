@@ -1,0 +1,637 @@
+"""corosync's votequorum, as of corosync 3.1.7 and corosync-qdevice 3.0.3. The rules V1 to V12 and
+D1 to D4 are listed in docs/corosync.md.
+
+`Votequorum` has the rules and no action. Each option that needs state is a subclass, so that a
+cluster without the option has no such state. `Membership` adds every fault and repair, and
+`Survival` a given number of faults. model.py combines the classes that a cluster needs.
+"""
+
+from dataclasses import dataclass
+from typing import Annotated, Literal
+
+import quorate as q
+
+Count = Annotated[int, q.Range(0, "most_votes")]
+
+
+class Node(q.OrderedSort):
+    """In the order of their node ids."""
+
+
+@dataclass(frozen=True)
+class Order:
+    """The members of a new ring send each other their counts and flags, and each message is
+    evaluated as it arrives. The order is open, and matters only if some members were quorate and
+    others not. These are its possible effects: whose expected votes are learnt, and who keeps its
+    own, keeps a higher quorum, or goes on waiting for all."""
+
+    teacher: Node
+    keep_expected: frozenset[Node]
+    keep_quorum: frozenset[Node]
+    keep_waiting: frozenset[Node]
+
+
+def more_than_half(votes: int) -> int:
+    return votes // 2 + 1
+
+
+class Votequorum(q.Spec):
+    votes: q.Const[dict[Node, int]]
+    device_votes: q.Const[int] = 0
+    most_votes: q.Const[int] = 3
+    """The expected votes once all nodes have met (V3)."""
+    voting: q.Const[bool] = True
+    """Without a quorum provider, every node is quorate."""
+    two_node: q.Const[bool] = False
+    wait_for_all: q.Const[bool] = False
+
+    running: set[Node] = set()
+    ring: dict[Node, set[Node]] = q.each(set())
+    """The ring that each node installed last."""
+    quorate: set[Node] = set()
+    """Each node decides for itself, so the members of a ring can disagree."""
+
+    @q.init
+    def boot(self) -> None:
+        self.running = set(Node)
+        self.regroup(set(Node))
+        self.count(set(Node), Order(min(Node), frozenset(), frozenset(), frozenset()))
+
+    def votes_of(self, members: set[Node]) -> int:
+        return sum(self.votes[n] for n in members)
+
+    def total_votes(self, node: Node, members: set[Node]) -> int:
+        return self.votes_of(members)
+
+    def expected_votes(self, node: Node) -> int:
+        return self.most_votes
+
+    def quorum(self, node: Node, members: set[Node]) -> int:
+        if not self.voting:
+            return 0
+        return self.unless_two_node(more_than_half(self.most_votes), members)  # V1
+
+    def unless_two_node(self, quorum: int, members: set[Node]) -> int:
+        """V6. It counts the members, however many nodes are configured."""
+        return 1 if self.two_node and len(members) <= 2 else quorum
+
+    def suffices(self, node: Node, members: set[Node]) -> bool:
+        return self.total_votes(node, members) >= self.quorum(node, members)  # V4
+
+    def regroup(self, members: set[Node]) -> None:
+        """totem installs a ring."""
+        self.ring = {n: set(members) if n in members else self.ring[n] for n in Node}
+
+    def count(self, members: set[Node], order: Order) -> None:
+        """The members exchange their counts, and decide."""
+        teachers = members & self.quorate
+        # V7: the message of a quorate member ends the wait, but it begins again with a later one
+        # if the senders so far have too few votes.
+        excused = {
+            n
+            for n in members
+            if teachers
+            and (
+                n not in order.keep_waiting
+                or members - teachers <= {n}
+                or self.votes_of(teachers) + (0 if n in teachers else self.votes[n])
+                >= self.quorum(n, members)
+            )
+        }
+        self.decide(members, excused)
+
+    def decide(self, members: set[Node], excused: set[Node]) -> None:
+        """V7: a node waits for all whenever it is not quorate, and not only after its start."""
+        self.quorate = (self.quorate - members) | {
+            n
+            for n in members
+            if self.suffices(n, members)
+            and (
+                not self.wait_for_all
+                or n in excused
+                or self.total_votes(n, members) == self.expected_votes(n)
+            )
+        }
+
+    def halt(self, nodes: set[Node]) -> None:
+        """V12: a clean stop counts as a crash does. A node keeps nothing for its next start."""
+        self.running = self.running - nodes
+        self.quorate = self.quorate - nodes
+        self.ring = {n: set() if n in nodes else self.ring[n] for n in Node}
+
+    def disconnect(self, nodes: set[Node]) -> None:
+        """The nodes lose the QDevice, if there is one."""
+
+    def is_settled(self) -> bool:
+        """No timer is running."""
+        return True
+
+    def is_calm(self) -> bool:
+        """Every running node has installed its ring and counted."""
+        return True
+
+
+class Counts(Votequorum):
+    """Expected votes and quorum as each node keeps them. They differ between nodes only with
+    last_man_standing, an operator, or an expected_votes that is below the votes of the cluster."""
+
+    configured_votes: q.Const[int] = 3
+    """The expected votes of a node that starts."""
+
+    expected: dict[Node, Count] = q.each(0)
+    """0 until the node has counted."""
+    needed: dict[Node, Count] = q.each(0)
+
+    def expected_votes(self, node: Node) -> int:
+        return self.expected[node] if self.expected[node] > 0 else self.configured_votes
+
+    def quorum(self, node: Node, members: set[Node]) -> int:
+        return self.needed[node]
+
+    def count(self, members: set[Node], order: Order) -> None:
+        teachers = members & self.quorate
+        q.require(not teachers or order.teacher in teachers)
+        present = self.votes_of(members) + self.device_votes
+        highest = max(self.expected[n] if n in teachers else 0 for n in Node)
+        # V5: a node learns if it is not quorate when the message of a quorate one arrives. That
+        # is certain if the other members cannot make it quorate first.
+        learners = {
+            n
+            for n in members
+            if teachers
+            and (
+                n not in order.keep_expected
+                or (n not in teachers and not self.may_suffice(n, members - teachers))
+            )
+        }
+        # V3
+        expected = {
+            n: max(present, self.expected_votes(order.teacher if n in learners else n))
+            for n in Node
+        }
+        # V2: quorum falls only for a learner, and not if it has noted its old expected votes for
+        # another member that was not quorate.
+        kept = {
+            n
+            for n in members
+            if n not in learners or (n in order.keep_quorum and not members - teachers <= {n})
+        }
+        self.needed = {
+            n: self.unless_two_node(
+                max(more_than_half(max(expected[n], highest)), self.needed[n] if n in kept else 0),
+                members,
+            )
+            if n in members
+            else self.needed[n]
+            for n in Node
+        }
+        self.expected = {n: expected[n] if n in members else self.expected[n] for n in Node}
+        super().count(members, order)
+
+    def may_suffice(self, node: Node, members: set[Node]) -> bool:
+        """Some of these members could make the node quorate."""
+        return self.votes_of(members) + self.device_votes >= self.needed[node]
+
+    def recount(self, nodes: set[Node], members: set[Node], votes: int) -> None:
+        """These nodes of a ring expect so many votes from now on."""
+        needed = self.unless_two_node(more_than_half(votes), members)
+        self.expected = {n: votes if n in nodes else self.expected[n] for n in Node}
+        self.needed = {n: needed if n in nodes else self.needed[n] for n in Node}
+        self.decide(members, self.quorate)
+
+    def halt(self, nodes: set[Node]) -> None:
+        super().halt(nodes)
+        self.expected = {n: 0 if n in nodes else self.expected[n] for n in Node}
+        self.needed = {n: 0 if n in nodes else self.needed[n] for n in Node}
+
+
+class Operator(Counts):
+    @q.action
+    def set_expected(self, node: Node, votes: Count) -> None:
+        """V11: corosync-quorumtool -e, or pvecm expected, with a number that the ring can reach."""
+        members = self.ring[node]
+        total = self.total_votes(node, members)
+        q.require(node in self.running and self.is_calm())
+        q.require(more_than_half(votes) <= total <= votes)
+        self.recount(members, members, max(votes, self.votes_of(members) + self.device_votes))
+
+
+class LastManStanding(Counts):
+    """V8"""
+
+    armed: set[Node] = set()
+    """Their last_man_standing_window is running."""
+
+    def arms(self, node: Node, members: set[Node]) -> bool:
+        return len(members) >= self.needed[node] and not self.ring[node] <= members
+
+    def regroup(self, members: set[Node]) -> None:
+        self.armed = self.armed | {n for n in members if self.arms(n, members)}
+        super().regroup(members)
+
+    @q.action
+    def window_ends(self, node: Node) -> None:
+        members = self.ring[node]
+        q.require(node in self.armed and self.is_calm())
+        self.recount(members & self.armed & self.quorate, members, len(members))
+        self.armed = self.armed - members
+
+    def halt(self, nodes: set[Node]) -> None:
+        super().halt(nodes)
+        self.armed = self.armed - nodes
+
+    def is_settled(self) -> bool:
+        return not self.armed
+
+
+class TieBreaker(Votequorum):
+    """V9, with auto_tie_breaker_node: lowest."""
+
+    previous_size: dict[Node, Count] = q.each(0)
+    lowest: dict[Node, Node | None] = q.each(None)
+    """Of the last ring in which the node had quorum without the tie breaker."""
+
+    def is_favoured(self, node: Node, members: set[Node]) -> bool:
+        return any(self.lowest[node] == n for n in members)
+
+    def suffices(self, node: Node, members: set[Node]) -> bool:
+        return super().suffices(node, members) or (
+            self.votes_of(members) == self.expected_votes(node) // 2
+            and self.previous_size[node] - len(members) < self.quorum(node, members)
+            and self.is_favoured(node, members)
+        )
+
+    def regroup(self, members: set[Node]) -> None:
+        self.previous_size = {
+            n: len(self.ring[n]) if n in members else self.previous_size[n] for n in Node
+        }
+        super().regroup(members)
+
+    def decide(self, members: set[Node], excused: set[Node]) -> None:
+        super().decide(members, excused)
+        votes = self.votes_of(members)
+        self.remember({n for n in members & self.quorate if votes >= self.quorum(n, members)})
+
+    def remember(self, nodes: set[Node]) -> None:
+        self.lowest = {n: min(self.ring[n]) if n in nodes else self.lowest[n] for n in Node}
+
+    def halt(self, nodes: set[Node]) -> None:
+        super().halt(nodes)
+        self.lowest = {n: None if n in nodes else self.lowest[n] for n in Node}
+
+
+class HighestBreaksTie(TieBreaker):
+    highest: dict[Node, Node | None] = q.each(None)
+
+    def is_favoured(self, node: Node, members: set[Node]) -> bool:
+        return any(self.highest[node] == n for n in members)
+
+    def remember(self, nodes: set[Node]) -> None:
+        super().remember(nodes)
+        self.highest = {n: max(self.ring[n]) if n in nodes else self.highest[n] for n in Node}
+
+    def halt(self, nodes: set[Node]) -> None:
+        super().halt(nodes)
+        self.highest = {n: None if n in nodes else self.highest[n] for n in Node}
+
+
+class ListBreaksTie(TieBreaker):
+    rank: q.Const[dict[Node, int]]
+    """The position in auto_tie_breaker_node, from 1; 0 for a node that is not listed."""
+
+    favoured: set[Node] = set()
+
+    def is_favoured(self, node: Node, members: set[Node]) -> bool:
+        return node in self.favoured
+
+    def regroup(self, members: set[Node]) -> None:
+        """A listed member must not come after any node of the previous ring."""
+        self.favoured = (self.favoured - members) | {
+            n
+            for n in members
+            if any(
+                self.rank[m] > 0 and not any(0 < self.rank[p] < self.rank[m] for p in self.ring[n])
+                for m in members
+            )
+        }
+        super().regroup(members)
+
+
+class StandingWithTieBreaker(LastManStanding, TieBreaker):
+    def arms(self, node: Node, members: set[Node]) -> bool:
+        """V8. It asks for the lowest node id, whatever auto_tie_breaker_node says."""
+        return super().arms(node, members) or (
+            len(members) <= self.needed[node]
+            and any(self.lowest[node] == n for n in members & self.ring[node])
+        )
+
+
+class CountsWithTieBreaker(Counts, TieBreaker):
+    def may_suffice(self, node: Node, members: set[Node]) -> bool:
+        return self.votes_of(members) >= self.expected_votes(node) // 2
+
+
+class QDevice(Votequorum):
+    paths: q.Const[set[Node]]
+    """The nodes that can reach corosync-qnetd at all."""
+    host: q.Const[set[Node]]
+    """The node that runs corosync-qnetd, if one does."""
+    preference: q.Const[dict[Node, int]]
+    """For tie_breaker: the higher, the more preferred."""
+
+    lost: set[Node] = set()
+    """They do not reach corosync-qnetd now."""
+    voted: set[Node] = set()
+
+    def clients(self, nodes: set[Node]) -> set[Node]:
+        return (nodes & self.paths & self.running) - self.lost
+
+    def total_votes(self, node: Node, members: set[Node]) -> int:
+        return self.votes_of(members) + (self.device_votes if node in self.voted else 0)  # D1
+
+    def regroup(self, members: set[Node]) -> None:
+        super().regroup(members)
+        self.voted = self.voted - (members & self.lost)
+
+    def disconnect(self, nodes: set[Node]) -> None:
+        self.lost = self.lost | nodes
+        self.voted = self.voted - nodes
+
+    def halt(self, nodes: set[Node]) -> None:
+        super().halt(nodes)
+        self.voted = self.voted - nodes
+        if nodes & self.host:
+            self.disconnect(set(Node))
+
+
+class FiftyFifty(QDevice):
+    """D3: the algorithm ffsplit."""
+
+    keeps_active: q.Const[bool] = True
+
+    chosen: set[Node] = set()
+
+    def beats(self, half: set[Node], other: set[Node]) -> bool:
+        ours, theirs = self.clients(half), self.clients(other)
+        if len(ours) != len(theirs):
+            return len(ours) > len(theirs)
+        if self.keeps_active and bool(ours & self.chosen) != bool(theirs & self.chosen):
+            return bool(ours & self.chosen)
+        return any(self.preference[n] == len(Node) for n in half)
+
+    def count(self, members: set[Node], order: Order) -> None:
+        rest = set(Node) - members
+        is_half = 2 * len(members) == len(Node)
+        is_tie = is_half and all(self.ring[n] == rest for n in rest)
+        wins = bool(self.clients(members)) and (
+            2 * len(members) > len(Node) or (is_half and (not is_tie or self.beats(members, rest)))
+        )
+        # The others are refused before the vote is given.
+        self.voted = self.clients(members) if wins else self.voted - members
+        if wins:
+            self.chosen = set(members)
+            if is_tie:
+                self.decide(rest, self.quorate)
+        super().count(members, order)
+
+
+class LastManDevice(QDevice):
+    """D4: the algorithm lms. It answers the ring that asks, and takes no vote back from another."""
+
+    only_preferred: q.Const[bool] = False
+    """With a node id as tie_breaker, a tie is won by that node and not by its ring."""
+
+    answered: set[Node] = set()
+    """The clients that corosync-qnetd has answered since they connected."""
+
+    def winners(self, members: set[Node]) -> set[Node]:
+        ours, others = self.clients(members), self.clients(set(Node) - members)
+        size = {n: len(self.clients(self.ring[n])) for n in Node}
+        most = max(size[n] if n in others else 0 for n in Node)
+        if len(ours) > most:
+            return ours
+        largest = {n for n in others if size[n] == most}
+        if len(ours) < most and len(largest) == most:
+            return set()
+        if self.only_preferred:
+            return {n for n in ours if self.preference[n] == len(Node)}
+        if any(all(self.preference[n] > self.preference[m] for m in others) for n in ours):
+            return ours
+        return set()
+
+    def count(self, members: set[Node], order: Order) -> None:
+        is_new = len(members) == 1 and not members <= self.answered
+        if not (is_new and self.clients(self.voted - members)):
+            self.voted = (self.voted - self.clients(members)) | self.winners(members)
+            self.answered = self.answered | self.clients(members)
+        super().count(members, order)
+
+    def disconnect(self, nodes: set[Node]) -> None:
+        """With wait_for_all, a quorate node keeps the vote until its ring changes."""
+        kept = self.voted & self.quorate if self.wait_for_all else set()
+        super().disconnect(nodes)
+        self.voted = self.voted | kept
+        self.answered = self.answered - nodes
+
+    def halt(self, nodes: set[Node]) -> None:
+        super().halt(nodes)
+        self.answered = self.answered - nodes
+
+
+class Membership(Votequorum):
+    """Nodes crash and start, and the network divides and joins them in any way. One membership
+    change follows another: it ends when every node that lost a member has a new ring."""
+
+    gathering: set[Node] = set()
+    """Their ring has lost a member, and they have no new one yet."""
+
+    def undecided(self) -> set[Node]:
+        return self.gathering
+
+    def active(self) -> set[Node]:
+        """The nodes that are quorate in a ring that still exists."""
+        return self.quorate - self.undecided()
+
+    def is_calm(self) -> bool:
+        return not self.undecided()
+
+    def leave(self, nodes: set[Node]) -> None:
+        left_behind = {n for n in Node if self.ring[n] & nodes}
+        self.gathering = (self.gathering | left_behind) - nodes
+
+    def install(self, members: set[Node], order: Order) -> None:
+        self.regroup(members)
+        self.count(members, order)
+
+    @q.action
+    def form(self, members: set[Node], order: Order) -> None:
+        q.require(members and members <= self.running)
+        q.require(self.is_calm() or members & self.gathering)
+        self.leave(members)
+        self.install(members, order)
+
+    @q.fault
+    def crash(self, nodes: set[Node]) -> None:
+        q.require(nodes and nodes <= self.running and self.is_calm())
+        self.leave(nodes)
+        self.halt(nodes)
+
+    @q.action
+    def start(self, node: Node) -> None:
+        """A node first forms a ring of its own."""
+        q.require(node not in self.running and self.is_calm())
+        self.running.add(node)
+        self.install({node}, Order(node, frozenset(), frozenset(), frozenset()))
+
+    @q.always
+    def no_split_brain(self) -> bool:
+        """Two rings are never quorate at once."""
+        return all(self.active() <= self.ring[n] for n in self.active())
+
+    @q.sometimes
+    def divided(self) -> bool:
+        """The running nodes are in several rings."""
+        return self.is_calm() and any(self.ring[n] != self.running for n in self.running)
+
+    @q.sometimes
+    def stopped(self) -> bool:
+        """No node runs."""
+        return not self.running
+
+
+class MembershipWithDevice(Membership, QDevice):
+    """D2: a ring decides once corosync-qnetd has answered, which knows all rings by then."""
+
+    polling: set[Node] = set()
+
+    def undecided(self) -> set[Node]:
+        return self.gathering | self.polling
+
+    def install(self, members: set[Node], order: Order) -> None:
+        self.regroup(members)
+        self.polling = self.polling | members
+
+    def halt(self, nodes: set[Node]) -> None:
+        super().halt(nodes)
+        if nodes & self.host:
+            self.polling = set(self.running)
+
+    @q.action
+    def poll(self, members: set[Node], order: Order) -> None:
+        q.require(members and all(self.ring[n] == members for n in members))
+        q.require(not self.gathering and (not self.polling or members & self.polling))
+        self.polling = self.polling - members
+        self.count(members, order)
+
+    @q.fault
+    def lose_device(self, nodes: set[Node]) -> None:
+        """It may come with a membership change."""
+        q.require(nodes and not nodes & self.lost)
+        self.polling = self.polling | {n for n in Node if self.ring[n] & nodes}
+        self.disconnect(nodes)
+
+    @q.action
+    def reach_device(self, nodes: set[Node]) -> None:
+        q.require(nodes and nodes <= self.lost and self.host <= self.running)
+        self.polling = self.polling | {n for n in Node if self.ring[n] & nodes}
+        self.lost = self.lost - nodes
+
+
+Kind = Literal["crash", "isolation", "partition", "witness", "path", "site", "risk"]
+Turn = Annotated[int, q.Range(0, "faults")]
+
+
+class Outage(q.Sort):
+    """A site or a shared risk."""
+
+
+class Survival(Votequorum):
+    """Faults happen one after another, each when the cluster has settled. Nothing is repaired. Of
+    two rings, the one that stays quorate is followed; if both do, either."""
+
+    faults: q.Const[int] = 1
+    allowed: q.Const[set[tuple[Turn, Kind]]]
+    """The kinds that each fault may have."""
+    different: q.Const[bool] = False
+    takes_down: q.Const[dict[Outage, set[Node]]]
+    cuts_off: q.Const[dict[Outage, set[Node]]]
+    hides_device: q.Const[dict[Outage, set[Node]]]
+    with_device: q.Const[set[Node]]
+    """The nodes at the place of the QDevice. No split divides them all from it."""
+    hosts_device: q.Const[set[Node]]
+
+    turn: Turn = 0
+    last: Kind | None = None
+    main: set[Node] = set()
+    steady: set[Node] = set()
+    """The members of the main ring that have been quorate throughout."""
+
+    def boot(self) -> None:
+        super().boot()
+        self.main = set(Node)
+        self.steady = set(self.quorate)
+
+    @q.fault
+    def fail(
+        self,
+        kind: Kind,
+        node: Node,
+        side: set[Node],
+        both_reach: bool,
+        outage: Outage,
+        order: Order,
+    ) -> None:
+        q.require((self.turn, kind) in self.allowed and self.is_settled())
+        q.require(not self.different or kind != self.last)
+        down: set[Node] = set()
+        apart: set[Node] = set()
+        hidden: set[Node] = set()
+        if kind == "crash":
+            q.require(node in self.main)
+            down = {node}
+        elif kind == "isolation":
+            q.require(node in self.main and self.main != {node})
+            apart = {node}
+            hidden = set(Node) - apart if node in self.hosts_device else apart
+        elif kind == "partition":
+            q.require(side and side < self.main)
+            q.require(both_reach or not self.with_device or not self.with_device <= side)
+            apart = side
+            hidden = set() if both_reach else side
+        elif kind == "witness":
+            hidden = set(Node)
+        elif kind == "path":
+            q.require(node in self.main)
+            hidden = {node}
+        else:
+            down = self.takes_down[outage] & self.running
+            apart = (self.cuts_off[outage] & self.main) - down
+            hidden = self.hides_device[outage]
+        rest = self.main - down - apart
+        self.disconnect(hidden)
+        self.halt(down)
+        if rest != self.main:
+            self.regroup(apart)
+            self.regroup(rest)
+        self.count(apart, self.taught_within(apart, order))
+        self.count(rest, self.taught_within(rest, order))
+        stays = kind != "isolation" and not rest & self.steady & self.quorate
+        self.main = apart if stays and apart else rest
+        self.steady = self.steady & self.main & self.quorate
+        self.turn += 1
+        self.last = kind
+
+    def taught_within(self, members: set[Node], order: Order) -> Order:
+        """No ring grows, so its quorate members have the same counts."""
+        teacher = min(members & self.quorate) if members & self.quorate else order.teacher
+        return Order(teacher, order.keep_expected, order.keep_quorum, order.keep_waiting)
+
+    @q.always
+    def survives(self) -> bool:
+        """Some node that is not isolated has been quorate throughout."""
+        return bool(self.steady)
+
+    @q.sometimes
+    def all_faults(self) -> bool:
+        """All the faults have happened."""
+        return self.turn == self.faults
