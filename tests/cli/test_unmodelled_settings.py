@@ -10,6 +10,7 @@ from quorate.analysis.matching import Claims
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import ProofFound, QueryKind
 from quorate.errors import InputError
+from quorate.families.common.origin import Origin
 from quorate.families.windows.config import (
     Cluster,
     Dependency,
@@ -33,7 +34,6 @@ from quorate.families.windows.importers import (
     native_text,
     parse_native,
 )
-from quorate.families.windows.importers.origin import Origin
 from quorate.system import Unknown
 from tests.cli.running import quorate
 from tests.corpus.cases import cluster

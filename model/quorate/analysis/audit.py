@@ -104,7 +104,7 @@ def find_configs(root: Path, without: Path) -> tuple[list[tuple[Family[Any], Con
 
 
 def _unused(paths: Sequence[Path], files: Sequence[ConfigFile]) -> list[Path]:
-    used = {path for file in files for path in (file.path, file.supplement)}
+    used = {path for file in files for path in (file.path, *file.others, file.supplement)}
     return [path for path in paths if path not in used and path.parent not in used]
 
 
@@ -139,7 +139,7 @@ class AuditStore:
         """Raises `OSError` if the files cannot be read."""
         inside = sorted(path for path in file.path.glob("*") if path.is_file())
         digest = hashlib.sha256()
-        for path in filter(None, (*(inside or [file.path]), file.supplement)):
+        for path in filter(None, (*(inside or [file.path]), *file.others, file.supplement)):
             content = path.read_bytes()
             digest.update(f"{path.name!r} {len(content)} ".encode("utf-8", "backslashreplace"))
             digest.update(content)
@@ -182,7 +182,10 @@ def _read(
         if (known := store.of(file, key)) is not None:
             return known
         try:
-            loaded = family.read(source.path, source.supplement)
+            if source.others:
+                loaded = family.read_together((source.path, *source.others), source.supplement)
+            else:
+                loaded = family.read(source.path, source.supplement)
         except QuorateError as error:
             return Failed(str(error))
         selection = Selection(family, loaded.config)

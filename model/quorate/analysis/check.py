@@ -1,7 +1,8 @@
 """Checks the claims about configurations, compares two of them, and looks for repairs."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from os import PathLike
 from pathlib import Path
 from typing import Any, TypeAlias
@@ -54,17 +55,30 @@ def load(
 def load_all(
     paths: Sequence[AnyPath], supplement: AnyPath | None = None, settings: Settings | None = None
 ) -> list[Loaded[Any]]:
-    """Raises a single `InputError` with everything that is wrong in any of the files."""
+    """Files that describe one cluster together give one configuration. Raises a single `InputError`
+    with everything that is wrong in any of the files."""
     if not paths:
         raise InputError("there is nothing to check; name a file")
-    if supplement is not None and len(paths) > 1:
+    files, beside = [*map(Path, paths)], optional_path(supplement)
+    readers = {n: partial(load, path, supplement, settings) for n, path in enumerate(paths)}
+    rest = [] if settings or len(files) == 1 else files
+    for family in families().values():
+        for group in [*family.together(rest)] if len(rest) > 1 else ():
+            rest = [file for file in rest if file not in group]
+            readers = {n: reader for n, reader in readers.items() if files[n] not in group}
+            readers[min(map(files.index, group))] = partial(family.read_together, group, beside)
+    if supplement is not None and len(readers) > 1:
         raise InputError(
             "a supplement belongs to a single export; check the others without it", str(supplement)
         )
+    return _read_all(readers[n] for n in sorted(readers))
+
+
+def _read_all(readers: Iterable[Callable[[], Loaded[Any]]]) -> list[Loaded[Any]]:
     loaded, errors = [], list[InputError]()
-    for path in paths:
+    for reader in readers:
         try:
-            loaded.append(load(path, supplement, settings))
+            loaded.append(reader())
         except InputError as error:
             errors.append(error)
     if errors:
@@ -197,7 +211,7 @@ def file_labels(every: Sequence[Loaded[Any]]) -> list[Called]:
 
 def compare(before: AnyPath, after: AnyPath, *, limits: Limits | None = None) -> Comparison:
     """Decides every claim about two clusters. Raises `InputError` if the input cannot be used."""
-    both = load_all([before, after])
+    both = _read_all(partial(load, path) for path in (before, after))
     results = [solve(Selection(side.family, side.config), limits or Limits()) for side in both]
     old, new = both
     return Comparison(
@@ -210,11 +224,14 @@ def compare(before: AnyPath, after: AnyPath, *, limits: Limits | None = None) ->
 
 
 def advise(
-    path: AnyPath, *, supplement: AnyPath | None = None, limits: Limits | None = None
+    path: AnyPath, *others: AnyPath, supplement: AnyPath | None = None, limits: Limits | None = None
 ) -> Advice:
-    """Finds the changes after which every claim holds that fails now. Raises `InputError`
-    if the input cannot be used."""
-    return find_advice(load(path, supplement), limits or Limits())
+    """Finds the changes after which every claim holds that fails now. `others` are more files of
+    the same cluster. Raises `InputError` if the input cannot be used."""
+    loaded, *more = load_all([path, *others], supplement)
+    if more:
+        raise InputError("this describes another cluster; ask about one at a time", more[0].source)
+    return find_advice(loaded, limits or Limits())
 
 
 def availability(path: AnyPath, *, supplement: AnyPath | None = None) -> Availability:

@@ -29,18 +29,22 @@ C = TypeVar("C", bound=Subject)
 @dataclass(frozen=True)
 class Loaded(Generic[C]):
     """A configuration as its `family` read it from the file or folder `source`, and perhaps from a
-    `supplement`. `notes` say what the reader did not understand, assumed or doubts."""
+    `supplement`, and from `others` that describe the same cluster. `notes` say what the reader did
+    not understand, assumed or doubts."""
 
     family: "Family[C]"
     config: C
     source: str
     notes: tuple[Note, ...] = ()
     supplement: str | None = None
+    others: tuple[str, ...] = ()
 
     @property
     def arguments(self) -> str:
         """The arguments with which a command reads the same again, for hints to the user."""
-        return input_arguments(self.source, self.supplement)
+        *before, last = self.source, *self.others
+        paths = (input_arguments(path, None) for path in before)
+        return " ".join((*paths, input_arguments(last, self.supplement)))
 
 
 @dataclass(frozen=True)
@@ -116,10 +120,12 @@ class Chapter:
 
 @dataclass(frozen=True)
 class ConfigFile:
-    """A file, or a folder whose files describe one cluster together, and its supplement."""
+    """A file, or a folder whose files describe one cluster together, its supplement, and `others`
+    that are read with it."""
 
     path: Path
     supplement: Path | None = None
+    others: tuple[Path, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -163,6 +169,15 @@ class Family(Protocol[C]):
     def decode(self, data: Mapping[str, Any]) -> Scenario:
         """The inverse of `encode`. Raises `InputError`, `KeyError`, `TypeError`, `ValueError` or
         `AttributeError` for other data."""
+
+    def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
+        """Among the paths of one command, each set of several that describe one cluster. A family
+        that is asked earlier may take files that a later one recognises."""
+        return ()
+
+    def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded[C]:
+        """As `read`, for a set from `together`, or a `ConfigFile` with `others`."""
+        raise InputError(f"the family {self.name!r} reads one file at a time", Place.of(paths[0]))
 
     def why_unknown(self, config: C, claim: Claim) -> str | None:
         """Why the claim must not be decided, if a setting that no model reads may affect it."""

@@ -351,18 +351,20 @@ def review(files: Sequence[Path], output: Path, supplement: Path | None, limits:
 
 
 @click.command()
-@file_argument
+@files_argument
 @supplement_option
 @with_limits
 @json_option
-def advise(file: Path, supplement: Path | None, limits: Limits, *, as_json: bool) -> None:
+def advise(
+    files: Sequence[Path], supplement: Path | None, limits: Limits, *, as_json: bool
+) -> None:
     """List changes of the cluster in FILE after which no promise fails.
 
     Tries a witness, more nodes, manual failover, and the settings of groups. Every option is
     proved, and comes with its reason, its cost, a diff of the file, and the commands that make and
     undo it on the cluster.
     """
-    advice = checking.advise(file, supplement=supplement, limits=limits)
+    advice = checking.advise(*files, supplement=supplement, limits=limits)
     _finish(_json(advice.to_json()) if as_json else advice_lines(advice), advice.exit_code)
 
 
@@ -566,13 +568,16 @@ def init(name: str | None, output: Path | None) -> None:
 
 
 @click.command()
-def export_script() -> None:
+@click.argument("kind", required=False)
+def export_script(kind: str | None) -> None:
     """Print a script that exports the configuration of a cluster.
 
-    Save it, and run it on a node of the cluster, as its first lines say. It writes one file and
-    changes nothing.
+    KIND is windows (the default), corosync, or another installed family. Save the script, and run
+    it on a node of the cluster, as its first lines say. It writes the export and changes nothing.
     """
-    click.echo(default_family().export_script(), nl=False)
+    if kind is not None and kind not in families():
+        raise InputError(f"there is no script for {kind!r}; use one of {', '.join(families())}")
+    click.echo((families()[kind] if kind else default_family()).export_script(), nl=False)
 
 
 @click.command()

@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.errors import InputError
+from quorate.families.common.toml import corrected_toml
 from quorate.families.windows.importers import parse_native, read_all
-from quorate.families.windows.importers.toml import corrected_toml
 
 GOOD = r"""name = "Plant 3"
 version = "2019"

@@ -5,12 +5,12 @@ from typing import Any
 
 import pytest
 
+from quorate.families.common.origin import Origin
+from quorate.families.common.toml import parse_toml
 from quorate.families.windows.config import Group, Migration, Resource, ResourceKind, Storage
 from quorate.families.windows.importers import Imported
 from quorate.families.windows.importers.exports.reading import read_export
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.supplement import Supplement
-from quorate.families.windows.importers.toml import parse_toml
 
 VOLUME = "11111111-2222-3333-4444-555555555555"
 NODES = [{"Name": name, "Id": name[1:], "NodeWeight": 1} for name in ("N1", "N2", "N3")]

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
+from quorate.families.common.origin import lines_of, read_keys
 from quorate.families.windows.importers.key import KeyPath
-from quorate.families.windows.importers.origin import lines_of, read_keys
 from tests.sweeping import examples
 
 WRITTEN = """\

@@ -10,6 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.errors import Place
+from quorate.families.common.origin import Origin
 from quorate.families.windows.config import (
     CURRENT,
     Availability,
@@ -57,7 +58,6 @@ from quorate.families.windows.importers import (
     read_cluster,
     read_document,
 )
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.toml_writer import toml_text
 from tests.corpus.random_clusters import clusters
 from tests.corpus.random_groups import random_clusters_with_groups

@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 
 from quorate.errors import InputError
+from quorate.families.common.origin import Origin
 from quorate.families.windows.importers import Imported, Note, NoteKind, native_text, parse_native
 from quorate.families.windows.importers.exports.reading import read_export
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.supplement import Supplement
 from tests.families.windows.importers.test_json_exports import changed, read
 

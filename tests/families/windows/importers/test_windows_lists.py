@@ -6,12 +6,12 @@ import json
 import pytest
 
 from quorate.errors import InputError
+from quorate.families.common.origin import Origin
+from quorate.families.common.toml import parse_toml
 from quorate.families.windows.config import Storage
 from quorate.families.windows.importers import NoteKind, native_text, parse_native
 from quorate.families.windows.importers.exports.reading import read_export
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.supplement import Supplement
-from quorate.families.windows.importers.toml import parse_toml
 
 NODES = ["N1", "N2", "N3", "N4"]
 GUID = "0a0a0a0a-1b1b-2c2c-3d3d-4e4e4e4e4e4e"

@@ -4,10 +4,10 @@ import re
 
 from quorate.checker.advice import find_advice
 from quorate.checker.parallel.run import Limits
+from quorate.families.common.origin import Origin
 from quorate.families.windows.config import Exposure, Requirements
 from quorate.families.windows.family import Windows
 from quorate.families.windows.importers import Imported, parse_native
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.repairs.decisions import Option, more_nodes, with_settings
 from quorate.families.windows.repairs.group_decisions import about_group
 

@@ -177,7 +177,9 @@ class Cluster:
         ):
             if is_on:
                 yield f"quorum.{option}", refusal(f"{option} and a QDevice", f"remove {option}")
-        if self.device.votes is None and (self.expected_votes or self.node_votes != len(self.nodes)):
+        if self.device.votes is None and (
+            self.expected_votes or self.node_votes != len(self.nodes)
+        ):
             what = "expected_votes" if self.expected_votes else "nodes that do not have 1 vote"
             yield "quorum.device", refusal(f"{what} and a QDevice without votes", "give it votes")
         if self.expected_votes and 0 < self.device_votes > self.expected_votes - 2:

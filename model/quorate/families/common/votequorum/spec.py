@@ -205,17 +205,6 @@ class Counts(Votequorum):
         self.needed = {n: 0 if n in nodes else self.needed[n] for n in Node}
 
 
-class Operator(Counts):
-    @q.action
-    def set_expected(self, node: Node, votes: Count) -> None:
-        """V11: corosync-quorumtool -e, or pvecm expected, with a number that the ring can reach."""
-        members = self.ring[node]
-        total = self.total_votes(node, members)
-        q.require(node in self.running and self.is_calm())
-        q.require(more_than_half(votes) <= total <= votes)
-        self.recount(members, members, max(votes, self.votes_of(members) + self.device_votes))
-
-
 class LastManStanding(Counts):
     """V8"""
 
@@ -247,7 +236,9 @@ class LastManStanding(Counts):
 class TieBreaker(Votequorum):
     """V9, with auto_tie_breaker_node: lowest."""
 
-    previous_size: dict[Node, Count] = q.each(0)
+    most_nodes: q.Const[int] = 3
+
+    previous_size: dict[Node, Annotated[int, q.Range(0, "most_nodes")]] = q.each(0)
     lowest: dict[Node, Node | None] = q.each(None)
     """Of the last ring in which the node had quorum without the tie breaker."""
 
@@ -438,6 +429,9 @@ class LastManDevice(QDevice):
         self.answered = self.answered - nodes
 
 
+Event = Literal["form", "crash", "start", "set_expected", "poll", "lose_device", "reach_device"]
+
+
 class Membership(Votequorum):
     """Nodes crash and start, and the network divides and joins them in any way. One membership
     change follows another: it ends when every node that lost a member has a new ring."""
@@ -455,6 +449,9 @@ class Membership(Votequorum):
     def is_calm(self) -> bool:
         return not self.undecided()
 
+    def happens(self, event: Event, nodes: set[Node]) -> None:
+        """For a subclass that allows only certain events."""
+
     def leave(self, nodes: set[Node]) -> None:
         left_behind = {n for n in Node if self.ring[n] & nodes}
         self.gathering = (self.gathering | left_behind) - nodes
@@ -467,12 +464,14 @@ class Membership(Votequorum):
     def form(self, members: set[Node], order: Order) -> None:
         q.require(members and members <= self.running)
         q.require(self.is_calm() or members & self.gathering)
+        self.happens("form", members)
         self.leave(members)
         self.install(members, order)
 
     @q.fault
     def crash(self, nodes: set[Node]) -> None:
         q.require(nodes and nodes <= self.running and self.is_calm())
+        self.happens("crash", nodes)
         self.leave(nodes)
         self.halt(nodes)
 
@@ -480,6 +479,7 @@ class Membership(Votequorum):
     def start(self, node: Node) -> None:
         """A node first forms a ring of its own."""
         q.require(node not in self.running and self.is_calm())
+        self.happens("start", {node})
         self.running.add(node)
         self.install({node}, Order(node, frozenset(), frozenset(), frozenset()))
 
@@ -497,6 +497,17 @@ class Membership(Votequorum):
     def stopped(self) -> bool:
         """No node runs."""
         return not self.running
+
+
+class Operator(Membership, Counts):
+    @q.action
+    def set_expected(self, node: Node) -> None:
+        """V11: corosync-quorumtool -e, or pvecm expected, with the lowest number that corosync
+        accepts. V3 adds the votes of a QDevice at once, even if it does not vote."""
+        members = self.ring[node]
+        q.require(node in self.running and self.is_calm() and self.total_votes(node, members) > 0)
+        self.happens("set_expected", {node})
+        self.recount(members, members, self.votes_of(members) + self.device_votes)
 
 
 class MembershipWithDevice(Membership, QDevice):
@@ -520,6 +531,7 @@ class MembershipWithDevice(Membership, QDevice):
     def poll(self, members: set[Node], order: Order) -> None:
         q.require(members and all(self.ring[n] == members for n in members))
         q.require(not self.gathering and (not self.polling or members & self.polling))
+        self.happens("poll", members)
         self.polling = self.polling - members
         self.count(members, order)
 
@@ -527,14 +539,49 @@ class MembershipWithDevice(Membership, QDevice):
     def lose_device(self, nodes: set[Node]) -> None:
         """It may come with a membership change."""
         q.require(nodes and not nodes & self.lost)
+        self.happens("lose_device", nodes)
         self.polling = self.polling | {n for n in Node if self.ring[n] & nodes}
         self.disconnect(nodes)
 
     @q.action
     def reach_device(self, nodes: set[Node]) -> None:
         q.require(nodes and nodes <= self.lost and self.host <= self.running)
+        self.happens("reach_device", nodes)
         self.polling = self.polling | {n for n in Node if self.ring[n] & nodes}
         self.lost = self.lost - nodes
+
+
+Position = Annotated[int, q.Range(0, "length")]
+
+
+class Scripted(Membership):
+    """Only given events happen. At each of the `pauses`, the cluster settles."""
+
+    length: q.Const[int] = 1
+    events: q.Const[set[tuple[Position, Event]]]
+    concerned: q.Const[dict[Position, set[Node]]]
+    pauses: q.Const[set[Position]]
+    serving: q.Const[dict[Position, set[Node]]]
+    """At these positions, one of these nodes must be quorate."""
+
+    position: Position = 0
+
+    def happens(self, event: Event, nodes: set[Node]) -> None:
+        q.require((self.position, event) in self.events and nodes == self.concerned[self.position])
+        q.require(self.position not in self.pauses or self.is_settled())
+        self.position += 1
+
+    @q.always
+    def one_ring_serves(self) -> bool:
+        """One ring is quorate, and never two."""
+        return self.no_split_brain() and (
+            self.position not in self.serving or bool(self.serving[self.position] & self.quorate)
+        )
+
+    @q.sometimes
+    def all_steps(self) -> bool:
+        """All the steps have happened."""
+        return self.position == self.length
 
 
 Kind = Literal["crash", "isolation", "partition", "witness", "path", "site", "risk"]

@@ -1,34 +1,11 @@
 """Refuses bad names, and suggests what to do."""
 
 from collections.abc import Collection, Iterable, Sequence
-from difflib import get_close_matches
 
+from quorate.families.common.names import bare as bare  # noqa: PLC0414
+from quorate.families.common.names import nearest as nearest  # noqa: PLC0414
+from quorate.families.common.names import one_of as one_of  # noqa: PLC0414
 from quorate.families.windows.config.errors import Attribute, Element, Item, Reason, refused
-
-_COMPARED = 60
-"""Longer words are not compared; they are not typing errors."""
-
-
-def nearest(word: str, known: Iterable[str]) -> str | None:
-    """The name that differs only in blanks, dashes and case; or else the one with the most similar
-    spelling; or else the only one that contains the word. None if none is near."""
-    names: dict[str, str] = {}
-    for name in known:
-        names.setdefault(bare(name), name)
-    matches = get_close_matches(bare(word[:_COMPARED]), list(names), n=1)
-    if matches:
-        return names[matches[0]]
-    within = f" {word.casefold()} "
-    with_it = [name for name in names.values() if within in f" {name.casefold()} "]
-    return with_it[0] if len(with_it) == 1 else None
-
-
-def bare(name: str) -> str:
-    """The name without blanks, dashes, underscores and case."""
-    return "".join(letter for letter in name.casefold() if not (letter.isspace() or letter in "-_"))
-
-
-_LISTED = 8
 
 
 def refuse_bad_names(
@@ -83,15 +60,3 @@ def refuse_unknown_site(
     if sites:
         raise refused(Reason.UNKNOWN_SITE, element, why, one_of(site, "sites", sites))
     raise refused(Reason.NO_SITE_DECLARED, element, why, "declare the site")
-
-
-def one_of(wrong: str, what: str, names: Iterable[str]) -> str:
-    """What to do about a name that is not one of `names`."""
-    listed = sorted(names)
-    if not listed:
-        return "declare it, or take it out"
-    near = nearest(wrong, listed)
-    if near is not None:
-        return f"did you mean {near!r}?"
-    shown = ", ".join(repr(name) for name in listed[:_LISTED])
-    return f"declared {what}: {shown}" + (", ..." if len(listed) > _LISTED else "")

@@ -2,13 +2,13 @@
 which of them are impossible whatever the cluster does."""
 
 import enum
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import assert_never
 
+from quorate.families.common.names import StepError as StepError  # noqa: PLC0414
+from quorate.families.common.names import bare, names_in, nearest
 from quorate.families.windows.config.cluster import Cluster
-from quorate.families.windows.config.names import bare, nearest, one_of
 from quorate.text import enumerated, written
 
 MOST_STEPS = 20
@@ -33,14 +33,6 @@ class StepKind(enum.Enum):
 
 _WITHOUT_NAMES = {StepKind.LOSE_WITNESS, StepKind.REPAIR_WITNESS, StepKind.HEAL}
 _ONE_NODE = {StepKind.SHUTDOWN, StepKind.STOP, StepKind.FORCE, StepKind.ISOLATE}
-
-
-class StepError(ValueError):
-    """The step at `index` cannot be used."""
-
-    def __init__(self, reason: str, index: int = 0) -> None:
-        super().__init__(reason)
-        self.index = index
 
 
 @dataclass(frozen=True)
@@ -146,7 +138,7 @@ def _step(text: str, cluster: Cluster, before: Faulty) -> Step:
         example = f'"{kind.value} {written(name)}"'
         raise StepError(f"a name is missing; put the whole step in quotation marks: {example}")
     if kind is StepKind.LOSE_SITE:
-        [site, *more] = [name for side in _names(rest, [*sites], "site") for name in side]
+        [site, *more] = [name for side in names_in(rest, [*sites], "site") for name in side]
         if more:
             raise StepError("lose-site takes one site; write a step for each")
         return Step(text, kind, (frozenset(sites[site]),), site, before)
@@ -156,7 +148,7 @@ def _step(text: str, cluster: Cluster, before: Faulty) -> Step:
     }
     sides = [
         [node for name in side for node in meanings[name]]
-        for side in _names(
+        for side in names_in(
             rest, [*meanings], "node or site" if len(meanings) > len(cluster.nodes) else "node"
         )
     ]
@@ -180,33 +172,6 @@ def _kind(word: str) -> StepKind:
     near = nearest(word, words) if word else None
     remedy = f"did you mean {near!r}?" if near else f"begin with {enumerated(words, 'or')}"
     raise StepError(f"there is no such step; {remedy}")
-
-
-def _names(text: str, known: Sequence[str], what: str) -> list[list[str]]:
-    """Lists of names, with commas within a list and blanks between two. The longest known name is
-    taken first, so that names with blanks or commas need no quotation marks. Of two names that
-    differ only in case, the later one counts."""
-    spellings = {
-        f"{mark}{name if mark else name.strip()}{mark}".casefold(): name
-        for name in known
-        for mark in ("", "'", '"')
-    }
-    longest_first = "|".join(map(re.escape, sorted(spellings, key=len, reverse=True)))
-    pattern = re.compile(rf"({longest_first})(?:\s*(,)\s*|\s+|\Z)")
-    lists, position, folded = [list[str]()], 0, text.casefold()
-    while position < len(folded):
-        match = pattern.match(folded, position)
-        if match is None:
-            rest = (text if len(text) == len(folded) else folded)[position:]
-            wrong = re.split(r"[\s,]", rest)[0].strip("'\"") or rest
-            remedy = one_of(wrong, "names", known)
-            raise StepError(f"{written(wrong)!r} is not a {what} of this cluster; {remedy}")
-        lists[-1].append(spellings[match[1]])
-        lists += [] if match[2] else [[]]
-        position = match.end()
-    if lists[-1]:
-        raise StepError("a name is missing after the last comma; add it, or remove the comma")
-    return lists[:-1]
 
 
 def _after(step: Step, cluster: Cluster, before: Faulty) -> Faulty:

@@ -2,9 +2,9 @@
 
 from collections.abc import Collection, Iterator, Sequence
 
+from quorate.families.common.origin import Origin
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.key import KeyPath, Touches
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.unmodelled import Unmodelled
 
 APART = "DifferentNode"

@@ -1,15 +1,14 @@
 """Describes one key of the native format, its path, and the error for one that cannot be read."""
 
 import enum
-import re
 from dataclasses import dataclass
-from typing import TypeAlias, assert_never
+from typing import assert_never
 
 from quorate.errors import QuorateError
+from quorate.families.common.origin import KeyPath as KeyPath  # noqa: PLC0414
+from quorate.families.common.origin import shortened as shortened  # noqa: PLC0414
+from quorate.families.common.origin import written as written  # noqa: PLC0414
 from quorate.families.windows.config import Attribute, Element, Item, Step
-
-KeyPath: TypeAlias = tuple[str | int, ...]
-"""Names of keys, and the indices of array elements, from 0: ``("nodes", 2, "votes")``."""
 
 
 class Shape(enum.Enum):
@@ -67,28 +66,6 @@ class Key:
     def table(self) -> str:
         """The path of the table that the key belongs to; empty for the top level."""
         return self.path.rpartition(".")[0]
-
-
-_BARE = re.compile(r"[A-Za-z0-9_-]{1,40}")
-_SHOWN = 60
-
-
-def shortened(text: str) -> str:
-    """`text` in quotation marks on one line, cut if it is too long."""
-    return repr(text if len(text) <= _SHOWN else text[:_SHOWN] + "...")
-
-
-def written(path: KeyPath) -> str:
-    """The path for messages: ``nodes[2].votes``."""
-    return "".join(map(_written, path)).removeprefix(".")
-
-
-def _written(part: str | int) -> str:
-    match part:
-        case int():
-            return f"[{part}]"
-        case str():
-            return f".{part}" if _BARE.fullmatch(part) else f".{shortened(part)}"
 
 
 def key_path(element: Element) -> KeyPath:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from quorate.checker.notes import Note, NoteKind
+from quorate.families.common.origin import Origin
 from quorate.families.windows.config import (
     LEASE_TIMEOUT,
     Cluster,
@@ -14,7 +15,6 @@ from quorate.families.windows.config import (
 )
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.key import KeyPath, RefusedKeyError, Touches
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.remarks import first_few, with_and
 from quorate.families.windows.importers.resource_types import AVAILABILITY_GROUP
 from quorate.families.windows.importers.unmodelled import Unmodelled

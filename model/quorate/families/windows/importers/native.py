@@ -10,6 +10,8 @@ from quorate.checker.claim import Acceptance
 from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
+from quorate.families.common.origin import Origin
+from quorate.families.common.toml import corrected_toml
 from quorate.families.windows.config import (
     COUNTED,
     CURRENT,
@@ -68,9 +70,7 @@ from quorate.families.windows.importers.imported import Imported
 from quorate.families.windows.importers.key import KeyPath, RefusedKeyError, key_path, shortened
 from quorate.families.windows.importers.keys import rule_of
 from quorate.families.windows.importers.leases import beside_leases, lease_notes, with_leases
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.refusals import all_refused, native_remedy
-from quorate.families.windows.importers.toml import corrected_toml
 from quorate.families.windows.importers.unmodelled import Unmodelled, unmodelled
 from quorate.families.windows.importers.unmodelled_resources import (
     about_copies,

@@ -12,11 +12,11 @@ from typing import Any
 
 from quorate.checker.files import read_text, shown
 from quorate.errors import InputError, Place
+from quorate.families.common.origin import Origin
+from quorate.families.common.toml import parse_toml
 from quorate.families.windows.importers.checked import Table, unknown_key, wrong_shape
 from quorate.families.windows.importers.key import Key, KeyPath, RefusedKeyError, Shape, shortened
 from quorate.families.windows.importers.keys import keys_in
-from quorate.families.windows.importers.origin import Origin
-from quorate.families.windows.importers.toml import parse_toml
 
 
 @dataclass(frozen=True)

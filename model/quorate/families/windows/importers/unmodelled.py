@@ -11,12 +11,12 @@ from typing import assert_never
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
+from quorate.families.common.origin import Origin
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.config.names import nearest
 from quorate.families.windows.groups.claims.names import OF_GROUPS
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.key import RefusedKeyError, Touches
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.membership.claims.names import (
     OF_MEMBERSHIP,
     SURVIVES,

@@ -5,10 +5,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.checker.notes import Note, NoteKind
+from quorate.families.common.origin import Origin
 from quorate.families.windows.config import Cluster, ResourceKind, bare
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.key import KeyPath, RefusedKeyError, Touches, shortened
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.remarks import first_few
 from quorate.families.windows.importers.resource_types import AVAILABILITY_GROUP
 from quorate.families.windows.importers.unmodelled import Unmodelled

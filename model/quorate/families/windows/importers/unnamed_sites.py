@@ -6,8 +6,8 @@ from dataclasses import dataclass
 
 from quorate.checker.notes import Note, NoteKind, SupplementHint
 from quorate.errors import Place
+from quorate.families.common.origin import Origin
 from quorate.families.windows.config import Cluster, places_by_subnet
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.remarks import first_few
 
 SITES_HINT = SupplementHint("sites.toml", "the real names of the sites")

@@ -8,6 +8,8 @@ from json import JSONDecodeError
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
+from quorate.families.common.origin import Origin
+from quorate.families.common.toml import MOST_ITEMS, refuse_long_values
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.detect import (
     CLUSTER_WORDS,
@@ -45,10 +47,8 @@ from quorate.families.windows.importers.exports.text import Text, read_text_reco
 from quorate.families.windows.importers.folder import Skipped, skipped_text
 from quorate.families.windows.importers.imported import Imported
 from quorate.families.windows.importers.native import read_converted
-from quorate.families.windows.importers.origin import Origin
 from quorate.families.windows.importers.remarks import few_of, quoted
 from quorate.families.windows.importers.supplement import NO_SUPPLEMENT, Supplement
-from quorate.families.windows.importers.toml import MOST_ITEMS, refuse_long_values
 
 MOST_IN_A_LINE = 100_000
 """Characters in a line of text. Out-File -Width 4096 is wide enough for every listing."""

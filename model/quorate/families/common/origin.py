@@ -13,9 +13,34 @@ from bisect import bisect
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from typing import TypeAlias
 
 from quorate.errors import Place
-from quorate.families.windows.importers.key import KeyPath, written
+
+KeyPath: TypeAlias = tuple[str | int, ...]
+"""Names of keys, and the indices of array elements, from 0: ``("nodes", 2, "votes")``."""
+
+
+_BARE = re.compile(r"[A-Za-z0-9_-]{1,40}")
+_SHOWN = 60
+
+
+def shortened(text: str) -> str:
+    """`text` in quotation marks on one line, cut if it is too long."""
+    return repr(text if len(text) <= _SHOWN else text[:_SHOWN] + "...")
+
+
+def written(path: KeyPath) -> str:
+    """The path for messages: ``nodes[2].votes``."""
+    return "".join(map(_written, path)).removeprefix(".")
+
+
+def _written(part: str | int) -> str:
+    match part:
+        case int():
+            return f"[{part}]"
+        case str():
+            return f".{part}" if _BARE.fullmatch(part) else f".{shortened(part)}"
 
 
 @dataclass(frozen=True)

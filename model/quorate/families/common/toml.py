@@ -6,9 +6,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from quorate.errors import InputError, Place
-from quorate.families.windows.importers.key import KeyPath, written
-from quorate.families.windows.importers.origin import Origin, read_keys
-from quorate.families.windows.importers.toml_mistakes import Stop, mistake
+from quorate.families.common.origin import KeyPath, Origin, read_keys, written
+from quorate.families.common.toml_mistakes import Stop, mistake
 
 # The limits of a cluster file, which keep the time for reading it to a few seconds. They are far
 # above the largest cluster of Windows, with 64 nodes and 8,000 virtual machines.

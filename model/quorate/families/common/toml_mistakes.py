@@ -9,8 +9,10 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 
-from quorate.families.windows.importers.key import Shape
-from quorate.families.windows.importers.keys import KEYS
+ARRAYS_OF_TABLES = frozenset(
+    {"accept", "group_sets", "groups", "groups.resources", "links", "nodes", "risks", "sites"}
+    | {"storage", "survives.in_order", "survives.what_if", "unmodelled"}
+)
 
 _CURLY = str.maketrans(dict.fromkeys("“”„‟″", '"') | dict.fromkeys("‘’‚‛′", "'"))
 _QUOTED = re.compile(r'"(?:\\.|[^"\\])*"|\'[^\']*\'')
@@ -75,7 +77,7 @@ def _given_twice(stop: Stop) -> Mistake | None:
         name = header["name"]
         if "immutable" in stop.problem:
             return Mistake(f"{name!r} is given twice, with = and with this header; keep one form")
-        if any(key.path.replace("[]", "") == name and key.shape is Shape.TABLES for key in KEYS):
+        if name in ARRAYS_OF_TABLES:
             return Mistake(f"there may be several of these; write [[{name}]] above each of them")
         return Mistake(f"the table [{name}] occurs twice; write all of its keys below the first")
     if entry is None or "Duplicate" in stop.problem:
@@ -137,7 +139,7 @@ def _no_bracket(stop: Stop) -> Mistake | None:
     if header is None or len(header["open"]) == len(header["close"]) or not header["name"]:
         return None
     name = header["name"]
-    several = any(k.path.replace("[]", "") == name and k.shape is Shape.TABLES for k in KEYS)
+    several = name in ARRAYS_OF_TABLES
     return _written("a bracket is missing", f"[[{name}]]" if several else f"[{name}]")
 
 

@@ -1,0 +1,79 @@
+"""Finds the names that a user means."""
+
+import re
+from collections.abc import Iterable, Sequence
+from difflib import get_close_matches
+
+from quorate.text import written
+
+_COMPARED = 60
+"""Longer words are not compared; they are not typing errors."""
+
+
+def nearest(word: str, known: Iterable[str]) -> str | None:
+    """The name that differs only in blanks, dashes and case; or else the one with the most similar
+    spelling; or else the only one that contains the word. None if none is near."""
+    names: dict[str, str] = {}
+    for name in known:
+        names.setdefault(bare(name), name)
+    matches = get_close_matches(bare(word[:_COMPARED]), list(names), n=1)
+    if matches:
+        return names[matches[0]]
+    within = f" {word.casefold()} "
+    with_it = [name for name in names.values() if within in f" {name.casefold()} "]
+    return with_it[0] if len(with_it) == 1 else None
+
+
+def bare(name: str) -> str:
+    """The name without blanks, dashes, underscores and case."""
+    return "".join(letter for letter in name.casefold() if not (letter.isspace() or letter in "-_"))
+
+
+_LISTED = 8
+
+
+def one_of(wrong: str, what: str, names: Iterable[str]) -> str:
+    """What to do about a name that is not one of `names`."""
+    listed = sorted(names)
+    if not listed:
+        return "declare it, or take it out"
+    near = nearest(wrong, listed)
+    if near is not None:
+        return f"did you mean {near!r}?"
+    shown = ", ".join(repr(name) for name in listed[:_LISTED])
+    return f"declared {what}: {shown}" + (", ..." if len(listed) > _LISTED else "")
+
+
+class StepError(ValueError):
+    """The step at `index` cannot be used."""
+
+    def __init__(self, reason: str, index: int = 0) -> None:
+        super().__init__(reason)
+        self.index = index
+
+
+def names_in(text: str, known: Sequence[str], what: str) -> list[list[str]]:
+    """Lists of names, with commas within a list and blanks between two. The longest known name is
+    taken first, so that names with blanks or commas need no quotation marks. Of two names that
+    differ only in case, the later one counts."""
+    spellings = {
+        f"{mark}{name if mark else name.strip()}{mark}".casefold(): name
+        for name in known
+        for mark in ("", "'", '"')
+    }
+    longest_first = "|".join(map(re.escape, sorted(spellings, key=len, reverse=True)))
+    pattern = re.compile(rf"({longest_first})(?:\s*(,)\s*|\s+|\Z)")
+    lists, position, folded = [list[str]()], 0, text.casefold()
+    while position < len(folded):
+        match = pattern.match(folded, position)
+        if match is None:
+            rest = (text if len(text) == len(folded) else folded)[position:]
+            wrong = re.split(r"[\s,]", rest)[0].strip("'\"") or rest
+            remedy = one_of(wrong, "names", known)
+            raise StepError(f"{written(wrong)!r} is not a {what} of this cluster; {remedy}")
+        lists[-1].append(spellings[match[1]])
+        lists += [] if match[2] else [[]]
+        position = match.end()
+    if lists[-1]:
+        raise StepError("a name is missing after the last comma; add it, or remove the comma")
+    return lists[:-1]

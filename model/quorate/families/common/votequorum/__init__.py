@@ -1,0 +1,38 @@
+"""corosync's quorum, for every family whose clusters run on it.
+
+This module only recognises files, and imports nothing. Import the others inside your methods, so
+that other kinds of files do not wait for them. families/corosync/family.py uses all of this:
+
+- `reading.read_cluster(paths, Table.read(supplement), other_keys)` gives a `cluster.Cluster` and
+  notes. Keep the cluster in your configuration. `conf_file.parse` has every setting of the file,
+  and `supplement.Table` reads your own keys. `cluster.from_json` decodes frozen dataclasses.
+- `claims.quorum_claims(cluster)` are no-split-brain and the survives-... claims. They are stored as
+  those of the family corosync, so you need not encode them. Pass `why_unknown`, `promising`,
+  `acceptances`, `remedies` and `not_checked` on to the functions of these names in `claims`.
+- To ask only which rings can be quorate, use `model.Simulation` in Python. In a spec of your own,
+  a ring is quorate with `cluster.quorum` votes if `model.has_plain_votes(cluster)`.
+- To extend the spec, derive a class from `spec.Membership` (every fault and repair, ring by ring;
+  `active()` are the quorate nodes, `gathering` those that have not noticed yet), from
+  `spec.Survival` (counted faults, each in one step), or from `spec.Votequorum` (no actions: call
+  `halt`, `regroup` and `count` from yours). `model.instance_of(cluster, YourSpec, constants=...)`
+  adds the classes and constants of the cluster's options, and `model.standings` reads a state.
+- `edits.quorum_edits(cluster, tool)` are the changes for advise, `what_if.what_if` answers what-if
+  from the steps of `steps.read_steps`, and `explanation.counted` words the vote arithmetic.
+"""
+
+import re
+from pathlib import Path
+
+_SECTION = rb"(?m)^[ \t]*+(?:totem|nodelist|quorum)[ \t:]*+\{"
+_STATUS = rb"(?m)^[ \t]*+(?:Votequorum information|Quorum provider:[ \t]++corosync_|Nodeid +Votes )"
+
+
+def is_conf(path: Path, head: bytes) -> bool:
+    """A file with the name or the sections of corosync.conf."""
+    is_other = path.suffix.lower() in {".toml", ".json", ".xml", ".csv", ".md", ".py", ".sh"}
+    return path.name == "corosync.conf" or (not is_other and bool(re.search(_SECTION, head)))
+
+
+def is_status(head: bytes) -> bool:
+    """The output of corosync-quorumtool or pvecm status. PowerShell saves it as UTF-16."""
+    return bool(re.search(_STATUS, head.replace(b"\0", b"")))
