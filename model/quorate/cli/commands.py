@@ -12,6 +12,7 @@ from click.shell_completion import get_completion_class
 
 from quorate.analysis import check as checking
 from quorate.analysis.audit import audit as audit_folder
+from quorate.analysis.conformance import pytest_source
 from quorate.analysis.recheck import recheck as confirm_certificates
 from quorate.analysis.review import ReviewReport, review_each
 from quorate.analysis.show import show as show_trace
@@ -19,6 +20,7 @@ from quorate.analysis.verify import verify as verify_claims
 from quorate.analysis.what_if import what_if as outcomes_of
 from quorate.checker.family import default_family, families
 from quorate.checker.parallel.run import Limits
+from quorate.checker.spec_explanation import SpecExplanation
 from quorate.checker.spec_files import Settings
 from quorate.cli.completion import ASKS_FOR_COMPLETION
 from quorate.cli.spec_options import with_settings
@@ -456,7 +458,13 @@ def recheck(
 @click.option("--json", "form", flag_value="json", help="The explanation and the states as JSON.")
 @click.option("--itf", "form", flag_value="itf", help="The states in the Informal Trace Format.")
 @click.option("--claims", type=PATH, help="The claim file, or folder, that a run of it comes from.")
-def show(trace: str, form: str, claims: Path | None) -> None:
+@click.option(
+    "--pytest",
+    "driver",
+    metavar="MODULE:CLASS",
+    help="A test that plays a run of a spec on this driver.",
+)
+def show(trace: str, form: str, claims: Path | None, driver: str | None) -> None:
     """Replay TRACE and explain it.
 
     TRACE is a line that starts with quorate1: as reports print it, a file that contains one, or -
@@ -475,7 +483,14 @@ def show(trace: str, form: str, claims: Path | None) -> None:
         "json": lambda: json_text(shown.to_json()),
         "itf": lambda: json_text(to_itf(replayed.system, replayed.trace)),
     }
-    click.echo(forms.get(form, shown.text)(), nl=False)
+    if isinstance(explanation, SpecExplanation):
+        forms["itf"] = lambda: json_text(explanation.itf())
+    if driver is None:
+        click.echo(forms.get(form, shown.text)(), nl=False)
+    elif isinstance(explanation, SpecExplanation) and claims:
+        click.echo(pytest_source(explanation, claims, driver), nl=False)
+    else:
+        raise InputError("only a run of your own spec becomes a test; leave out --pytest")
 
 
 @click.command()
