@@ -1,0 +1,578 @@
+"""How a value of a declared type is kept in scalar symbols.
+
+Each Python value has one encoding: a symbol for something absent, such as the value of a missing
+key, has the default of its domain. A member that can be absent is a `Maybe`, so that no member is
+special.
+"""
+
+import dataclasses
+import itertools
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Any, TypeAlias, assert_never
+
+from quorate.system import first_order as fo
+from quorate.system.first_order import FALSE, TRUE, Scalar, Symbol, Term, and_, if_, not_, or_
+from quorate.system.spec import types
+from quorate.system.spec.compiler import logic, values
+from quorate.system.spec.compiler.values import (
+    INT,
+    NONE,
+    Atom,
+    Case,
+    Container,
+    Kind,
+    Known,
+    Product,
+    Refusal,
+    Value,
+)
+from quorate.system.spec.types import (
+    BoolType,
+    DictType,
+    EnumType,
+    IntType,
+    Members,
+    NoneType,
+    RecordType,
+    SetType,
+    SortType,
+    TupleType,
+    Type,
+    UnionType,
+)
+
+Row: TypeAlias = tuple[Scalar, ...]
+Tables: TypeAlias = dict[Symbol, dict[Row, Scalar]]
+IsTotal: TypeAlias = Callable[[str], bool]
+"""Whether a dict always has every key, by the name that its relation would have."""
+ABSENT: Any = object()
+
+
+def alternatives(type_: Type) -> list[Type]:
+    """The options of a union, with all labels as one and None last."""
+    options = type_.options if isinstance(type_, UnionType) else (type_,)
+    labels = [label for o in options if isinstance(o, EnumType) for label in o.values]
+    others = [option for option in options if not isinstance(option, EnumType | NoneType)]
+    has_none = NoneType() in options or any(label is None for label in labels)
+    labels = [*{(type(label), label): label for label in labels if label is not None}.values()]
+    merged = [EnumType(tuple(labels))] if labels else []
+    return [*others, *merged, *([NoneType()] if has_none else [])]
+
+
+def scalar(type_: Type) -> tuple[Kind, fo.Domain] | None:
+    """If one symbol holds a value of the type."""
+    first, *rest = alternatives(type_)
+    if not isinstance(first, Kind) or rest not in ([], [NoneType()]):
+        return None
+    domain = values.domain_of(first)
+    return INT if isinstance(first, IntType) else first, fo.Maybe(domain) if rest else domain
+
+
+def fields_of(type_: RecordType | TupleType) -> tuple[type, dict[str, Type]]:
+    if isinstance(type_, RecordType):
+        return type_.record, dict(type_.fields)
+    return tuple, {str(position): item for position, item in enumerate(type_.items)}
+
+
+def check_type(type_: Type) -> None:
+    """Refuses types whose values the encoding cannot tell apart, or cannot keep from changing."""
+    for part in types.parts(type_):
+        if isinstance(part, RecordType | TupleType) and any(
+            isinstance(p, DictType) or (isinstance(p, SetType) and not p.frozen)
+            for p in types.parts(part)
+        ):
+            raise Refusal("a record or tuple cannot hold a set or a dict; use a frozenset")
+        classes = [name for option in alternatives(part) for name in _classes(option)]
+        if len(set(classes)) < len(classes):
+            raise Refusal("the options of this union overlap; put each in a record of its own")
+
+
+def _classes(type_: Type) -> list[Any]:
+    """Two options of a union whose values can be equal have a common entry here."""
+    match type_:
+        case BoolType() | IntType():
+            return [int]
+        case EnumType(labels):
+            return [*labels, *({int} if any(isinstance(label, int) for label in labels) else ())]
+        case TupleType(items):
+            return [(tuple, len(items))]
+        case SetType() | DictType():
+            return [type(type_)]
+    return [type_]
+
+
+def shapes(type_: Type) -> list[Case]:
+    """Disjoint cases with fresh variables, which together have every value of the type."""
+    if found := scalar(type_):
+        variable = fo.fresh(found[1])
+        return [Case((variable,), TRUE, Atom(variable, found[0]))]
+    match alternatives(type_):
+        case [NoneType()]:
+            return [Case((), TRUE, NONE)]
+        case [RecordType() | TupleType() as product]:
+            cls, fields = fields_of(product)
+            return [
+                Case(
+                    tuple(variable for case in row for variable in case.variables),
+                    TRUE,
+                    Product(cls, tuple(case.item for case in row)),
+                )
+                for row in itertools.product(*map(shapes, fields.values()))
+            ]
+        case [_]:
+            raise Refusal(
+                "a set cannot be part of an item or a key; keep one item for each of its members, "
+                "or keep the sets as the values of a dict"
+            )
+        case options:
+            return [case for option in options for case in shapes(option)]
+
+
+def has_type(value: Value, type_: Type) -> Term:
+    return and_(*(fo.implies(c, _has_type(part, type_)) for c, part in values.branches(value)))
+
+
+def _has_type(value: Value, type_: Type) -> Term:
+    found = scalar(type_)
+    if isinstance(value, Atom) and found and value.kind == found[0]:
+        return values.convert(value, *found)[0]
+    fits = [
+        (condition, or_(*(_option_has_type(option, t) for t in alternatives(type_))))
+        for condition, option in values.options(value)
+    ]
+    return and_(*(fo.implies(condition, fit) for condition, fit in fits))
+
+
+def _option_has_type(value: Value, type_: Type) -> Term:
+    match value, type_:
+        case Atom(term, IntType()), IntType(low, high):
+            return logic.within(term, fo.Numbers(low, high))
+        case Atom(_, kind), BoolType() | SortType():
+            return TRUE if kind == type_ else FALSE
+        case Atom(_, kind), EnumType(labels):
+            atoms = (atom for atom in map(values.plain, labels) if isinstance(atom, Atom))
+            return or_(*(values.equal(value, atom) for atom in atoms if atom.kind == kind))
+        case Known(known), EnumType() | NoneType():
+            return TRUE if types.has_type(known, type_, {}) else FALSE
+        case Product(cls, items), RecordType() | TupleType():
+            expected, fields = fields_of(type_)
+            if cls is expected and len(items) == len(fields):
+                return and_(*map(has_type, items, fields.values()))
+        case Container(cls), SetType(item, frozen) if cls is (frozenset if frozen else set):
+            return values.for_all(value, lambda member: has_type(member, item))
+        case Container(cls, cases), DictType(key, item) if cls is dict:
+            conditions = []
+            for position, case in enumerate(cases):
+                fits = and_(has_type(case.item, key), has_type(case.value, item))
+                if fits is not TRUE:
+                    replaced = values.contains(value.with_cases(cases[position + 1 :]), case.item)
+                    holds = or_(not_(case.condition), replaced, fits)
+                    conditions.append(logic.forall(case.variables, holds))
+            return and_(*conditions)
+    return FALSE
+
+
+def concrete(item: Value, scalars: Mapping[Term, Scalar], members: Members) -> Any:
+    """The Python value of the item of a shape."""
+    match item:
+        case Atom(term, kind):
+            return _decoded(scalars[term], kind, members)
+        case Product(cls, items):
+            return _built(cls, [concrete(part, scalars, members) for part in items])
+    return None
+
+
+def _built(cls: type, items: list[Any]) -> Any:
+    if cls is tuple:
+        return tuple(items)
+    return cls(**{f.name: item for f, item in zip(dataclasses.fields(cls), items, strict=True)})
+
+
+def _decoded(value: Any, kind: Kind, members: Members) -> Any:
+    if value is not None and isinstance(kind, SortType):
+        return members[kind.sort][value]
+    if value is not None and isinstance(kind, EnumType):
+        return next(label for term, label in values.labelled(kind) if term.data == value)
+    return value
+
+
+@dataclass(frozen=True)
+class Position:
+    """Where a layout is: the name for its symbols, the domains of the keys that lead to it, the
+    Python that reads it, and whether it can be absent."""
+
+    name: str
+    text: str
+    arguments: tuple[fo.Domain, ...] = ()
+    optional: bool = False
+
+
+class Layout(ABC):
+    """`keys` are the terms, and `row` the values, of the keys that lead here."""
+
+    @abstractmethod
+    def spellings(self) -> dict[Symbol, str]:
+        """Its symbols, each with the Python that reads it."""
+
+    @abstractmethod
+    def read(self, keys: tuple[Term, ...]) -> Value: ...
+
+    @abstractmethod
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        """The value of each symbol, over its parameters. Adds to `lacking` the names of dicts that
+        were laid out with every key but may lack one."""
+
+    @abstractmethod
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        """Whether the symbols are the encoding of a value."""
+
+    @abstractmethod
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        """`value` may be ABSENT."""
+
+    @abstractmethod
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any: ...
+
+
+@dataclass
+class ScalarLayout(Layout):
+    symbol: Symbol
+    kind: Kind
+    text: str
+    is_wrapped: bool
+    """The symbol is None exactly if the member is absent."""
+
+    def spellings(self) -> dict[Symbol, str]:
+        return {self.symbol: self.text}
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        term = self.symbol(*keys)
+        return Atom(logic.unwrapped(term) if self.is_wrapped else term, self.kind)
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        term = values.convert(value, self.kind, self.symbol.result)[1]
+        return {self.symbol: if_(present, term, logic.default(self.symbol.result))}
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        is_default = fo.equal(self.symbol(*keys), logic.default(self.symbol.result))
+        return fo.equal(present, not_(is_default)) if self.is_wrapped else or_(present, is_default)
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        if value is ABSENT:
+            value = logic.default(self.symbol.result).data
+        elif value is not None and isinstance(self.kind, SortType):
+            value = value.index
+        elif value is not None and isinstance(self.kind, EnumType):
+            value = next(term.data for term, label in values.labelled(self.kind) if label == value)
+        tables.setdefault(self.symbol, {})[row] = value
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        return _decoded(tables[self.symbol][row], self.kind, members)
+
+
+@dataclass
+class ProductLayout(Layout):
+    """A record or a tuple; or None, which has no fields."""
+
+    cls: type | None
+    fields: dict[str, Layout]
+
+    def spellings(self) -> dict[Symbol, str]:
+        return {s: text for part in self.fields.values() for s, text in part.spellings().items()}
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        items = tuple(part.read(keys) for part in self.fields.values())
+        return Product(self.cls, items) if self.cls else NONE
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        items = (values.NOTHING,) * len(self.fields)
+        for _, part in values.branches(value):
+            if isinstance(part, Product) and (part.cls, len(part.items)) == (self.cls, len(items)):
+                items = part.items
+        terms: dict[Symbol, Term] = {}
+        for layout, item in zip(self.fields.values(), items, strict=True):
+            terms |= layout.write(item, present, lacking)
+        return terms
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        return and_(*(part.is_canonical(keys, present) for part in self.fields.values()))
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        for position, (name, part) in enumerate(self.fields.items()):
+            if value is ABSENT:
+                item = ABSENT
+            else:
+                item = value[position] if self.cls is tuple else getattr(value, name)
+            part.encode(item, row, tables, members)
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        items = [part.decode(row, tables, members) for part in self.fields.values()]
+        return self.cls and _built(self.cls, items)
+
+
+@dataclass
+class UnionLayout(Layout):
+    """The `tag` says which option it is; each option has its value of the tag."""
+
+    tag: Symbol
+    text: str
+    options: list[tuple[Term, Type, Layout]]
+
+    def spellings(self) -> dict[Symbol, str]:
+        inner = (part.spellings().items() for _, _, part in self.options)
+        return {self.tag: self.text, **dict(itertools.chain(*inner))}
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        tag = self.tag(*keys)
+        return values.choice((fo.equal(tag, t), part.read(keys)) for t, _, part in self.options)
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        terms: dict[Symbol, Term] = {}
+        tag = default = logic.default(self.tag.result)
+        for literal, type_, part in self.options:
+            chosen = [pair for pair in values.options(value) if _is_option(pair[1], type_)]
+            is_chosen = and_(present, or_(*(condition for condition, _ in chosen)))
+            terms |= part.write(value, is_chosen, lacking)
+            tag = tag if literal is default else if_(is_chosen, literal, tag)
+        return {self.tag: tag, **terms}
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        tag = self.tag(*keys)
+        return and_(
+            or_(present, fo.equal(tag, logic.default(tag.domain))),
+            *(p.is_canonical(keys, and_(present, fo.equal(tag, t))) for t, _, p in self.options),
+        )
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        tags = tables.setdefault(self.tag, {})
+        tags[row] = logic.default(self.tag.result).data
+        for literal, type_, part in self.options:
+            is_chosen = types.has_type(value, type_, members)
+            part.encode(value if is_chosen else ABSENT, row, tables, members)
+            if is_chosen:
+                tags[row] = literal.data
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        part = next(part for t, _, part in self.options if t.data == tables[self.tag][row])
+        return part.decode(row, tables, members)
+
+
+def _is_option(option: Value, type_: Type) -> bool:
+    """Whether a value of a union is of this option of it."""
+    match option, type_:
+        case Product(cls, items), RecordType() | TupleType():
+            return cls is fields_of(type_)[0] and len(items) == len(fields_of(type_)[1])
+        case Container(cls), SetType() | DictType():
+            return (cls is dict) == isinstance(type_, DictType)
+    return _option_has_type(option, type_) is not FALSE
+
+
+@dataclass
+class Table:
+    """The items of a set, or the keys of a dict, that have one shape. A dict that always has all of
+    them needs no `relation`. `value` is the layout of a dict's values."""
+
+    name: str
+    shape: Case
+    depth: int
+    relation: Symbol | None
+    text: str
+    value: Layout
+    _items: dict[tuple[int, ...], Any] = field(default_factory=dict)
+
+    def has(self, keys: tuple[Term, ...]) -> Term:
+        return self.relation(*keys) if self.relation else TRUE
+
+    @cached_property
+    def item(self) -> Value:
+        """Over the parameters of the symbols."""
+        parameters = {
+            variable: fo.variable(f"${self.depth + n}", variable.domain)
+            for n, variable in enumerate(self.shape.variables)
+        }
+        return values.substituted(self.shape.item, parameters)
+
+    def items(self, members: Members) -> list[tuple[Row, Any]]:
+        sizes = {sort.__name__: len(every) for sort, every in members.items()}
+        key, variables = tuple(sizes.values()), self.shape.variables
+        if key not in self._items:
+            self._items[key] = [
+                (row, concrete(self.shape.item, dict(zip(variables, row, strict=True)), members))
+                for row in itertools.product(*(fo.values(v.domain, sizes) for v in variables))
+            ]
+        return self._items[key]  # type: ignore[no-any-return]
+
+
+@dataclass
+class ContainerLayout(Layout):
+    cls: type
+    tables: list[Table]
+
+    def spellings(self) -> dict[Symbol, str]:
+        spellings: dict[Symbol, str] = {}
+        for table in self.tables:
+            spellings |= {table.relation: table.text} if table.relation else {}
+            spellings |= table.value.spellings()
+        return spellings
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        cases = []
+        for table in self.tables:
+            shape = table.shape.substituted({})
+            inner = (*keys, *shape.variables)
+            cases.append(replace(shape, condition=table.has(inner), value=table.value.read(inner)))
+        return Container(self.cls, tuple(cases))
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        own = (part for _, part in values.branches(value) if values.is_a(part, self.cls))
+        collection = next(own, Container(self.cls, ()))
+        assert isinstance(collection, Container)
+        terms: dict[Symbol, Term] = {}
+        for table in self.tables:
+            if self.cls is dict:
+                has, item = values.lookup(collection, table.item)
+            else:
+                has, item = values.contains(collection, table.item), NONE
+            if table.relation:
+                terms[table.relation] = and_(present, has)
+            elif not logic.is_valid(fo.implies(present, has)):
+                lacking.add(table.name)
+            terms |= table.value.write(
+                item, and_(present, has if table.relation else TRUE), lacking
+            )
+        return terms
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        conditions = []
+        for table in self.tables:
+            variables = table.shape.substituted({}).variables
+            inner = (*keys, *variables)
+            has = table.has(inner)
+            conditions += [
+                logic.forall(variables, or_(present, not_(has)) if table.relation else TRUE),
+                logic.forall(variables, table.value.is_canonical(inner, and_(present, has))),
+            ]
+        return and_(*conditions)
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        for table in self.tables:
+            for key, item in table.items(members):
+                has = value is not ABSENT and item in value
+                if table.relation:
+                    tables.setdefault(table.relation, {})[row + key] = has
+                if self.cls is dict:
+                    table.value.encode(value[item] if has else ABSENT, row + key, tables, members)
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        return self.cls(
+            {
+                item: table.value.decode(row + key, tables, members)
+                for table in self.tables
+                for key, item in table.items(members)
+                if not table.relation or tables[table.relation][row + key]
+            }
+        )
+
+
+def layout_of(type_: Type, at: Position, is_total: IsTotal) -> Layout:
+    if found := scalar(type_):
+        kind, domain = found
+        is_wrapped = at.optional and isinstance(domain, fo.Members)
+        result = fo.Maybe(domain) if is_wrapped and isinstance(domain, fo.Members) else domain
+        return ScalarLayout(Symbol(at.name, at.arguments, result), kind, at.text, is_wrapped)
+    first, *others = alternatives(type_)
+    if others:
+        return _union_layout([first, *others], at, is_total)
+    match first:
+        case RecordType() | TupleType():
+            cls, fields = fields_of(first)
+            layouts = {}
+            for name, part in fields.items():
+                text = f"{at.text}[{name}]" if cls is tuple else f"{at.text}.{name}"
+                layouts[name] = layout_of(
+                    part, replace(at, name=f"{at.name}.{name}", text=text), is_total
+                )
+            return ProductLayout(cls, layouts)
+        case SetType(item, frozen):
+            return ContainerLayout(frozenset if frozen else set, _tables(item, None, at, is_total))
+        case DictType(key, value):
+            return ContainerLayout(dict, _tables(key, value, at, is_total))
+        case _:
+            return ProductLayout(None, {})
+
+
+def _union_layout(options: list[Type], at: Position, is_total: IsTotal) -> Layout:
+    inner = replace(at, optional=True)
+    if options[1:] == [NoneType()]:
+        tag = Symbol(f"{at.name}.is_set", at.arguments, fo.Truth())
+        some, none = (layout_of(option, inner, is_total) for option in options)
+        both = [(TRUE, options[0], some), (FALSE, options[1], none)]
+        return UnionLayout(tag, f"({at.text} is not None)", both)
+    names = _unique([_type_name(option) for option in options])
+    tag = Symbol(f"{at.name}.type", at.arguments, fo.Labels(tuple(names)))
+    layouts = [
+        (
+            fo.literal(n, tag.result),
+            t,
+            layout_of(t, replace(inner, name=f"{at.name}.{n}"), is_total),
+        )
+        for n, t in zip(names, options, strict=True)
+    ]
+    return UnionLayout(tag, f"type({at.text}).__name__", layouts)
+
+
+def _type_name(type_: Type) -> str:
+    match type_:
+        case RecordType(cls) | SortType(cls):
+            return cls.__name__
+        case EnumType(labels):
+            return type(labels[0]).__name__
+        case NoneType():
+            return "NoneType"
+        case SetType(frozen=frozen):
+            return "frozenset" if frozen else "set"
+        case BoolType() | IntType() | TupleType() | DictType() | UnionType():
+            return type(type_).__name__.removesuffix("Type").lower()
+        case _:
+            assert_never(type_)
+
+
+def _unique(names: list[str]) -> list[str]:
+    return [f"{name}.{n}" if names.count(name) > 1 else name for n, name in enumerate(names)]
+
+
+def _tables(key: Type, value: Type | None, at: Position, is_total: IsTotal) -> list[Table]:
+    cases, tables = shapes(key), []
+    classes = [
+        case.item.cls.__name__ if isinstance(case.item, Product) else "item" for case in cases
+    ]
+    for shape, suffix in zip(cases, _unique(classes), strict=True):
+        name = f"{at.name}.{suffix}" if len(cases) > 1 else at.name
+        arguments = (*at.arguments, *(variable.domain for variable in shape.variables))
+        item = _item_text(shape.item, itertools.count(len(at.arguments)))
+        # Nested dicts share a name, so the depth tells their relations apart.
+        has = name if value is None else f"{name}.has{at.text.count('[') or ''}"
+        is_full = value is not None and is_total(has)
+        inner = Position(name, f"{at.text}[{item}]", arguments, at.optional or not is_full)
+        relation = None if is_full else Symbol(has, arguments, fo.Truth())
+        layout = layout_of(value or NoneType(), inner, is_total)
+        tables.append(
+            Table(has, shape, len(at.arguments), relation, f"({item} in {at.text})", layout)
+        )
+    return tables
+
+
+def _item_text(item: Value, positions: Iterator[int]) -> str:
+    if not isinstance(item, Product):
+        return "None" if item is NONE else f"{{{next(positions)}}}"
+    texts = [_item_text(part, positions) for part in item.items]
+    if item.cls is tuple:
+        return f"({', '.join(texts)}{',' * (len(texts) == 1)})"
+    fields = dataclasses.fields(item.cls)
+    named = (
+        f"{f.name}={text}" if f.kw_only else text for f, text in zip(fields, texts, strict=True)
+    )
+    return f"{item.cls.__name__}({', '.join(named)})"

@@ -1,0 +1,513 @@
+"""Puts the first-order system of a spec together from its attributes and methods."""
+
+import ast
+import textwrap
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from typing import Any, TypeAlias
+
+from quorate.errors import InputError, Place
+from quorate.system import first_order as fo
+from quorate.system.actions import ActionKind
+from quorate.system.first_order import (
+    FALSE,
+    TRUE,
+    Domain,
+    FirstOrderSystem,
+    Interpretation,
+    Invariant,
+    Scalar,
+    StepInvariant,
+    Symbol,
+    Term,
+    Transition,
+    and_,
+    not_,
+    or_,
+)
+from quorate.system.spec import language, types
+from quorate.system.spec.compiler import layout, library, logic, values
+from quorate.system.spec.compiler.constants import Constants
+from quorate.system.spec.compiler.execution import Execution, Root
+from quorate.system.spec.compiler.expressions import SpecObject, Unroll
+from quorate.system.spec.compiler.layout import IsTotal, Layout, Position, Tables
+from quorate.system.spec.compiler.source import check_class
+from quorate.system.spec.compiler.statements import Statements
+from quorate.system.spec.compiler.values import Product, Refusal, Value
+from quorate.system.spec.instance import MISSING, Method, SpecInstance, place_of
+from quorate.system.spec.interpreter import Arguments, Interpreter, SpecState
+from quorate.system.spec.language import Role
+from quorate.system.spec.types import EnumType, RecordType, SortType, TupleType, Type
+
+
+@dataclass(frozen=True)
+class Reachable:
+    """A closed formula that holds in some reachable state."""
+
+    name: str
+    formula: Term
+
+
+@dataclass(frozen=True)
+class Response:
+    """A `leads_to` property. It is about every value of the `parameters` that is `admissible`."""
+
+    name: str
+    parameters: tuple[Symbol, ...]
+    admissible: Term
+    trigger: Term
+    goal: Term
+
+
+Property: TypeAlias = Invariant | StepInvariant | Reachable | Response
+
+
+@dataclass(frozen=True)
+class ErrorCheck:
+    """The system with one more variable, `failed`. An action that raises an exception or leaves a
+    type sets it and changes nothing else; if `init` does, it is set at the start. The `invariant`
+    says that it is not set, and that no property raises an exception."""
+
+    system: FirstOrderSystem
+    invariant: Invariant
+    failed: Symbol
+
+
+@dataclass(frozen=True)
+class Requirement:
+    """A call of `require`: where it is, its condition as written, and the actions that reach it."""
+
+    place: Place
+    text: str
+    actions: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class CompiledSpec:
+    """`properties` are by the names of their methods, lemmas too; a property does not hold where it
+    raises an exception. `errors` is None if the text shows that there can be none.
+
+    If the system `names_members`, it is only about the sizes of the `instance` and has no symmetry.
+    Member 0 as the default of OR_ELSE names no member: nothing depends on which one it is.
+    `spellings` has the Python for each variable, with `{0}`, `{1}`, ... for its arguments.
+    The symbols of a parameter `node` of a method `join` are named `join.node`, or begin so.
+    """
+
+    instance: SpecInstance
+    system: FirstOrderSystem
+    properties: Mapping[str, Property]
+    errors: ErrorCheck | None
+    names_members: bool
+    spellings: Mapping[Symbol, str]
+    requirements: tuple[Requirement, ...]
+    _compiler: "_Compiler" = field(repr=False, compare=False)
+
+    def encode(self, state: SpecState) -> Interpretation:
+        return self._encoded(self._compiler.layouts, state)
+
+    def decode(self, interpretation: Interpretation) -> SpecState:
+        state = self._decoded(self._compiler.layouts, interpretation)
+        start = Interpreter(self.instance).start
+        return {
+            a.name: state[a.name] if a.name in state else start(a) for a in self.instance.attributes
+        }
+
+    def encode_arguments(self, method: str, arguments: Arguments) -> Interpretation:
+        return self._encoded(self._compiler.parameters[method], arguments)
+
+    def decode_arguments(self, method: str, interpretation: Interpretation) -> Arguments:
+        return self._decoded(self._compiler.parameters[method], interpretation)
+
+    def _encoded(self, layouts: Mapping[str, Layout], named: Mapping[str, Any]) -> Interpretation:
+        tables: Tables = {}
+        for name, part in layouts.items():
+            part.encode(named[name], (), tables, self.instance.members)
+        return tables
+
+    def _decoded(self, layouts: Mapping[str, Layout], tables: Interpretation) -> dict[str, Any]:
+        return {
+            name: part.decode((), tables, self.instance.members) for name, part in layouts.items()
+        }
+
+    def spell(self, value: Scalar, domain: Domain) -> str:
+        """A literal as Python."""
+        inner = domain.inner if isinstance(domain, fo.Maybe) else domain
+        return str(value) if value is not None and inner in self._compiler.spelt else repr(value)
+
+    def compile_lemma(self, source: str) -> Invariant:
+        """The text of one method, with the names of the spec's module."""
+        return self._compiler.lemma(textwrap.dedent(source))
+
+
+def compile_spec(instance: SpecInstance, without: Collection[Requirement] = ()) -> CompiledSpec:
+    """Leaves out the requirements `without`. Raises `InputError` for what it cannot compile."""
+    compiler = _Compiler(instance, {requirement.place for requirement in without})
+    while True:
+        # Dicts are taken to have every key, and loops to be independent, until that proves wrong.
+        try:
+            partial = set(compiler.partial)
+            compiled = compiler.compiled()
+            if compiler.partial == partial:
+                return compiled
+        except Unroll as unroll:
+            compiler.unrolled.add(unroll.loop)
+
+
+FAILED = Symbol("has-failed", (), fo.Truth())
+_BEFORE, _AFTER = "before init.", "after the step."
+"""Prefixes for symbols that do not appear in the result."""
+
+
+@contextmanager
+def _refusing(owner: Any, key: str = "") -> Iterator[None]:
+    try:
+        yield
+    except Refusal as refusal:
+        raise InputError(str(refusal), place_of(owner, key)) from None
+    except RecursionError:
+        reason = "its formulas are nested too deeply; shorten its loops or split it"
+        raise InputError(reason, place_of(owner, key)) from None
+
+
+def _symbols(layouts: Mapping[str, Layout]) -> dict[Symbol, str]:
+    return {symbol: text for part in layouts.values() for symbol, text in part.spellings().items()}
+
+
+def _is_canonical(layouts: Mapping[str, Layout]) -> Term:
+    return and_(*(part.is_canonical((), TRUE) for part in layouts.values()))
+
+
+def _identity(symbol: Symbol) -> Term:
+    return symbol(*symbol.parameters)
+
+
+def _copies(layouts: Mapping[str, Layout]) -> dict[Term, Term]:
+    """What each symbol looks like when its value is written again, and the same in short."""
+    written = (part.write(part.read(()), TRUE, set()).items() for part in layouts.values())
+    return {term: _identity(symbol) for terms in written for symbol, term in terms}
+
+
+class _Compiler:
+    def __init__(self, instance: SpecInstance, without: set[Place]) -> None:
+        self.instance = instance
+        self.without = without
+        self.partial: set[str] = set()
+        self.unrolled: set[ast.For] = set()
+        self.spelt: set[Domain] = set()
+        """The labels whose names are Python already."""
+        self.constants = Constants(instance)
+        self.starts: dict[str, Value] = {}
+        self.roots: dict[str, Root] = {}
+        self.layouts: dict[str, Layout] = {}
+        self.parameters: dict[str, dict[str, Layout]] = {}
+        self.requirements: dict[Place, Requirement] = {}
+        for cls in (instance.spec, *instance.sorts):
+            check_class(cls)
+        for attribute in instance.attributes:
+            name = attribute.name
+            with _refusing(instance.spec, name):
+                self._check(attribute.type)
+                if attribute.start is not MISSING:
+                    self.starts[name] = self.constants.start(attribute)
+            value = self.starts.get(name) if attribute.is_constant else None
+            self.roots[name] = Root(name, attribute.type, attribute.is_constant, value=value)
+
+    def _check(self, type_: Type) -> None:
+        layout.check_type(type_)
+        for part in types.parts(type_):
+            if isinstance(part, RecordType):
+                check_class(part.record)
+            for option in layout.alternatives(part):
+                if isinstance(option, EnumType) and any(type(v) is not str for v in option.values):
+                    self.spelt.add(values.domain_of(option))
+                    for label in option.values:
+                        self.constants.lift(label)
+
+    def _state_layouts(self, prefix: str, is_total: IsTotal) -> dict[str, Layout]:
+        layouts = {}
+        for name, root in self.roots.items():
+            if root.type and not root.value:
+                with _refusing(self.instance.spec, name):
+                    at = Position(prefix + name, f"self.{name}")
+                    layouts[name] = layout.layout_of(root.type, at, is_total)
+        return layouts
+
+    def _is_total(self, name: str) -> bool:
+        return name.removeprefix(_AFTER) not in self.partial
+
+    def _parameter_layouts(self, method: Method) -> dict[str, Layout]:
+        layouts = self.parameters[method.name] = {}
+        for name, type_ in method.parameters:
+            with _refusing(method.function, name):
+                self._check(type_)
+                at = Position(f"{method.name}.{name}", name)
+                layouts[name] = layout.layout_of(type_, at, lambda _: False)
+        return layouts
+
+    def _execution(self, may_change_state: bool) -> Execution:
+        store = {self.roots[name]: part.read(()) for name, part in self.layouts.items()}
+        return Execution(store, may_change_state)
+
+    def _run(
+        self,
+        execution: Execution,
+        method: Method,
+        arguments: Mapping[str, Value],
+        after: Sequence[Value] = (),
+        text: str | None = None,
+    ) -> list[Term]:
+        """Returns the truth of a property, or of the trigger and the goal."""
+        texts = {method.function: text} if text else {}
+        statements = Statements(execution, self.constants, self.without, self.unrolled, texts)
+        with _refusing(method.function, method.name):
+            before = dict(execution.store)
+            result = statements.call(method.function, [SpecObject(self.roots), *after], arguments)
+            for place, condition in statements.requirements.items():
+                known = self.requirements.get(place, Requirement(place, condition, ()))
+                self.requirements[place] = replace(known, actions=(*known.actions, method.name))
+            if execution.may_change_state:
+                for root, old in before.items():
+                    if root.type and execution.store[root] is not old:
+                        execution.fail(not_(layout.has_type(execution.store[root], root.type)))
+                return []
+            if result is values.NONE:
+                raise Refusal("the property returns nothing; end it with return")
+            results = library.unpacked(result, 2) if method.role is Role.LEADS_TO else [result]
+            if method.role is not Role.LEADS_TO and values.is_a(result, tuple):
+                raise Refusal("a tuple is always true; join its parts with `and`")
+            return [statements.library.truth(part) for part in results]
+
+    def compiled(self) -> CompiledSpec:
+        instance = self.instance
+        self.requirements = {}
+        self.layouts = self._state_layouts("", self._is_total)
+        initial, fails_at_start = self._initial()
+        actions = [self._action(method) for method in instance.actions]
+        transitions = tuple(transition for transition, _ in actions)
+        failures = {transition.name: [error] for transition, error in actions}
+        properties: dict[str, Property] = {}
+        raises = []
+        for method in instance.methods:
+            if method.role is Role.EACH_STEP:
+                properties[method.name] = self._step_invariant(method, transitions, failures)
+            elif method.role not in (Role.INIT, Role.ACTION, Role.FAULT):
+                properties[method.name], error = self._property(method)
+                raises.append(FALSE if method.role is Role.LEMMA else error)
+        lemmas = (properties[method.name] for method in instance.with_role(Role.LEMMA))
+        sorts = (values.domain_of(SortType(sort)) for sort in instance.sorts)
+        spellings = _symbols(self.layouts)
+        system = FirstOrderSystem(
+            instance.spec.__name__,
+            tuple(sort for sort in sorts if isinstance(sort, fo.Members)),
+            tuple(spellings),
+            initial,
+            transitions,
+            tuple(lemma for lemma in lemmas if isinstance(lemma, Invariant)),
+        )
+        errors = {name: or_(*terms) for name, terms in failures.items()}
+        return CompiledSpec(
+            instance,
+            system,
+            properties,
+            _error_check(system, fails_at_start, errors, or_(*raises)),
+            self.constants.names_members,
+            spellings,
+            tuple(self.requirements.values()),
+            self,
+        )
+
+    def _action(self, method: Method) -> tuple[Transition, Term]:
+        """The transition, and when the action fails."""
+        parameters, execution = self._parameter_layouts(method), self._execution(True)
+        before = dict(execution.store)
+        execution.require(_is_canonical(parameters))
+        self._run(execution, method, {name: part.read(()) for name, part in parameters.items()})
+        updates = {}
+        for name, part in self.layouts.items():
+            value = execution.store[self.roots[name]]
+            if value is not before[self.roots[name]]:
+                copies = _copies({name: part})
+                for symbol, term in part.write(value, TRUE, self.partial).items():
+                    if copies.get(term, term) is not _identity(symbol):
+                        updates[symbol] = copies.get(term, term)
+        kind = ActionKind.FAULT if method.role is Role.FAULT else ActionKind.CLUSTER
+        guard = logic.conjunction(*execution.guards)
+        transition = Transition(method.name, tuple(_symbols(parameters)), guard, updates, kind)
+        return transition, or_(*execution.errors)
+
+    def _initial(self, total: frozenset[str] = frozenset()) -> tuple[Term, Term]:
+        """The initial states, and those with which `init` fails. Arbitrary starting values and the
+        parameters of `init` are inputs, which are then expressed by the state or quantified.
+        `total` are the dicts among them that `init` requires to have every key."""
+        partial = set(self.partial)
+        arbitrary = self._state_layouts(_BEFORE, total.__contains__)
+        inputs = {name: part for name, part in arbitrary.items() if name not in self.starts}
+        store = {name: part.read(()) for name, part in inputs.items()} | self.starts
+        execution = Execution({self.roots[name]: store[name] for name in self.layouts}, True)
+        requirements = dict(self.requirements)
+        for method in self.instance.with_role(Role.INIT):
+            parameters = self._parameter_layouts(method)
+            inputs |= {f"{method.name}.{name}": part for name, part in parameters.items()}
+            self._run(execution, method, {name: part.read(()) for name, part in parameters.items()})
+        guard, error = logic.conjunction(*execution.guards), or_(*execution.errors)
+        full = {
+            symbol.name
+            for symbol in guard.symbols
+            if symbol.name.startswith(_BEFORE) and symbol.result == fo.Truth()
+            if all(
+                fo.closed(_identity(symbol)) in logic.conjuncts(term)
+                for term in (guard, *execution.errors)
+            )
+        }
+        if full - total:
+            self.requirements = requirements
+            return self._initial(total | full)
+        copies, equations = _copies(inputs), []
+        renamed: dict[Symbol, Term] = {}
+        for name, part in self.layouts.items():
+            for symbol, term in part.write(
+                execution.store[self.roots[name]], TRUE, self.partial
+            ).items():
+                source = copies.get(term)
+                if source and source.data not in renamed and _is_like(source.data, symbol):
+                    renamed[source.data] = _identity(symbol)
+                else:
+                    equations.append(
+                        logic.forall(symbol.parameters, fo.equal(_identity(symbol), term))
+                    )
+
+        def over_state(formula: Term) -> Term:
+            used = formula.symbols | renamed.keys()
+            relevant = {
+                n: part for n, part in inputs.items() if not used.isdisjoint(part.spellings())
+            }
+            formula = fo.substituted(and_(_is_canonical(relevant), formula), {}, renamed)
+            hidden = {s: text for s, text in _symbols(inputs).items() if s in formula.symbols}
+            for symbol, text in hidden.items():
+                if symbol.arguments and not self.partial - partial:
+                    reason = (
+                        f"the start is computed from an arbitrary set or dict, in {text.format(*'....')}; "
+                        "leave the attributes without a value, and q.require what they start with"
+                    )
+                    raise InputError(
+                        reason, place_of(self.instance.with_role(Role.INIT)[0].function)
+                    )
+            variables = {
+                symbol: fo.fresh(symbol.result) for symbol in hidden if not symbol.arguments
+            }
+            return logic.exists(tuple(variables.values()), fo.substituted(formula, {}, variables))
+
+        return over_state(and_(guard, *equations)), over_state(error)
+
+    def _for_parameters(
+        self, method: Method, after: Mapping[str, Layout] | None = None, text: str | None = None
+    ) -> tuple[Term, Term]:
+        """That a property is true for all its parameters, or for some; and that it can fail."""
+        with _refusing(method.function, method.name):
+            every = TupleType(tuple(type_ for _, type_ in method.parameters))
+            if any(isinstance(p, types.SetType | types.DictType) for p in types.parts(every)):
+                raise Refusal(
+                    "a property cannot range over sets or dicts; "
+                    "declare the parameter as a q.Const attribute without a value"
+                )
+            for type_ in every.items:
+                self._check(type_)
+            shapes = layout.shapes(every)
+        is_existential = method.role is Role.SOMETIMES
+        formulas, errors = [], []
+        for shape in shapes:
+            assert isinstance(shape.item, Product)
+            execution, roots = self._execution(False), dict(self.roots)
+            for name, part in (after or {}).items():
+                roots[name] = replace(roots[name])
+                execution.store[roots[name]] = part.read(())
+            arguments = dict(zip(dict(method.parameters), shape.item.items, strict=True))
+            following = [] if after is None else [SpecObject(roots)]
+            holds, *_ = self._run(execution, method, arguments, following, text)
+            quantifier = logic.exists if is_existential else logic.forall
+            formulas.append(quantifier(shape.variables, and_(*execution.guards, holds)))
+            errors.append(logic.exists(shape.variables, or_(*execution.errors)))
+        return (or_ if is_existential else and_)(*formulas), or_(*errors)
+
+    def _property(self, method: Method) -> tuple[Property, Term]:
+        """The property, and the states in which it fails."""
+        if method.role is not Role.LEADS_TO:
+            formula, error = self._for_parameters(method)
+            return (Reachable if method.role is Role.SOMETIMES else Invariant)(
+                method.name, formula
+            ), error
+        parameters, execution = self._parameter_layouts(method), self._execution(False)
+        arguments = {name: part.read(()) for name, part in parameters.items()}
+        trigger, goal = self._run(execution, method, arguments)
+        error, symbols = or_(*execution.errors), tuple(_symbols(parameters))
+        response = Response(
+            method.name,
+            symbols,
+            _is_canonical(parameters),
+            or_(error, trigger),
+            and_(not_(error), goal),
+        )
+        return response, error if error is FALSE else self._for_parameters(method)[1]
+
+    def _step_invariant(
+        self, method: Method, actions: Sequence[Transition], failures: Mapping[str, list[Term]]
+    ) -> StepInvariant:
+        """Adds to the `failures` of each action the steps for which the property fails."""
+        after = self._state_layouts(_AFTER, self._is_total)
+        formula, error = self._for_parameters(method, after)
+        pairs = [*zip(_symbols(after), _symbols(self.layouts), strict=True)]
+        formulas = {}
+        for action in actions:
+            updates = {new: action.updates.get(old, _identity(old)) for new, old in pairs}
+            formulas[action.name] = fo.substituted(formula, {}, updates)
+            failures[action.name].append(and_(action.guard, fo.substituted(error, {}, updates)))
+        return StepInvariant(method.name, formulas)
+
+    def lemma(self, source: str) -> Invariant:
+        try:
+            module = ast.parse(source, _LEMMA)
+        except SyntaxError as error:
+            raise InputError(f"{error.msg}; correct it", Place(_LEMMA, error.lineno)) from None
+        tree = module.body[0] if len(module.body) == 1 else None
+        if not isinstance(tree, ast.FunctionDef):
+            raise InputError("a lemma is one method; begin it with def", _LEMMA)
+        tree.decorator_list = []
+        text = ast.unparse(module)
+        scope: dict[str, Any] = {"q": language}
+        for method in self.instance.methods:
+            scope |= method.function.__globals__
+        exec(compile(text, _LEMMA, "exec", dont_inherit=True), scope)
+        spec = type("WithLemma", (self.instance.spec,), {_LEMMA: language.lemma(scope[tree.name])})
+        method = replace(replace(self.instance, spec=spec).methods[-1], name=tree.name)
+        return Invariant(tree.name, self._for_parameters(method, text=text)[0])
+
+
+_LEMMA = "<lemma>"
+
+
+def _is_like(first: Symbol, second: Symbol) -> bool:
+    return (first.arguments, first.result) == (second.arguments, second.result)
+
+
+def _error_check(
+    system: FirstOrderSystem, at_start: Term, of_actions: Mapping[str, Term], of_properties: Term
+) -> ErrorCheck | None:
+    if or_(at_start, of_properties, *of_actions.values()) is FALSE:
+        return None
+    actions = []
+    for action in system.actions:
+        error = of_actions[action.name]
+        updates = {s: fo.if_(error, _identity(s), term) for s, term in action.updates.items()}
+        updates |= {} if error is FALSE else {FAILED: error}
+        guard = and_(not_(FAILED()), or_(action.guard, error))
+        actions.append(replace(action, guard=guard, updates=updates))
+    failing = replace(
+        system,
+        variables=(*system.variables, FAILED),
+        initial=fo.if_(FAILED(), at_start, system.initial),
+        actions=tuple(actions),
+    )
+    return ErrorCheck(
+        failing, Invariant("no-errors", and_(not_(FAILED()), not_(of_properties))), FAILED
+    )
