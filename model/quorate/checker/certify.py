@@ -61,7 +61,10 @@ class Certifier:
         complete = Proof.of(self.bound, claim, proof)
         lemmas, exempt = tuple(lemmas_data(proof.invariant)), tuple(complete.exempt())
         manifest = Manifest(about, "", "", property_data(claim), lemmas, proof.reduced, (), exempt)
-        return _files(manifest, self.bound.text, complete.owed(), manifest_at)
+        hints = complete.hints(self.bound.met)
+        return _files(
+            replace(manifest, hints=hints), self.bound.text, complete.owed(hints), manifest_at
+        )
 
 
 def any_size_files(

@@ -29,6 +29,7 @@ from quorate.system import (
     Unknown,
     Verdict,
 )
+from quorate.system.counting.bit_laws import needs_laws
 from quorate.system.transforms.reduction import reduced
 
 PROOF_CHECKER = "judge"
@@ -404,7 +405,7 @@ class Checker:
         objection = self._objection_to_system or self._objection_to_lemmas(invariant)
         if objection is not None:
             return objection
-        return self._objection(self.bound.owed.claim(claim, invariant))
+        return self._objection(self.bound.owed.claim(claim, invariant), invariant)
 
     @property
     def _objection_to_system(self) -> EvidenceError | None:
@@ -433,7 +434,7 @@ class Checker:
         for stage in sorted({lemma.stage for lemma in invariant}):
             assumed = tuple(lemma for lemma in invariant if lemma.stage <= stage)
             if assumed not in self._stages:
-                objection = self._objection(self.bound.owed.stage(assumed))
+                objection = self._objection(self.bound.owed.stage(assumed), assumed)
                 if objection is not None and self.remaining_seconds() <= 0:
                     return objection
                 self._stages[assumed] = objection
@@ -441,11 +442,14 @@ class Checker:
                 return self._stages[assumed]
         return None
 
-    def _objection(self, obligations: Iterable[Obligation]) -> EvidenceError | None:
+    def _objection(
+        self, obligations: Iterable[Obligation], lemmas: Sequence[Lemma] = ()
+    ) -> EvidenceError | None:
         if self.remaining_seconds() <= 0:
             return EvidenceError("no time was left to check the answer")
         try:
-            self._proof_checker.check(obligations, self.remaining_seconds)
+            by_laws = needs_laws(self.system, lemmas)
+            self._proof_checker.check(obligations, self.remaining_seconds, by_laws=by_laws)
         except EvidenceError as error:
             return error
         return None
@@ -461,7 +465,7 @@ class Checker:
     @cached_property
     def bound(self) -> Bound:
         """The system, with the obligations of proofs about it."""
-        return Bound(self.system)
+        return Bound(self.system, self.met)
 
     @cached_property
     def _proof_checker(self) -> ProofChecker:

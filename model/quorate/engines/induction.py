@@ -6,7 +6,8 @@ property is proved if the remaining lemmas imply it, or if it is inductive toget
 Each action is checked by itself. A lemma needs no check if the action updates none of its
 variables. Parts of a guard are left out if they read only variables that neither a lemma nor a new
 value mentions; this allows more steps, so it is sound. Defined functions stay uninterpreted: a step
-is given the instances of theorems about them, unless a lemma is `written_out`.
+is given the instances of theorems about them, unless a lemma is `written_out`. Lemmas that the
+model has no instances for get the laws of counting.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -19,6 +20,7 @@ import z3
 from quorate.engines.contract import Remaining
 from quorate.system import Action, Always, Formula, Lemma, Proved, System, Unknown, expanded
 from quorate.system.connectives import And, Not
+from quorate.system.counting.bit_laws import Counts, needs_laws
 from quorate.system.steps import after
 from quorate.system.transforms.splitting import in_parts
 
@@ -47,7 +49,8 @@ def inductive(
     kept = _initially(system, offered, remaining_seconds)
     known: list[Lemma] = []
     for stage in sorted({lemma.stage for lemma in kept}):
-        more = _stable(system, known, [x for x in kept if x.stage == stage], remaining_seconds)
+        own = [lemma for lemma in kept if lemma.stage == stage]
+        more = _stable(system, known, own, remaining_seconds, by_laws=needs_laws(system, offered))
         if more is None:
             return ()
         known += more
@@ -59,11 +62,13 @@ def _stable(
     known: Sequence[Lemma],
     kept: list[Lemma],
     remaining_seconds: Remaining,
+    *,
+    by_laws: bool,
 ) -> list[Lemma] | None:
     """The lemmas in `kept` that every action preserves, given the invariants `known`; None if time
     runs out."""
     settled: set[str] = set()
-    queries = {action.name: _Step(system, action) for action in system.actions}
+    queries = {action.name: _Step(system, action, by_laws) for action in system.actions}
     while len(settled) < len(system.actions):
         if remaining_seconds() <= 0:
             return None
@@ -87,12 +92,15 @@ def prove(
     `known` is what `inductive` made of the system's lemmas."""
     if any(_implied(claim, [known], remaining_seconds)):
         return Proved(tuple(known), ENGINE)
+    by_laws = needs_laws(system, known)
+    if by_laws and _implied_by_laws(system, claim, known, remaining_seconds):
+        return Proved(tuple(known), ENGINE)
     goal = Lemma(claim.name, claim.formula, max((x.stage for x in system.lemmas), default=0))
     # Of the lemmas that were dropped, only those of the last stage may rely on the property.
     proved = {lemma.name for lemma in known}
     dropped = [x for x in system.offered if x.stage == goal.stage and x.name not in proved]
     tried = _initially(system, [goal, *dropped], remaining_seconds)
-    more = _stable(system, known, tried, remaining_seconds) or ()
+    more = _stable(system, known, tried, remaining_seconds, by_laws=by_laws) or ()
     if any(lemma is goal for lemma in more):
         return Proved((*known, *more), ENGINE)
     if remaining_seconds() <= 0:
@@ -118,6 +126,20 @@ def _implied(
         yield not left
 
 
+def _implied_by_laws(
+    system: System, claim: Always, known: Sequence[Lemma], remaining_seconds: Remaining
+) -> bool:
+    if not any(lemma.counts for lemma in known):
+        return False
+    solver = _solver(remaining_seconds())
+    solver.add(*(lemma.formula for lemma in known), Not(claim.formula))
+    return bool(_check_by_laws(system, solver, remaining_seconds) == z3.unsat)
+
+
+def _check_by_laws(system: System, solver: Any, remaining_seconds: Remaining) -> Any:
+    return Counts(system.definitions, [*solver.assertions()]).check(solver, remaining_seconds)[0]
+
+
 def _initially(
     system: System, offered: Sequence[Lemma], remaining_seconds: Remaining
 ) -> list[Lemma]:
@@ -139,6 +161,7 @@ class _Step:
 
     system: System
     action: Action
+    by_laws: bool
 
     def lost(
         self,
@@ -170,6 +193,8 @@ class _Step:
             solver.push()
             solver.add(Not(And(*left.values())))
             answer = solver.check()
+            if answer == z3.sat and self.by_laws:
+                answer = _check_by_laws(self.system, solver, remaining_seconds)
             broken = _broken(solver, left) if answer == z3.sat else []
             solver.pop()
             if answer == z3.unsat:

@@ -14,7 +14,7 @@ from quorate.evidence import invariants as certificate
 from quorate.evidence import liveness as progress
 from quorate.evidence.first_order_data import FORMAT as FIRST_ORDER_FORMAT
 from quorate.evidence.first_order_data import FirstOrderBound
-from quorate.evidence.obligation import Exemption, Obligation
+from quorate.evidence.obligation import Discharged, Exemption, Obligation
 from quorate.evidence.texts import json_object, json_text
 from quorate.evidence.wellformed import WellFormed
 from quorate.system import Always, Ceases, EachStep, LeadsTo, Lemma, Property, System
@@ -101,9 +101,10 @@ UNREADABLE = (
 @dataclass(frozen=True)
 class Bound:
     """A system with its text. Lemmas are not part of the system: each certificate has the ones that
-    it needs."""
+    it needs. `met` knows the laws of counting that the proof checker has used."""
 
     system: System
+    met: Discharged = field(default_factory=Discharged, compare=False, repr=False)
 
     @cached_property
     def text(self) -> str:

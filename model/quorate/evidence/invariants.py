@@ -8,6 +8,7 @@ them.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import lru_cache
 from itertools import count
 
@@ -28,6 +29,7 @@ from quorate.system import (
     expanded,
 )
 from quorate.system.connectives import And, Not, replaced
+from quorate.system.counting.bit_laws import Counts, Use
 from quorate.system.steps import after, of_step
 from quorate.system.terms import TermNode, constants
 from quorate.system.transforms.unary import in_unary
@@ -197,6 +199,17 @@ def theorem_obligations(
         seen[theorem.name] = theorem
         waiting += {hint.theorem.name: hint.theorem for hint in theorem.hints}.values()
         yield _theorem_obligation(tuple(definitions), theorem)
+
+
+def with_laws(
+    definitions: Sequence[Definition], obligation: Obligation, uses: Iterable[Use]
+) -> list[Obligation]:
+    """The theorems behind these laws of counting, and then the obligation with their instances."""
+    instances = Counts(definitions, obligation.formulas).instances(uses)
+    formulas = (*_formulas(instances), *obligation.formulas)
+    names = (*obligation.instances, *theorem_names(instances))
+    extended = replace(obligation, formulas=formulas, instances=names)
+    return [*theorem_obligations(definitions, instances), extended]
 
 
 @lru_cache(maxsize=256)

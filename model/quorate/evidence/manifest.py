@@ -79,8 +79,8 @@ class Manifest:
     `quorate.system.serialization` says them, of the system that the file `system` says. With
     `reduced` the invariant is one of the system that the query is reduced to
     (`quorate.system.transforms`). `version` and `build` name the quorate that wrote it; the first
-    certificates have no build. A proof about a first-order system has `hints`, and its property and
-    lemmas are as `first_order_data` writes them."""
+    certificates have no build. `hints` say which laws of counting the obligations need. For a
+    first-order system, they, the property and the lemmas are as `first_order_data` writes them."""
 
     statement: Statement
     system: str

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.system import Definition, Formula
+from quorate.system.counting.bit_laws import Use
 from quorate.system.smtlib import script
 from quorate.system.terms import identity
 
@@ -84,6 +85,24 @@ class Discharged:
     _kept: dict[object, Obligation] = field(default_factory=dict)
     _by_goal: dict[object, deque[Obligation]] = field(default_factory=dict)
     """The unsatisfiable ones by their last formula, which denies what is to be shown."""
+    _laws: dict[object, tuple[Obligation, Sequence[Use]]] = field(default_factory=dict)
+    """Those that are unsatisfiable only with laws of counting, which a certificate must add."""
+
+    @property
+    def has_laws(self) -> bool:
+        return bool(self._laws)
+
+    def add_laws(
+        self, obligation: Obligation, definitions: Sequence[Definition], uses: Sequence[Use]
+    ) -> None:
+        self._laws[_ordered_key(obligation, definitions)] = obligation, uses
+
+    def laws(
+        self, obligation: Obligation, definitions: Sequence[Definition]
+    ) -> Sequence[Use] | None:
+        """None if it was not discharged with laws."""
+        known = self._laws.get(_ordered_key(obligation, definitions)) if self._laws else None
+        return known[1] if known else None
 
     def add(self, obligation: Obligation, definitions: Sequence[Definition]) -> None:
         # Keeps the obligation with its terms, because z3 reuses the identities of freed ones.
@@ -108,6 +127,10 @@ class Discharged:
 
 def _key(obligation: Obligation, definitions: Sequence[Definition]) -> object:
     return _equations(definitions), obligation.expected, obligation.identities
+
+
+def _ordered_key(obligation: Obligation, definitions: Sequence[Definition]) -> object:
+    return _equations(definitions), *map(identity, obligation.formulas)
 
 
 def _goal(obligation: Obligation, definitions: Sequence[Definition]) -> object:

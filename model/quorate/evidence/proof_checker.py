@@ -16,10 +16,12 @@ from typing import Any
 import z3
 
 from quorate.errors import EvidenceError
+from quorate.evidence.invariants import with_laws
 from quorate.evidence.obligation import Discharged, Obligation, Role
 from quorate.system import Bits, Definition, Formula, Term
 from quorate.system.connectives import And, Not, Or, equal
-from quorate.system.terms import TermNode, identity, symbols
+from quorate.system.counting.bit_laws import Counts
+from quorate.system.terms import TermNode, functions, identity, symbols
 from quorate.system.transforms.bits import Application, InBits, Translation, together
 from quorate.system.transforms.small_sets import AmongFew
 from quorate.system.transforms.splitting import in_parts
@@ -71,9 +73,14 @@ class ProofChecker:
     """Facts about two applications. Most steps have the same ones."""
 
     def check(
-        self, obligations: Iterable[Obligation], remaining_seconds: Callable[[], float]
+        self,
+        obligations: Iterable[Obligation],
+        remaining_seconds: Callable[[], float],
+        *,
+        by_laws: bool = False,
     ) -> None:
-        """Raises `EvidenceError` unless every obligation is discharged."""
+        """Raises `EvidenceError` unless every obligation is discharged. With `by_laws`, the laws of
+        counting are added to one whose own instances are not enough."""
         due = [
             obligation
             for obligation in obligations
@@ -81,10 +88,33 @@ class ProofChecker:
         ]
         self._try_together(due, remaining_seconds)
         for obligation in due:
-            if not self.met.has(obligation, self.definitions):
+            if self.met.has(obligation, self.definitions):
+                continue
+            if by_laws and self.met.laws(obligation, self.definitions) is not None:
+                continue
+            try:
                 if not self._has_unsatisfiable_core(obligation, remaining_seconds):
                     self._check_one(obligation, remaining_seconds)
+            except EvidenceError:
+                if not by_laws or obligation.satisfiable or not functions(*obligation.formulas):
+                    raise
+                self._check_by_laws(obligation, remaining_seconds)
+            else:
                 self.met.add(obligation, self.definitions)
+
+    def _check_by_laws(
+        self, obligation: Obligation, remaining_seconds: Callable[[], float]
+    ) -> None:
+        solver = z3.SimpleSolver()
+        solver.add(And(*obligation.formulas))
+        answer, uses = Counts(self.definitions, obligation.formulas).check(
+            solver, remaining_seconds
+        )
+        if answer != z3.unsat:
+            raise EvidenceError(f"the obligation {obligation.name!r} was {answer}, not unsat")
+        *theorems, _ = with_laws(self.definitions, obligation, uses)
+        self.check(theorems, remaining_seconds)
+        self.met.add_laws(obligation, self.definitions, uses)
 
     def _try_together(
         self, due: Sequence[Obligation], remaining_seconds: Callable[[], float]

@@ -1,18 +1,22 @@
 """Rebuilds the list of obligations of a certificate from the text of its system, and compares the
 two."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 from quorate.errors import EvidenceError
 from quorate.evidence.binding import UNREADABLE, Bound, any_bound
 from quorate.evidence.first_order import Question
 from quorate.evidence.first_order_data import FirstOrderBound
+from quorate.evidence.invariants import with_laws
 from quorate.evidence.manifest import Listed, Manifest, manifest_of
-from quorate.evidence.obligation import Exemption, Obligation
+from quorate.evidence.obligation import Discharged, Exemption, Obligation
 from quorate.evidence.texts import file_text, sha256
 from quorate.system import Lemma, Property, Proved
+from quorate.system.counting.bit_laws import Use
+from quorate.system.counting.laws import Rule
 from quorate.system.serialization import lemmas_data, lemmas_of, property_data, property_of
 from quorate.system.transforms.reduction import reduced
 
@@ -31,8 +35,24 @@ class Proof:
         answered = reduction(asked, claim) if verdict.reduced else (asked, claim)
         return cls(*answered, verdict.invariant)
 
-    def owed(self) -> Iterator[Obligation]:
-        return self.bound.owed.everything(self.claim, self.invariant)
+    def owed(self, hints: Mapping[str, Any] | None = None) -> Iterator[Obligation]:
+        """`hints` has the laws of counting that obligations need, by their numbers."""
+        for number, obligation in enumerate(self.bound.owed.everything(self.claim, self.invariant)):
+            laws = (hints or {}).get(str(number))
+            if laws is None:
+                yield obligation
+            else:
+                uses = (Use(index, Rule(rule), plus, minus) for index, rule, plus, minus in laws)
+                yield from with_laws(self.bound.system.definitions, obligation, uses)
+
+    def hints(self, met: Discharged) -> dict[str, Any]:
+        """The laws with which its obligations were discharged."""
+        definitions = self.bound.system.definitions
+        return {
+            str(number): [[u.definition, u.rule.value, u.added, u.subtracted] for u in uses]
+            for number, obligation in enumerate(self.owed() if met.has_laws else ())
+            if (uses := met.laws(obligation, definitions)) is not None
+        }
 
     def exempt(self) -> Iterator[Exemption]:
         return self.bound.owed.exemptions(self.claim, self.invariant)
@@ -95,7 +115,10 @@ class Folder:
         except UNREADABLE as error:
             raise EvidenceError(f"its claim or its lemmas say nothing: {error}") from error
         proof.check()
-        return _listed(proof.owed()), list(proof.exempt())
+        try:
+            return _listed(proof.owed(manifest.hints)), list(proof.exempt())
+        except UNREADABLE as error:
+            raise EvidenceError(f"its obligations cannot be made: {error}") from error
 
     def _proof(self, manifest: Manifest, asked: Bound, claim: Property) -> Proof:
         asked.well_formed.check_claim(claim)
