@@ -6,6 +6,7 @@ import time
 import z3
 
 from quorate.checker.decide import Checker
+from quorate.checker.portfolio import Engines
 from quorate.system import (
     Action,
     ActionKind,
@@ -28,7 +29,7 @@ def decided(variable: Variable, first: z3.BoolRef, claim: z3.BoolRef) -> object:
     action = Action("go on", ActionKind.CLUSTER, (), more)
     system = System("large", (variable, READY), (first, READY.term), (action,))
     end = time.monotonic() + 60
-    checker = Checker(system, lambda: end - time.monotonic())
+    checker = Checker(system, lambda: end - time.monotonic(), Engines(unbounded=None))
     return checker.decide(Always("claim", claim), 4)
 
 
