@@ -86,9 +86,9 @@ def test_a_lemma_may_not_read_a_parameter():
         check(system, claim, [Invariant("odd", fo.equal(voter(), candidate()))])
 
 
-def test_a_member_of_a_free_sort_cannot_be_named():
+def test_a_member_that_not_every_size_has_cannot_be_named():
     system, _ = election()
-    claim = Invariant("named", system.variables[2](fo.literal(0, NODE)))
+    claim = Invariant("named", system.variables[2](fo.literal(1, NODE)))
     with pytest.raises(EvidenceError, match="names a member of Node"):
         check(system, claim)
 

@@ -56,6 +56,8 @@ def draw_term(random, domain, depth, scope=()):
             lambda: fo.divide(sub(SMALL), fo.number(random.randint(-2, 2))),
             lambda: binder(Op.SUM, SMALL),
         )
+    if domain in (NODE, RANK):
+        ways.append(lambda: fo.literal(0, domain))
     if domain in (SMALL, RANK):
         ways.append(lambda: fo.or_else(sub(fo.Maybe(domain)), sub(domain)))
     if isinstance(domain, fo.Maybe):

@@ -110,7 +110,8 @@ class Model:
         sort = filler.sort()
         if not self._solver.translation.is_free(domain):
             return [sort.constructor(index)() for index in range(sort.num_constructors())]
-        members = [*(self._model.get_universe(sort) or [self._evaluated(filler)])]
+        first = self._evaluated(filler)
+        members = [first, *(x for x in self._model.get_universe(sort) or () if not x.eq(first))]
         if isinstance(domain, fo.Labels) or not domain.ordered:
             return members
         pair = (fo.variable(name, domain) for name in ("$0", "$1"))

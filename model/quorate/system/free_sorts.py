@@ -149,6 +149,8 @@ class Translation:
                 if term.op is Op.APPLY and term.data not in seen:
                     seen.add(term.data)
                     axioms.append(within_bounds(term.data))
+                elif term.op is Op.LITERAL and self.is_free(term.domain):
+                    axioms.append(_is_least(term))
                 elif term.op is Op.LESS and self.is_free(term.arguments[0].domain):
                     axioms += _total_order(term.arguments[0].domain)
         return [axiom for axiom in dict.fromkeys(axioms) if axiom is not fo.TRUE], sums
@@ -252,6 +254,8 @@ class Translation:
             case Labels(names):
                 return Text(f"{self.sort(term.domain)}_{names.index(term.data)}")
             case Members(name):
+                if self.is_free(term.domain) and term.data == 0:
+                    return Text(self.filler(term.domain))
                 if term.data not in range(self.fixed.get(name, 0)):
                     raise UntranslatableError(f"it names a member of {name}")
                 return Text(f"{self.sort(term.domain)}_{term.data:d}")
@@ -261,7 +265,7 @@ class Translation:
                 assert_never(term.domain)
 
     def filler(self, domain: Domain) -> str:
-        """The value that goes with None."""
+        """The value that goes with None. Of a free sort it is member 0, which every size has."""
         return self.function(("none", self.sort(domain)), "none", (), domain)
 
     def _less(self, domain: Domain, left: str, right: str) -> str:
@@ -377,6 +381,12 @@ def _total_order(domain: Domain) -> tuple[Term, ...]:
         fo.closed(fo.implies(fo.and_(fo.less(x, y), fo.less(y, z)), fo.less(x, z))),
         fo.closed(fo.or_(fo.less(x, y), fo.equal(x, y), fo.less(y, x))),
     )
+
+
+def _is_least(member: Term) -> Term:
+    if not (isinstance(member.domain, Members) and member.domain.ordered):
+        return fo.TRUE
+    return fo.forall(member.domain, lambda x: fo.not_(fo.less(x, member)))
 
 
 def _extremum(term: Term) -> Term:
