@@ -41,7 +41,13 @@ WIDE = z3.Sum([z3.If(z3.Bool(f"bit {n}"), 2**n, 0) for n in range(9)])
 
 @pytest.mark.parametrize(
     "other",
-    [z3.Int("free"), -2 * ONE, 0 * ONE + ONE * ONE, WIDE, z3.If(z3.Sum(ONE, ONE) > 1, z3.Int("free"), 1)],
+    [
+        z3.Int("free"),
+        -2 * ONE,
+        0 * ONE + ONE * ONE,
+        WIDE,
+        z3.If(z3.Sum(ONE, ONE) > 1, z3.Int("free"), 1),
+    ],
 )
 def test_other_numbers_stay_numbers(other):
     formula = z3.Or(other > ONE + 1, z3.Distinct(ONE, 1 - ONE, other))
