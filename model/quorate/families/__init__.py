@@ -1,4 +1,8 @@
 """The families that come with quorate. Families do not import each other."""
 
-BUILT_IN = {"windows": "quorate.families.windows.family:Windows"}
-"""Entry points, as another package declares them. The last is the default family."""
+BUILT_IN = {
+    "corosync": "quorate.families.corosync.family:Corosync",
+    "windows": "quorate.families.windows.family:Windows",
+}
+"""Entry points, as another package declares them. They are asked in this order, so a family whose
+files include a corosync.conf comes before corosync. The last is the default family."""

@@ -1,5 +1,5 @@
 """A corosync cluster as immutable values: its settings as they are written, what corosync makes of
-them, and what a supplement adds. It needs the standard library alone."""
+them, and what a supplement adds."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, field, fields, is_dataclass, replace
@@ -8,6 +8,7 @@ from types import UnionType
 from typing import Any, Literal, Self, TypeAlias, Union, get_args, get_origin
 
 from quorate.errors import Place
+from quorate.text import escaped, number_of, written
 
 MOST_NODES = 64
 MOST_VOTES = 509
@@ -101,8 +102,8 @@ class Promises:
 
 @dataclass(frozen=True)
 class Unmodelled:
-    """`reason` is a sentence without its full stop. The setting affects all claims, or only those in
-    which a node starts or rings join."""
+    """`reason` is a sentence without its full stop. The setting affects all claims, or only those
+    in which a node starts or rings join."""
 
     reason: str
     only_with_repairs: bool = False
@@ -271,6 +272,27 @@ class Cluster:
             return None
         hosts = (node.site for node in self.nodes if node.name == self.device.on_node)
         return next(hosts, self.device.site)
+
+    @property
+    def description(self) -> str:
+        """One line, with the options that are in effect."""
+        device, tie_breaker = self.device, self.tie_breaker
+        options = {
+            "two_node": self.is_two_node,
+            "wait_for_all": self.waits_for_all,
+            "last_man_standing": self.stands_last,
+            "auto_tie_breaker": tie_breaker,
+        }
+        parts = [f"{escaped(self.name)}: corosync", number_of(len(self.nodes), "node")]
+        if device:
+            votes = number_of(self.device_votes, "vote")
+            parts.append(f"a QDevice ({written(device.algorithm)}, {votes})")
+        parts += (option for option, is_on in options.items() if is_on)
+        if not self.has_provider:
+            return f"{', '.join(parts)}; no quorum provider"
+        if any(not setting.only_with_repairs for setting in self.unmodelled):
+            return f"{', '.join(parts)}; votes are not checked"
+        return f"{', '.join(parts)}; quorum is {self.quorum} of {number_of(self.all_votes, 'vote')}"
 
     def to_json(self) -> dict[str, Any]:
         data = asdict(replace(self, places={}, accepted=()))

@@ -1,9 +1,10 @@
 """Reads corosync.conf as corosync 3.1 parses it, and writes a cluster as one."""
 
 import ipaddress
+import json
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from quorate.checker.notes import Note, NoteKind
@@ -335,3 +336,30 @@ def conf_text(cluster: Cluster, *, loopback: bool = False) -> str:
         text += f"{'    ' * depth}{escaped(line)}\n"
         depth += line.endswith(" {")
     return text
+
+
+def dump(cluster: Cluster) -> str:
+    """For diffs: `conf_text`, and everything else that answers depend on as comments."""
+    device = cluster.device or Device()
+    lines = [f"site of {node.name}: {node.site}" for node in cluster.nodes if node.site]
+    lines += [
+        f"{k} of the QDevice: {v}"
+        for k in ("site", "on_node", "reached_by")
+        if (v := getattr(device, k)) is not None
+    ]
+    lines += (
+        f"failover to {site.name} is manual" for site in cluster.sites if site.manual_failover
+    )
+    for kind, rows in (
+        ("link", cluster.links),
+        ("risk", cluster.risks),
+        ("survives", [cluster.promises]),
+    ):
+        for row in rows:
+            lines += (
+                f"{kind} {getattr(row, 'name', '')}".strip() + f": {key} = {json.dumps(value)}"
+                for key, value in asdict(row).items()
+                if value and key != "name"
+            )
+    lines += (setting.reason for setting in cluster.unmodelled)
+    return conf_text(cluster) + "".join(f"# {escaped(line)}\n" for line in lines)

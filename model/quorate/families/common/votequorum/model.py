@@ -149,7 +149,7 @@ def survival_constants(
     risks = risks or [Risk(site, sites=(site,)) for site in promised_sites(cluster)]
     outages = {risk.name: outage_of(cluster, risk) for risk in risks}
     allowed = {
-        (turn, "crash" if kind in {"reboot", "planned-stop"} else kind)
+        (turn, kind)
         for turn, kinds in enumerate(faults)
         for kind in kinds
         if outages or kind != "site"
@@ -294,7 +294,7 @@ class Simulation:
 
 
 def _orders(take: Any, teacher: spec.Node, nodes: Sequence[spec.Node]) -> list[SpecStep | None]:
-    """An order acts on each node by itself, so only the choices that have an effect are combined."""
+    """An order acts on each node by itself, so only choices with an effect are combined."""
     plain = spec.Order(teacher, frozenset(), frozenset(), frozenset())
     fields = ("keep_expected", "keep_quorum", "keep_waiting")
     choices = [c for size in range(4) for c in itertools.combinations(fields, size)]

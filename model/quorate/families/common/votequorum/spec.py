@@ -584,7 +584,9 @@ class Scripted(Membership):
         return self.position == self.length
 
 
-Kind = Literal["crash", "isolation", "partition", "witness", "path", "site", "risk"]
+Kind = Literal[
+    "crash", "reboot", "planned-stop", "isolation", "partition", "witness", "path", "site", "risk"
+]
 Turn = Annotated[int, q.Range(0, "faults")]
 
 
@@ -619,7 +621,7 @@ class Survival(Votequorum):
         self.steady = set(self.quorate)
 
     @q.fault
-    def fail(
+    def fail(  # noqa: PLR0917 - parameters of actions are not keyword-only
         self,
         kind: Kind,
         node: Node,
@@ -633,7 +635,7 @@ class Survival(Votequorum):
         down: set[Node] = set()
         apart: set[Node] = set()
         hidden: set[Node] = set()
-        if kind == "crash":
+        if kind in {"crash", "reboot", "planned-stop"}:
             q.require(node in self.main)
             down = {node}
         elif kind == "isolation":

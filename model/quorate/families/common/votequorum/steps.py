@@ -150,7 +150,7 @@ def _after(kind: str, sides: Sequence[Nodes], cluster: Cluster, before: Situatio
 
 
 def _hidden_by(cluster: Cluster, sides: Sequence[Nodes], isolated: Nodes) -> Nodes:
-    """A QDevice on a node stays with it, and so does one in a site if the split is between sites."""
+    """A QDevice on a node stays with it, as does one in a site if the split is between sites."""
     beside, device = nodes_beside_device(cluster), cluster.device
     sites = [cluster.nodes_in(site.name) for site in cluster.sites]
     is_between_sites = not isolated and all(any(site <= s for s in sides) for site in sites)

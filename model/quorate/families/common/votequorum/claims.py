@@ -1,0 +1,355 @@
+"""The claims about quorum, and the scenario that they are made under."""
+
+import json
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass, replace
+from functools import lru_cache
+from typing import Any
+
+from quorate.checker.claim import Acceptance, Claim, Expectation
+from quorate.checker.model import Context
+from quorate.checker.naming import slug
+from quorate.checker.specs import SpecModel, SpecMutant, spec_claim
+from quorate.errors import Place
+from quorate.families.common.votequorum import model, proof, spec
+from quorate.families.common.votequorum.cluster import (
+    DEFAULT_PROMISES,
+    MOST_FAULTS,
+    Cluster,
+    Fault,
+    Risk,
+    from_json,
+)
+from quorate.families.common.votequorum.explanation import QuorumExplanation
+from quorate.families.common.votequorum.steps import read_steps
+from quorate.system import Trace
+from quorate.system.spec.instance import SpecInstance
+from quorate.text import enumerated, escaped, written
+
+SPLIT_BRAIN = "Is split brain ruled out, unless somebody lowers expected votes?"
+_NODE = "Does the cluster survive a node that crashes or is cut off?"
+
+_FAULTS: Mapping[str, tuple[str, str]] = {
+    "crash": ("a node crash", "{} node crashes"),
+    "reboot": ("a reboot", ""),
+    "planned-stop": ("a planned stop", ""),
+    "isolation": ("a node that is cut off", "{} nodes that are cut off"),
+    "partition": ("any split of the network in two", "any {} splits of the network"),
+    "witness": ("the loss of the QDevice", "{} losses of the QDevice"),
+    "path": ("a node's loss of contact with the QDevice", ""),
+    "site": ("the loss of a site", "the loss of {} sites"),
+}
+"""The words for one fault, and for several."""
+
+
+@dataclass(frozen=True, eq=False)
+class QuorumModel(SpecModel):
+    cluster: Cluster | None = None
+
+    def explanation(self, trace: Trace, context: Context) -> QuorumExplanation:
+        assert self.cluster is not None
+        return QuorumExplanation(self.cluster, self.instance, self.run(trace), context)
+
+
+@dataclass(frozen=True)
+class QuorumScenario:
+    """With `faults`, which has the kinds that each may have, or with what-if `steps`, only these
+    happen. Otherwise everything does, and an operator steps in if it `is_forced`."""
+
+    subject: Cluster
+    faults: tuple[tuple[str, ...], ...] = ()
+    different: bool = False
+    risk: str = ""
+    steps: tuple[str, ...] = ()
+    is_forced: bool = False
+
+    family = "corosync"
+    label = ""
+
+    def sentences(self) -> Iterator[str]:
+        cluster = self.subject
+        yield "at first, all nodes run in one ring, with the same corosync.conf"
+        if self.faults or self.steps:
+            yield "the cluster settles after each fault, and nothing else fails or is repaired"
+        else:
+            yield "nodes crash and start, and the network divides and joins them, in any way"
+        yield (
+            "a node that has lost its ring does nothing until it has a new one; really it stays "
+            "quorate for some seconds"
+        )
+        yield "nodes that reach each other form one ring, and one membership change follows another"
+        if cluster.stands_last:
+            yield "last_man_standing_window ends on all nodes of a ring at once, between changes"
+        if cluster.device:
+            yield "a node drops the vote of a QDevice that it has lost before another ring gets it"
+        if self.is_forced:
+            yield "an operator may lower expected votes in any ring"
+        elif not self.steps:
+            yield "nobody changes votes or expected votes, or cancels wait_for_all"
+
+    @property
+    def instance(self) -> SpecInstance:
+        return _instance(self)
+
+    @property
+    def effort(self) -> int:
+        return len(self.subject.nodes) * (len(self.faults) or 10)
+
+    def model(self) -> QuorumModel:
+        return QuorumModel(self.instance, cluster=self.subject)
+
+    def to_json(self) -> dict[str, Any]:
+        return {
+            "corosync": {**asdict(replace(self, subject=None)), "subject": self.subject.to_json()}
+        }  # type: ignore[arg-type]
+
+    @classmethod
+    def from_json(cls, data: Mapping[str, Any]) -> "QuorumScenario":
+        scenario: QuorumScenario = from_json(cls, data["corosync"])
+        if len(scenario.faults) > MOST_FAULTS:
+            raise ValueError("there are too many faults")
+        _ = scenario.instance.attributes
+        return scenario
+
+
+@lru_cache(maxsize=64)
+def _instance(scenario: QuorumScenario) -> SpecInstance:
+    cluster = scenario.subject
+    if scenario.faults:
+        sizes, constants = model.survival_constants(cluster, scenario.faults, scenario.risk)
+        constants["different"] = scenario.different
+        return model.instance_of(cluster, proof.SurvivalLemmas, sizes=sizes, constants=constants)
+    if scenario.steps:
+        steps = read_steps(scenario.steps, cluster)
+        is_forced = cluster.has_provider and any(step.kind == "force" for step in steps)
+        own = [spec.Scripted, *[spec.Operator] * is_forced]
+        return model.instance_of(cluster, *own, constants=model.script_constants(steps))
+    return model.instance_of(cluster, proof.MembershipLemmas, *[spec.Operator] * scenario.is_forced)
+
+
+def _mutant(scenario: QuorumScenario, name: str, sentence: str, rule: type) -> SpecMutant:
+    return SpecMutant(name, sentence, model.combined(rule, scenario.instance.spec))
+
+
+def quorum_claims(cluster: Cluster) -> Iterator[Claim]:
+    """Every claim that applies, the most important first."""
+    promises, count = cluster.promises, len(cluster.nodes)
+    yield _no_split_brain(cluster)
+    if _can_be_forced_apart(cluster) and count <= 5:
+        yield _if_forced(cluster)
+    for fault in DEFAULT_PROMISES:
+        times = promises.times(fault)
+        is_default = not promises.is_written(fault)
+        if times and (_can_happen(cluster, fault) or (fault == "site" and not is_default)):
+            yield _survives(cluster, fault, times)
+        elif fault == "partition" and is_default and count > 1:
+            yield replace(_survives(cluster, fault, 1), expectation=Expectation.OPEN)
+    for faults in promises.in_order:
+        yield _survival(
+            QuorumScenario(cluster, tuple((fault,) for fault in faults)),
+            f"survives-{'-then-'.join(faults)}",
+            ", then ".join(_FAULTS[fault][0] for fault in faults),
+        )
+    if promises.any_two:
+        kinds = [f for f in DEFAULT_PROMISES if f != "partition" and promises.times(f)]
+        kinds = [*(f for f in kinds if _can_happen(cluster, f)), "planned-stop"]
+        kinds += ["path"] if cluster.device else []
+        scenario = QuorumScenario(cluster, (tuple(kinds),) * 2, different=True)
+        yield _survival(scenario, "survives-any-two-faults", "any two faults")
+    is_promising = any(map(promises.times, DEFAULT_PROMISES)) or promises.in_order
+    for risk in cluster.risks if is_promising or promises.any_two or promises.what_if else ():
+        if not risk.accepted:
+            yield _survives_risk(cluster, risk)
+    for name, steps in promises.what_if:
+        yield _survives_steps(cluster, name, steps)
+
+
+def claims_on_request(cluster: Cluster) -> Iterator[Claim]:
+    if _can_be_forced_apart(cluster) and len(cluster.nodes) > 5:
+        yield _if_forced(cluster)
+    yield from (_survives_risk(cluster, risk) for risk in cluster.risks if risk.accepted)
+
+
+def _can_be_forced_apart(cluster: Cluster) -> bool:
+    has_voters = sum(node.votes > 0 for node in cluster.nodes) > 1
+    return cluster.has_provider and cluster.device is None and has_voters
+
+
+def _can_happen(cluster: Cluster, fault: Fault) -> bool:
+    if fault == "site":
+        return len({node.site for node in cluster.nodes}) > 1 and bool(
+            model.promised_sites(cluster)
+        )
+    if fault == "witness":
+        return cluster.device is not None
+    return fault == "crash" or len(cluster.nodes) > 1
+
+
+def _no_split_brain(cluster: Cluster) -> Claim:
+    scenario, has_several = QuorumScenario(cluster), len(cluster.nodes) > 1
+    stays = _mutant(scenario, "STAYS_QUORATE", "a quorate node stays quorate", proof.StaysQuorate)
+    return spec_claim(
+        scenario,
+        "no_split_brain",
+        cover="divided" if has_several else "stopped",
+        sentence="two rings are never quorate at once",
+        why="both would start the same services and write to the same data",
+        violation="two rings are quorate at once",
+        mutants=(stays,) if has_several else (),
+        sources=("docs/corosync.md",),
+        topic=SPLIT_BRAIN,
+    )
+
+
+def _if_forced(cluster: Cluster) -> Claim:
+    return replace(
+        _no_split_brain(cluster),
+        name="no-split-brain-if-forced",
+        scenario=QuorumScenario(cluster, is_forced=True),
+        assuming="an operator lowers expected votes",
+        expectation=Expectation.REFUTED,
+        mutants=(),
+        is_generic=True,
+    )
+
+
+def _survives(cluster: Cluster, fault: Fault, times: int) -> Claim:
+    """Of more faults than can happen, as many as possible are asked."""
+    count, sites = len(cluster.nodes), len(model.promised_sites(cluster))
+    most = {"crash": count, "witness": 1, "site": sites}.get(fault, count - 1)
+    one, several = _FAULTS[fault]
+    what = one if times == 1 else f"{several.format(times)}, one after another"
+    scenario = QuorumScenario(cluster, ((fault,),) * max(1, min(times, most)))
+    claim = _survival(scenario, f"survives-{fault}({times})", what)
+    rank = 2 + [*DEFAULT_PROMISES].index(fault)
+    if fault == "site" and (manual := [s.name for s in cluster.sites if s.manual_failover]):
+        exception = f" (failover to {enumerated([*map(written, manual)])} is manual)?"
+        claim = replace(claim, topic=claim.topic.removesuffix("?") + exception)
+    both = cluster.promises.times("crash") == cluster.promises.times("isolation") == 1 < count
+    if fault in {"crash", "isolation"} and both:
+        return replace(claim, topic=_NODE, topic_rank=1)
+    return replace(claim, topic_rank=rank)
+
+
+def _survives_risk(cluster: Cluster, risk: Risk) -> Claim:
+    scenario = QuorumScenario(cluster, (("risk",),), risk=risk.name)
+    return _survival(scenario, f"survives-risk({risk.name})", f"the loss of {risk.name}")
+
+
+def _survival(scenario: QuorumScenario, name: str, what: str) -> Claim:
+    cluster, count = scenario.subject, len(scenario.faults)
+    needs_all = _mutant(scenario, "NEEDS_ALL", "quorum needs every vote", proof.NeedsEveryVote)
+    loses_votes = scenario.faults[0] == ("crash",) or (
+        cluster.device_votes > 0
+        and scenario.faults[0] == ("witness",)
+        and not cluster.waits_for_all
+    )
+    return spec_claim(
+        scenario,
+        "survives",
+        cover="all_faults",
+        name=name,
+        label=slug(name),
+        sentence=f"some node stays quorate, without interruption, through {what}",
+        why="without quorum, nothing may run",
+        violation="no node has stayed quorate",
+        mutants=(needs_all,) if loses_votes else (),
+        sources=("docs/corosync.md",),
+        depth_bound=max(12, 3 * count),
+        topic=f"Does the cluster survive {what}?",
+        topic_rank=10,
+    )
+
+
+def _survives_steps(cluster: Cluster, name: str, steps: tuple[str, ...]) -> Claim:
+    scenario = QuorumScenario(cluster, steps=steps)
+    return spec_claim(
+        scenario,
+        "one_ring_serves",
+        cover="all_steps",
+        name=f"survives-steps({name})",
+        sentence=f"one ring, and never two, is quorate through the steps {'; '.join(steps)}",
+        why="without quorum nothing may run, and two quorate rings would run it twice",
+        violation="no ring is quorate, or two are",
+        depth_bound=scenario.instance.constants["length"] + 2 * len(steps),
+        topic=f'Does the cluster run after the steps "{name}"?',
+        topic_rank=11,
+    )
+
+
+def why_unknown(cluster: Cluster, claim: Claim) -> str | None:
+    """For any claim that rests on quorum, also one of another family."""
+    scenario = claim.scenario if isinstance(claim.scenario, QuorumScenario) else None
+    for setting in cluster.unmodelled:
+        if not (setting.only_with_repairs and scenario and scenario.faults):
+            return setting.reason
+    for risk in cluster.risks:
+        if (
+            scenario
+            and scenario.risk == risk.name
+            and not model.outage_of(cluster, risk).is_modelled
+        ):
+            return "quorate models a loss of links only if it divides the sites into two parts"
+    return None
+
+
+def promising(cluster: Cluster, name: str) -> Cluster | None:
+    """The cluster with the promise that a claim of this name checks."""
+    promises = cluster.promises
+    counted = re.fullmatch(r"survives-([a-z]+)\(([1-9][0-9]?)\)", name)
+    faults: Any = tuple(name.removeprefix("survives-").split("-then-"))
+    if counted and counted[1] in DEFAULT_PROMISES and int(counted[2]) <= MOST_FAULTS:
+        fault: Any = counted[1]
+        promises = promises.with_times(fault, int(counted[2]))
+    elif name == "survives-any-two-faults":
+        promises = replace(promises, any_two=True)
+    elif name.startswith("survives-") and {*faults} <= {*_FAULTS} and len(faults) <= MOST_FAULTS:
+        promises = replace(promises, in_order=(*promises.in_order, faults))
+    else:
+        return None
+    return replace(cluster, promises=promises)
+
+
+def acceptances(cluster: Cluster) -> list[Acceptance]:
+    return [
+        Acceptance(
+            entry.claim, entry.group, entry.reason, cluster.places.get(f"accept.{n}", Place(""))
+        )
+        for n, entry in enumerate(cluster.accepted)
+    ]
+
+
+def remedies(cluster: Cluster, claims: Sequence[Claim]) -> Iterator[str]:
+    """What to write if these refuted claims of one question are not wanted."""
+    names = [*dict.fromkeys(claim.name for claim in claims)]
+    defaults = [
+        f"{fault} = 0"
+        for fault in DEFAULT_PROMISES
+        if f"survives-{fault}(1)" in names and not cluster.promises.is_written(fault)
+    ]
+    if defaults:
+        what = f"write {' and '.join(defaults)} below [survives] in a file for --with"
+        yield f"This is asked by default. If you do not need it, {what}."
+    first, *others = (json.dumps(name, ensure_ascii=False) for name in names)
+    more = f"; the same for {enumerated(others)}" if others else ""
+    when = (
+        "If fencing works" if cluster.is_two_node and "no-split-brain" in names else "To accept it"
+    )
+    entry = f'with claim = {first} and reason = "..."{more}'
+    yield escaped(f"{when}, add [[accept]] to a file for --with, {entry}.")
+
+
+def not_checked(cluster: Cluster) -> Iterable[str]:
+    return (
+        f"{_FAULTS[fault][0]}, because of {fault} = 0"
+        for fault, times in cluster.promises.written
+        if not times and _can_happen(cluster, fault)
+    )
+
+
+def place_of(cluster: Cluster, claim: Claim) -> Place | None:
+    """The setting that is most likely to blame."""
+    options = ("two_node", "last_man_standing", "auto_tie_breaker", "expected_votes", "device")
+    keys = [f"quorum.{option}" for option in options] if claim.topic == SPLIT_BRAIN else []
+    return next((cluster.places[k] for k in (*keys, "nodelist") if k in cluster.places), None)

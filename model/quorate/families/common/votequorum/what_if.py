@@ -1,0 +1,113 @@
+"""Every outcome of given steps, for `quorate what-if`."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from quorate.checker.family import Loaded
+from quorate.errors import InputError
+from quorate.families.common.names import StepError
+from quorate.families.common.votequorum.claims import QuorumScenario
+from quorate.families.common.votequorum.cluster import Cluster
+from quorate.families.common.votequorum.explanation import (
+    Moment,
+    as_json,
+    counted,
+    listed,
+    picture_of,
+    quorate_rings,
+)
+from quorate.families.common.votequorum.model import Simulation, TooManyStates, standings
+from quorate.families.common.votequorum.steps import Step, events_between, read_steps
+from quorate.report.text.what_if import WhatIf, WhatIfOutcome
+from quorate.system.spec.interpreter import SpecState, SpecStep
+from quorate.text import written
+
+
+def what_if(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], *, now: bool) -> WhatIf:
+    """Raises `InputError` for a step that cannot be read or is impossible."""
+    if now:
+        reason = (
+            "a status does not show all that nodes remember; leave out --now, and name the steps"
+        )
+        raise InputError(reason, loaded.source)
+    if not texts:
+        raise InputError(f'name a step, such as "crash {written(cluster.names[0])}"')
+    try:
+        steps = read_steps(texts, cluster)
+    except StepError as error:
+        raise InputError(str(error)) from None
+    if cluster.unmodelled:
+        return WhatIf(loaded, texts, reason=cluster.unmodelled[0].reason)
+    if not cluster.has_provider and any(step.kind == "force" for step in steps):
+        raise InputError("without a quorum provider there is nothing to force; leave the step out")
+    try:
+        return _answer(loaded, cluster, steps)
+    except TooManyStates:
+        return WhatIf(loaded, texts, reason="the order of messages leaves too many states open")
+
+
+def _answer(loaded: Loaded[Any], cluster: Cluster, steps: Sequence[Step]) -> WhatIf:
+    simulation = Simulation.of(cluster)
+    # A step without an action marks where each of the user's steps ends.
+    runs: list[tuple[SpecStep, ...]] = [(SpecStep("", {}, simulation.initial()),)]
+    titles = ["All nodes run in one ring.", *(f"{written(step.text)}." for step in steps)]
+    course = [
+        f"Start: {titles[0]} {counted(cluster, standings(simulation.instance, runs[0][0].state))}"
+    ]
+    for number, step in enumerate(steps, 1):
+        runs = [
+            (*run, SpecStep("", {}, run[-1].state)) for run in simulation.runs(runs, step.events)
+        ]
+        counts = {counted(cluster, standings(simulation.instance, run[-1].state)) for run in runs}
+        after = (counts.pop() or "No node runs.") if len(counts) == 1 else "The counts may differ."
+        course.append(f"{number}. {titles[number]} {after}")
+    outcomes: dict[str, WhatIfOutcome] = {}
+    for run in runs:
+        views = [standings(simulation.instance, step.state) for step in run if not step.action]
+        rings = quorate_rings(views[-1])
+        summary = f"quorate: {' | '.join(listed(cluster, ring) for ring in rings)}"
+        summary = (
+            f"split brain, {summary}" if rings[1:] else summary if rings else "no node is quorate"
+        )
+        moments = [Moment(title, "", view) for title, view in zip(titles, views, strict=True)]
+        outcome = WhatIfOutcome(
+            rings,
+            summary,
+            [("votes", counted(cluster, views[-1]))] if views[-1] else [],
+            {"nodes": as_json(views[-1])},
+            partial(picture_of, cluster, moments, [f"{written(cluster.name)}: {summary}"]),
+        )
+        outcomes.setdefault(repr(rings), outcome)
+    assumptions = [*QuorumScenario(cluster, steps=("",)).sentences()]
+    if cluster.device and any(step.kind == "split" for step in steps):
+        assumptions.append(
+            "all sides of a split reach the QDevice, unless its site or node says no"
+        )
+    answer = WhatIf(loaded, [step.text for step in steps], [*outcomes.values()], course=course)
+    return replace(
+        answer,
+        depends_on=() if answer.certain else ("the order in which nodes hear from each other",),
+        assumptions=assumptions,
+        next_failure=_next_failure(cluster, steps, [run[-1].state for run in runs])
+        if all(outcome.running for outcome in answer.outcomes)
+        else "",
+    )
+
+
+def _next_failure(cluster: Cluster, steps: Sequence[Step], states: Sequence[SpecState]) -> str:
+    """Tries each single crash, and the loss of the QDevice."""
+    simulation, last = Simulation.of(cluster), steps[-1].after
+    stopping = []
+    for name in (*sorted(last.running), *[None] * bool(cluster.device and not last.device_is_down)):
+        after = replace(
+            last, running=last.running - {name}, device_is_down=last.device_is_down or not name
+        )
+        ends = simulation.after(states, events_between(cluster, last, after))
+        stopping += [name] if not all(state["quorate"] for state in ends) else []
+    failures = [f"a crash of {listed(cluster, stopping, 'or')}"] if any(stopping) else []
+    failures += ["the loss of the QDevice"] if None in stopping else []
+    if not failures:
+        return "some node stays quorate after any one more crash"
+    return f"after that, {', or '.join(failures)} can leave no node quorate"

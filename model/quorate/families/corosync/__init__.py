@@ -1,0 +1,1 @@
+"""corosync by itself: which rings are quorate. Its parts are in `common.votequorum`."""

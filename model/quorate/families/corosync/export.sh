@@ -1,0 +1,34 @@
+#!/bin/sh
+# Exports what quorate reads of a corosync cluster. Run it as root on one node:
+#
+#     sh export.sh [FOLDER [COROSYNC.CONF]]
+#
+# It changes nothing, and writes only the new folder (default: corosync-export). Then run:
+#
+#     quorate check corosync-export
+#
+# It copies the cluster's name, the nodelist and the section quorum, and saves what
+# corosync-quorumtool -s prints. Keys, comments and the commands of heuristics are left out.
+set -eu
+folder=${1:-corosync-export}
+conf=${2:-/etc/corosync/corosync.conf}
+[ -r "$conf" ] || { echo "$conf cannot be read; run this as root on a node" >&2; exit 2; }
+mkdir -- "$folder"
+
+awk '
+    /^[ \t]*(#|$)/ { next }
+    { name = $0; sub(/^[ \t]*/, "", name); sub(/[ \t]*[:{].*/, "", name) }
+    name ~ /^(exec_|key$)/ { next }
+    /[{][ \t\r]*$/ { if (!depth++) top = name; if (top ~ /^(totem|nodelist|quorum)$/) print; next }
+    /^[ \t]*[}][ \t\r]*$/ { if (top ~ /^(totem|nodelist|quorum)$/) print; if (!--depth) top = ""; next }
+    top ~ /^(nodelist|quorum)$/ { print }
+    top == "totem" && name ~ /^(version|cluster_name|clear_node_high_bit)$/ { print }
+' < "$conf" > "$folder/corosync.conf"
+
+# The exit code is not 0 on a node without quorum.
+status=$(LC_ALL=C corosync-quorumtool -s 2>/dev/null) || true
+case $status in
+    *"Votequorum information"*) printf '%s\n' "$status" > "$folder/status.txt" ;;
+    *) echo "corosync-quorumtool shows no votes, so only corosync.conf is exported" >&2 ;;
+esac
+echo "Wrote $folder"
