@@ -245,6 +245,11 @@ class Simulation:
         """All nodes run in one ring."""
         return next(Interpreter(self.instance).initial_states())
 
+    @staticmethod
+    def at(state: SpecState) -> SpecStep:
+        """A step without an action, to begin a run."""
+        return SpecStep("", {}, state)
+
     def steps(self, state: SpecState, event: Event) -> list[SpecStep]:
         """One for each state that can follow; none if the event is not possible."""
         python, (action, names) = Interpreter(self.instance), event
@@ -273,7 +278,7 @@ class Simulation:
     def after(self, states: Iterable[SpecState], events: Iterable[Event]) -> list[SpecState]:
         """Every state after the events, once all timers have run out."""
         return [
-            run[-1].state for run in self.runs([(SpecStep("", {}, s),) for s in states], events)
+            run[-1].state for run in self.runs([(self.at(s),) for s in states], events)
         ]
 
     def runs(

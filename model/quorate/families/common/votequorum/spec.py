@@ -80,7 +80,8 @@ class Votequorum(q.Spec):
 
     def regroup(self, members: set[Node]) -> None:
         """totem installs a ring."""
-        self.ring = {n: set(members) if n in members else self.ring[n] for n in Node}
+        for n in members:
+            self.ring[n] = set(members)
 
     def count(self, members: set[Node], order: Order) -> None:
         """The members exchange their counts, and decide."""
@@ -117,7 +118,8 @@ class Votequorum(q.Spec):
         """V12: a clean stop counts as a crash does. A node keeps nothing for its next start."""
         self.running = self.running - nodes
         self.quorate = self.quorate - nodes
-        self.ring = {n: set() if n in nodes else self.ring[n] for n in Node}
+        for n in nodes:
+            self.ring[n] = set()
 
     def disconnect(self, nodes: set[Node]) -> None:
         """The nodes lose the QDevice, if there is one."""
@@ -176,16 +178,11 @@ class Counts(Votequorum):
             for n in members
             if n not in learners or (n in order.keep_quorum and not members - teachers <= {n})
         }
-        self.needed = {
-            n: self.unless_two_node(
-                max(more_than_half(max(expected[n], highest)), self.needed[n] if n in kept else 0),
-                members,
-            )
-            if n in members
-            else self.needed[n]
-            for n in Node
-        }
-        self.expected = {n: expected[n] if n in members else self.expected[n] for n in Node}
+        for n in members:
+            needed = more_than_half(max(expected[n], highest))
+            least = self.needed[n] if n in kept else 0
+            self.needed[n] = self.unless_two_node(max(needed, least), members)
+            self.expected[n] = expected[n]
         super().count(members, order)
 
     def may_suffice(self, node: Node, members: set[Node]) -> bool:
@@ -195,14 +192,16 @@ class Counts(Votequorum):
     def recount(self, nodes: set[Node], members: set[Node], votes: int) -> None:
         """These nodes of a ring expect so many votes from now on."""
         needed = self.unless_two_node(more_than_half(votes), members)
-        self.expected = {n: votes if n in nodes else self.expected[n] for n in Node}
-        self.needed = {n: needed if n in nodes else self.needed[n] for n in Node}
+        for n in nodes:
+            self.expected[n] = votes
+            self.needed[n] = needed
         self.decide(members, self.quorate)
 
     def halt(self, nodes: set[Node]) -> None:
         super().halt(nodes)
-        self.expected = {n: 0 if n in nodes else self.expected[n] for n in Node}
-        self.needed = {n: 0 if n in nodes else self.needed[n] for n in Node}
+        for n in nodes:
+            self.expected[n] = 0
+            self.needed[n] = 0
 
 
 class LastManStanding(Counts):
@@ -253,9 +252,8 @@ class TieBreaker(Votequorum):
         )
 
     def regroup(self, members: set[Node]) -> None:
-        self.previous_size = {
-            n: len(self.ring[n]) if n in members else self.previous_size[n] for n in Node
-        }
+        for n in members:
+            self.previous_size[n] = len(self.ring[n])
         super().regroup(members)
 
     def decide(self, members: set[Node], excused: set[Node]) -> None:
@@ -264,11 +262,13 @@ class TieBreaker(Votequorum):
         self.remember({n for n in members & self.quorate if votes >= self.quorum(n, members)})
 
     def remember(self, nodes: set[Node]) -> None:
-        self.lowest = {n: min(self.ring[n]) if n in nodes else self.lowest[n] for n in Node}
+        for n in nodes:
+            self.lowest[n] = min(self.ring[n])
 
     def halt(self, nodes: set[Node]) -> None:
         super().halt(nodes)
-        self.lowest = {n: None if n in nodes else self.lowest[n] for n in Node}
+        for n in nodes:
+            self.lowest[n] = None
 
 
 class HighestBreaksTie(TieBreaker):
@@ -279,11 +279,13 @@ class HighestBreaksTie(TieBreaker):
 
     def remember(self, nodes: set[Node]) -> None:
         super().remember(nodes)
-        self.highest = {n: max(self.ring[n]) if n in nodes else self.highest[n] for n in Node}
+        for n in nodes:
+            self.highest[n] = max(self.ring[n])
 
     def halt(self, nodes: set[Node]) -> None:
         super().halt(nodes)
-        self.highest = {n: None if n in nodes else self.highest[n] for n in Node}
+        for n in nodes:
+            self.highest[n] = None
 
 
 class ListBreaksTie(TieBreaker):

@@ -51,14 +51,14 @@ def what_if(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], *, now:
 def _answer(loaded: Loaded[Any], cluster: Cluster, steps: Sequence[Step]) -> WhatIf:
     simulation = Simulation.of(cluster)
     # A step without an action marks where each of the user's steps ends.
-    runs: list[tuple[SpecStep, ...]] = [(SpecStep("", {}, simulation.initial()),)]
+    runs: list[tuple[SpecStep, ...]] = [(simulation.at(simulation.initial()),)]
     titles = ["All nodes run in one ring.", *(f"{written(step.text)}." for step in steps)]
     course = [
         f"Start: {titles[0]} {counted(cluster, standings(simulation.instance, runs[0][0].state))}"
     ]
     for number, step in enumerate(steps, 1):
         runs = [
-            (*run, SpecStep("", {}, run[-1].state)) for run in simulation.runs(runs, step.events)
+            (*run, simulation.at(run[-1].state)) for run in simulation.runs(runs, step.events)
         ]
         counts = {counted(cluster, standings(simulation.instance, run[-1].state)) for run in runs}
         after = (counts.pop() or "No node runs.") if len(counts) == 1 else "The counts may differ."

@@ -1,0 +1,276 @@
+"""Compares the spec of votequorum with corosync-vqsim, which runs corosync's own votequorum code.
+
+    python -m tests.oracles.vqsim 5000 [FIRST_SEED]
+
+docs/conformance.md says what is compared, and what is left out.
+"""
+
+import os
+import random
+import re
+import select
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+
+from quorate.families.common.votequorum.cluster import Cluster, Device, Node, Refused
+from quorate.families.common.votequorum.conf_file import conf_text
+from quorate.families.common.votequorum.model import Simulation, standings
+from quorate.families.common.votequorum.steps import Situation, events_between
+
+PROGRAMS = ("corosync-vqsim", "cc")
+
+
+def missing():
+    """Why the comparison cannot run here; empty if it can."""
+    absent = [name for name in PROGRAMS if not shutil.which(name)]
+    return f"{' and '.join(absent)} not found; install corosync-vqsim and gcc" if absent else ""
+
+
+def build_preload(folder):
+    library = Path(folder) / "counts.so"
+    source = Path(__file__).with_name("vqsim_counts.c")
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source], check=True)
+    return library
+
+
+def random_settings(rng):
+    """Arguments of `Cluster`; corosync may refuse them."""
+    count = rng.choice((2, 3, 4, 4, 5, 5, 6, 7))
+    weights = rng.choice(((1,), (1,), (1,), (0, 1, 1, 2, 3)))
+    votes = [1, *(rng.choice(weights) for _ in range(count - 1))]
+    rng.shuffle(votes)
+    ids = " ".join(map(str, rng.sample(range(1, count + 1), rng.randint(1, count))))
+    device = rng.choice((Device(), Device("lms", None), Device("lms", rng.randint(1, count))))
+    return {
+        "name": "generated",
+        "nodes": tuple(Node(f"n{n}", n, vote) for n, vote in enumerate(votes, 1)),
+        "expected_votes": rng.randint(1, sum(votes) + 2) if rng.random() < 0.2 else 0,
+        "two_node": rng.random() < (0.5 if count == 2 else 0.08),
+        "wait_for_all": rng.choice((None, None, None, False, True)),
+        "last_man_standing": rng.random() < 0.3 and set(votes) == {1},
+        "auto_tie_breaker": rng.random() < 0.35,
+        "auto_tie_breaker_node": rng.choice(("lowest", "highest", ids)),
+        "device": device if rng.random() < 0.25 else None,
+    }
+
+
+class Vqsim:
+    """One run of the simulator. `patience` stretches every wait."""
+
+    def __init__(self, process, folder, patience):
+        self.process, self.folder, self.patience = process, folder, patience
+
+    def show(self):
+        """All output up to the end of that of `show`."""
+        self.send("show")
+        output = b""
+        while b"#autofence" not in output:
+            ready = select.select([self.process.stdout], [], [], 2 * self.patience)[0]
+            chunk = ready and os.read(self.process.stdout.fileno(), 65536)
+            if not chunk:
+                raise TimeoutError(f"vqsim does not answer after {output[-200:]!r}")
+            output += chunk
+        return output.decode()
+
+    def send(self, command):
+        self.process.stdin.write(f"{command}\n".encode())
+
+    def observe(self, rings, wait=0.04):
+        """For each node: quorate, total votes, expected votes. It waits until all nodes show these
+        rings and nothing changes any more, whatever the model expects."""
+        wanted = {name: ring for ring in rings for name in ring}
+        deadline, last = time.monotonic() + 3 * self.patience, None
+        while time.monotonic() < deadline:
+            rows = re.findall(r":(\d+): q=(\d) ring=\S+ nodes=\[(.*?)\]", self.show().rpartition("show")[2])
+            shown = {f"n{n}": frozenset(f"n{m}" for m in ring.split()) for n, _, ring in rows}
+            counts = self.counts()
+            now = {f"n{n}": (flag == "1", *counts.get(n, ())) for n, flag, _ in rows}
+            if shown == wanted and now == last:
+                return now
+            last = now if shown == wanted else None
+            time.sleep((wait if last is not None else 0.015) * self.patience)
+        raise TimeoutError(f"vqsim does not form the rings {rings}")
+
+    def counts(self):
+        """From the last calculation of each node. In its first, a node lists only itself."""
+        counts = {}
+        for log in sorted(self.folder.glob("*.log"), key=lambda log: log.stat().st_mtime_ns):
+            text = log.read_text()
+            member = r"node (\d+) state=1, votes=(\d+)(?:, expected=(\d+))?"
+            rows = re.findall(member, text.rpartition("total_votes=")[2])
+            if own := re.search(member, text):
+                expected = [int(votes) for node, _, votes in rows if node == own[1]]
+                counts[own[1]] = (sum(int(votes) for _, votes, _ in rows), *expected)
+        return counts
+
+
+@contextmanager
+def vqsim(text, preload, patience):
+    text = text.replace("quorum {", f"quorum {{\nlast_man_standing_window: {60 * patience}")
+    text = text.replace("model: net", f"model: net\ntimeout: {200 * patience}\nsync_timeout: 10")
+    with tempfile.TemporaryDirectory() as folder:
+        # It takes no longer path.
+        Path(folder, "c").write_text(text, encoding="utf-8")
+        with subprocess.Popen(
+            ["corosync-vqsim", "-n", "-c", "c"],
+            cwd=folder,
+            env={**os.environ, "LD_PRELOAD": str(preload)},
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            bufsize=0,
+            start_new_session=True,
+        ) as process:
+            try:
+                yield Vqsim(process, Path(folder), patience)
+            finally:
+                os.killpg(process.pid, signal.SIGKILL)
+
+
+def ids(nodes):
+    return ",".join(sorted(name[1:] for name in nodes))
+
+
+def random_step(rng, cluster, before):
+    """A command, the situation after it, and its events. vqsim forms every ring anew at a move."""
+    everybody, networks = frozenset(cluster.names), sorted(before.networks, key=sorted)
+    down = sorted(everybody - before.running)
+    kind = rng.choice(["move"] * 3 + ["down"] * 2 * (len(down) + 1 < len(everybody)) + ["up"] * 2 * bool(down))
+    if kind == "down":
+        node = rng.choice(sorted(before.running))
+        after = replace(before, running=before.running - {node})
+        return f"down {node[1:]}", after, [*events_between(cluster, before, after)]
+    if kind == "up":
+        node = rng.choice(down)
+        # It starts in a partition of its own; elsewhere, others would hear it before any ring.
+        apart = frozenset(filter(None, (*(net - {node} for net in networks), frozenset({node}))))
+        after = replace(before, running=before.running | {node}, networks=apart)
+        return f"up {8 + int(node[1:])}:{node[1:]}", after, [*events_between(cluster, before, after)]
+    sides = {name: n for n, network in enumerate(networks) for name in network}
+    for name in rng.sample(cluster.names, rng.choice((1, 1, 2, len(sides)))):
+        sides[name] = rng.choice((0, 0, 1, 1, 2))
+    networks = sorted({frozenset(a for a in sides if sides[a] == side) for side in sides.values()}, key=sorted)
+    after = replace(before, networks=frozenset(networks))
+    moves = (f"{n}:{ids(net & after.running)}" for n, net in enumerate(networks) if net & after.running)
+    return f"move {' '.join(moves)}", after, [*regrouping(cluster, before.rings, after.rings)]
+
+
+def regrouping(cluster, old, new):
+    """All new rings, in an order in which each membership change ends before the next begins."""
+    waiting = list(new)
+    while waiting:
+        change = [waiting.pop(0)]
+        for ring in change:
+            touched = frozenset().union(*(other for other in old if other & ring))
+            change += [other for other in waiting if other & touched]
+            waiting = [other for other in waiting if other not in change]
+        yield from (("form", ring) for ring in change)
+        yield from (("poll", ring) for ring in change if cluster.device)
+
+
+def compare(seed, preload, patience=1, simulation_of=Simulation.of):
+    """The number of steps that agree, and the first difference or None."""
+    rng = random.Random(seed)
+    settings = random_settings(rng)
+    try:
+        cluster = Cluster(**settings)
+    except Refused:
+        cluster = None
+    unchecked = object.__new__(Cluster)
+    vars(unchecked).update(vars(Cluster("generated", settings["nodes"])), **settings)
+    with vqsim(conf_text(unchecked, loopback=True), preload, patience) as real:
+        if cluster is None:
+            time.sleep(0.1 * patience)
+            is_refused = "init failed" in real.show()
+            return 0, None if is_refused else f"only quorate refuses {settings}"
+        return follow(rng, cluster, simulation_of(cluster), real)
+
+
+def follow(rng, cluster, simulation, real):
+    everybody = frozenset(cluster.names)
+    now = replace(Situation.healthy(cluster), device_is_down=True)
+    states, commands, has_lost_quorum = [simulation.initial()], [], set()
+    # vqsim has no corosync-qnetd. Its nodes get the vote of a QDevice only in the last step.
+    events = [("lose_device", everybody), ("poll", everybody)] * bool(cluster.device)
+    if cluster.device:
+        events = [("crash", everybody), events[0], *events_between(cluster, replace(now, running=frozenset()), now)]
+    seen = {}
+    for number in range(8):
+        wait = 0.1 if cluster.stands_last else 0.04
+        if number == 7:
+            if not cluster.device or cluster.waits_for_all:
+                break
+            before, now = now, replace(now, device_is_down=False)
+            events, wait = [*events_between(cluster, before, now)], 0.3
+            if voters := {node.name for node in simulation.after(states, events)[0]["voted"]}:
+                commands.append(f"qdevice on {ids(voters)}")
+                real.send(commands[-1])
+        elif number:
+            before = now
+            command, now, events = random_step(rng, cluster, before)
+            if cluster.waits_for_all and has_lost_quorum and command.startswith("move"):
+                break
+            commands.append(command)
+            real.send(command)
+        previous, seen = seen, real.observe(now.rings, wait)
+        has_lost_quorum |= {n for n in seen if previous.get(n, (False,))[0] and not seen[n][0]}
+        has_lost_quorum &= now.running
+        outcomes = [*predictions(simulation, states, events)]
+        states = [state for state, shown in outcomes if shown == seen]
+        if not states:
+            predicted = [shown for _, shown in outcomes][:3]
+            return number, f"{cluster}\n{commands}\nvqsim: {seen}\nmodel: {predicted}"
+    return len(commands) + 1, None
+
+
+def predictions(simulation, states, events):
+    """A node logs its counts before the end of a window lowers them."""
+    for state in states:
+        for run in simulation.runs([(simulation.at(state),)], events):
+            counted = [step for step in run if step.action != "window_ends"][-1]
+            counts = standings(simulation.instance, counted.state)
+            quorate = {node.name for node in run[-1].state["quorate"]}
+            yield run[-1].state, {n: (n in quorate, s.total, s.expected) for n, s in counts.items()}
+
+
+def compare_all(seeds, preload, workers=12, simulation_of=Simulation.of):
+    """Totals, and the differences. vqsim runs on timers, so a difference counts if it shows again
+    with longer waits."""
+
+    def attempt(seed, patience):
+        try:
+            return compare(seed, preload, patience, simulation_of)
+        except TimeoutError as error:
+            return 0, str(error)
+
+    def settle(seed):
+        steps, difference = attempt(seed, 1)
+        return (*attempt(seed, 5), True) if difference else (steps, None, False)
+
+    totals, differences = Counter(), {}
+    with ThreadPoolExecutor(workers) as pool:
+        for seed, (steps, difference, repeated) in zip(seeds, pool.map(settle, seeds), strict=True):
+            totals.update(sequences=1, states=steps, refused=not steps and not difference, repeated=repeated)
+            differences |= {seed: difference} if difference else {}
+    return totals, differences
+
+
+if __name__ == "__main__":
+    if missing():
+        sys.exit(missing())
+    amount, first = [*map(int, sys.argv[1:]), 0][:2]
+    with tempfile.TemporaryDirectory() as scratch:
+        summary, failures = compare_all(range(first, first + amount), build_preload(scratch))
+    for failure in failures.items():
+        print("seed {}: {}\n".format(*failure))
+    print({**summary, "differences": len(failures)})
+    sys.exit(bool(failures))
