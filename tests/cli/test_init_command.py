@@ -1,6 +1,7 @@
 """`quorate init` writes the recommended designs, and each of them passes."""
 
 import shlex
+from pathlib import Path
 
 import pytest
 
@@ -11,6 +12,8 @@ DESIGNS = (
     "availability-group",
     "availability-group-dr",
     "campus-cluster",
+    "corosync-qdevice",
+    "corosync-three-nodes",
     "failover-cluster-instance",
     "hyper-v",
     "stretched-cluster",
@@ -43,7 +46,8 @@ def test_an_existing_file_is_kept(tmp_path):
 def test_each_design_passes_the_command_that_init_prints(tmp_path, name):
     written = quorate("init", name, cwd=tmp_path)
     program, *arguments = shlex.split(written.stdout.splitlines()[-1])
-    assert (program, arguments) == ("quorate", ["check", f"{name}.toml"])
+    assert (program, arguments) == ("quorate", ["check", next(tmp_path.iterdir()).name])
+    assert Path(arguments[1]).stem == name
     checked = quorate(*arguments, cwd=tmp_path)
     assert checked.returncode == 0, checked.stdout
     assert height(checked.stdout) <= 20, checked.stdout

@@ -90,7 +90,9 @@ class Vqsim:
         wanted = {name: ring for ring in rings for name in ring}
         deadline, last = time.monotonic() + 3 * self.patience, None
         while time.monotonic() < deadline:
-            rows = re.findall(r":(\d+): q=(\d) ring=\S+ nodes=\[(.*?)\]", self.show().rpartition("show")[2])
+            rows = re.findall(
+                r":(\d+): q=(\d) ring=\S+ nodes=\[(.*?)\]", self.show().rpartition("show")[2]
+            )
             shown = {f"n{n}": frozenset(f"n{m}" for m in ring.split()) for n, _, ring in rows}
             counts = self.counts()
             now = {f"n{n}": (flag == "1", *counts.get(n, ())) for n, flag, _ in rows}
@@ -144,7 +146,9 @@ def random_step(rng, cluster, before):
     """A command, the situation after it, and its events. vqsim forms every ring anew at a move."""
     everybody, networks = frozenset(cluster.names), sorted(before.networks, key=sorted)
     down = sorted(everybody - before.running)
-    kind = rng.choice(["move"] * 3 + ["down"] * 2 * (len(down) + 1 < len(everybody)) + ["up"] * 2 * bool(down))
+    kind = rng.choice(
+        ["move"] * 3 + ["down"] * 2 * (len(down) + 1 < len(everybody)) + ["up"] * 2 * bool(down)
+    )
     if kind == "down":
         node = rng.choice(sorted(before.running))
         after = replace(before, running=before.running - {node})
@@ -154,13 +158,21 @@ def random_step(rng, cluster, before):
         # It starts in a partition of its own; elsewhere, others would hear it before any ring.
         apart = frozenset(filter(None, (*(net - {node} for net in networks), frozenset({node}))))
         after = replace(before, running=before.running | {node}, networks=apart)
-        return f"up {8 + int(node[1:])}:{node[1:]}", after, [*events_between(cluster, before, after)]
+        return (
+            f"up {8 + int(node[1:])}:{node[1:]}",
+            after,
+            [*events_between(cluster, before, after)],
+        )
     sides = {name: n for n, network in enumerate(networks) for name in network}
     for name in rng.sample(cluster.names, rng.choice((1, 1, 2, len(sides)))):
         sides[name] = rng.choice((0, 0, 1, 1, 2))
-    networks = sorted({frozenset(a for a in sides if sides[a] == side) for side in sides.values()}, key=sorted)
+    networks = sorted(
+        {frozenset(a for a in sides if sides[a] == side) for side in sides.values()}, key=sorted
+    )
     after = replace(before, networks=frozenset(networks))
-    moves = (f"{n}:{ids(net & after.running)}" for n, net in enumerate(networks) if net & after.running)
+    moves = (
+        f"{n}:{ids(net & after.running)}" for n, net in enumerate(networks) if net & after.running
+    )
     return f"move {' '.join(moves)}", after, [*regrouping(cluster, before.rings, after.rings)]
 
 
@@ -202,7 +214,11 @@ def follow(rng, cluster, simulation, real):
     # vqsim has no corosync-qnetd. Its nodes get the vote of a QDevice only in the last step.
     events = [("lose_device", everybody), ("poll", everybody)] * bool(cluster.device)
     if cluster.device:
-        events = [("crash", everybody), events[0], *events_between(cluster, replace(now, running=frozenset()), now)]
+        events = [
+            ("crash", everybody),
+            events[0],
+            *events_between(cluster, replace(now, running=frozenset()), now),
+        ]
     seen = {}
     for number in range(8):
         wait = 0.1 if cluster.stands_last else 0.04
@@ -259,7 +275,9 @@ def compare_all(seeds, preload, workers=12, simulation_of=Simulation.of):
     totals, differences = Counter(), {}
     with ThreadPoolExecutor(workers) as pool:
         for seed, (steps, difference, repeated) in zip(seeds, pool.map(settle, seeds), strict=True):
-            totals.update(sequences=1, states=steps, refused=not steps and not difference, repeated=repeated)
+            totals.update(
+                sequences=1, states=steps, refused=not steps and not difference, repeated=repeated
+            )
             differences |= {seed: difference} if difference else {}
     return totals, differences
 

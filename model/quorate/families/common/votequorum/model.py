@@ -277,9 +277,7 @@ class Simulation:
 
     def after(self, states: Iterable[SpecState], events: Iterable[Event]) -> list[SpecState]:
         """Every state after the events, once all timers have run out."""
-        return [
-            run[-1].state for run in self.runs([(self.at(s),) for s in states], events)
-        ]
+        return [run[-1].state for run in self.runs([(self.at(s),) for s in states], events)]
 
     def runs(
         self, runs: Iterable[tuple[SpecStep, ...]], events: Iterable[Event]

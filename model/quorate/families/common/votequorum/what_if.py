@@ -57,9 +57,7 @@ def _answer(loaded: Loaded[Any], cluster: Cluster, steps: Sequence[Step]) -> Wha
         f"Start: {titles[0]} {counted(cluster, standings(simulation.instance, runs[0][0].state))}"
     ]
     for number, step in enumerate(steps, 1):
-        runs = [
-            (*run, simulation.at(run[-1].state)) for run in simulation.runs(runs, step.events)
-        ]
+        runs = [(*run, simulation.at(run[-1].state)) for run in simulation.runs(runs, step.events)]
         counts = {counted(cluster, standings(simulation.instance, run[-1].state)) for run in runs}
         after = (counts.pop() or "No node runs.") if len(counts) == 1 else "The counts may differ."
         course.append(f"{number}. {titles[number]} {after}")
