@@ -7,8 +7,10 @@ counterexample has a size, so it belongs to the same claim about that size.
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import NoReturn, TypeAlias
+from typing import NoReturn
 
+from quorate.checker.inferred import LemmaFinder, Safety
+from quorate.engines.inference.search import ENGINE as INFERENCE
 from quorate.errors import EvidenceError
 from quorate.evidence.first_order import AnySizeChecker, AnySizeProof, invariant_goals
 from quorate.evidence.first_order_data import FirstOrderBound
@@ -17,43 +19,26 @@ from quorate.system.first_order import (
     FirstOrderSystem,
     Invariant,
     Sizes,
-    StepInvariant,
-    Symbol,
     Term,
 )
 from quorate.system.free_solver import Solver, Unsatisfiable
 from quorate.system.free_sorts import UntranslatableError
 from quorate.system.spec.compiler import CompiledSpec
 
-Safety: TypeAlias = Invariant | StepInvariant
-
-LemmaFinder: TypeAlias = Callable[
-    ["AnySizeModel", Safety, Sequence[Invariant], Callable[[], float]],
-    Iterable[Sequence[Invariant]],
-]
-"""Given the lemmas that are known to hold and the remaining seconds, it proposes further ones. Each
-proposal is checked together with the known lemmas and the claim."""
-
-INDUCTION, INFERENCE = "induction", "inference"
+INDUCTION = "induction"
 
 _HOUDINI_ATTEMPTS = 5
 
 
 @dataclass(frozen=True, eq=False)
 class AnySizeModel:
-    """The `properties` of a system, by name. The sorts in `fixed` have that size.
-
-    The rest is for `lemma_finders`: the `spec` that the system was compiled from, `small_sizes` at
-    which to study it, and `definitions` that are likely to occur in lemmas.
-    """
+    """The `properties` of a system, by name. The sorts in `fixed` have that size. Inferred lemmas
+    are printed in the words of the `spec` that the system was compiled from."""
 
     first_order: FirstOrderSystem
     properties: Mapping[str, Safety]
     fixed: Sizes = field(default_factory=dict)
     spec: CompiledSpec | None = None
-    small_sizes: Sizes = field(default_factory=dict)
-    definitions: Mapping[Symbol, Term] = field(default_factory=dict)
-    lemma_finders: tuple[LemmaFinder, ...] = ()
 
     @property
     def system(self) -> NoReturn:
@@ -103,16 +88,20 @@ class AnySizeProver:
     def _proposals(
         self, claim: Safety
     ) -> Iterator[tuple[Sequence[Invariant], str, Callable[[], float]]]:
-        kept = self.remaining_seconds() / 2 if self.model.lemma_finders else 0
-        yield self.model.first_order.lemmas, INDUCTION, lambda: self.remaining_seconds() - kept
+        yield self.model.first_order.lemmas, INDUCTION, self._half_the_time()
         if self._known is None:
             others = (p for p in self.model.properties.values() if isinstance(p, Invariant))
             self._known = self._inductive(_distinct((*self.model.first_order.lemmas, *others)))
         known = self._known
         yield known, INDUCTION, self.remaining_seconds
-        for find in self.model.lemma_finders:
-            for lemmas in find(self.model, claim, known, self.remaining_seconds):
-                yield (*known, *lemmas), INFERENCE, self.remaining_seconds
+        finder = LemmaFinder(self.model.first_order, self.model.properties, self.model.spec)
+        for lemmas in finder.proposals(claim, self.model.fixed, self.remaining_seconds):
+            # z3 may never decide a proposal that fails only in large sizes.
+            yield (*lemmas, *known), INFERENCE, self._half_the_time()
+
+    def _half_the_time(self) -> Callable[[], float]:
+        kept = self.remaining_seconds() / 2
+        return lambda: self.remaining_seconds() - kept
 
     def _inductive(self, lemmas: Sequence[Invariant]) -> tuple[Invariant, ...]:
         """Houdini: drops lemmas until the rest is inductive."""

@@ -10,6 +10,7 @@ from quorate.checker.certify import Certifier, any_size_files, manifest_path, st
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
 from quorate.checker.failures import what_and_where
+from quorate.checker.inferred import sources
 from quorate.checker.model import Model
 from quorate.checker.portfolio import ChoosesEngines, Engines
 from quorate.checker.query import ProofFound, Query, QueryKind, answer
@@ -119,7 +120,8 @@ def _for_any_size(prover: AnySizeProver, query: Query, clock: Clock, *, certify:
     except (Exception, SystemExit) as error:
         return Result(query, _unknown("this cannot be asked", error), clock.elapsed(), {})
     names = tuple(lemma.name for lemma in proof.invariant)
-    return Result(query, ProofFound(names, engine), clock.elapsed(), files)
+    found = ProofFound(names, engine, sources(proof.invariant))
+    return Result(query, found, clock.elapsed(), files)
 
 
 def _unknown(what: str, error: BaseException) -> Unknown:

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Protocol, runtime_checkable
 
@@ -17,6 +17,7 @@ from quorate.engines.contract import (
     Settler,
     Sufficiency,
 )
+from quorate.engines.inference import sets
 from quorate.engines.predicates import large_sets
 from quorate.engines.unrolling import width
 from quorate.system import (
@@ -109,6 +110,22 @@ def _parallel(system: System) -> Mapping[str, Searcher]:
     return engines
 
 
+def _guessed_about_sets(
+    system: System, claim: Property, known: Sequence[Lemma], remaining_seconds: Remaining
+) -> Sequence[Lemma]:
+    """For a system that counts. If it has lemmas of its own, IC3 makes better use of the time."""
+    applies = system.definitions and system.is_enumerable and not system.lemmas
+    if not (applies and isinstance(claim, Always | EachStep)):
+        return ()
+    part = _relevant(system, claim, known)
+    formulas = sets.lemmas(part.system, part.claim, known, system.variable, remaining_seconds)
+    if formulas is None:
+        return ()
+    formulas += [claim.formula] if isinstance(claim, Always) else []
+    last, numbered = sets.reading_everything(system, known), enumerate(formulas, 1)
+    return [*(replace(last, name=f"inferred lemma {n}", formula=f) for n, f in numbered), last]
+
+
 @dataclass(frozen=True)
 class Unbounded:
     """The engines that need neither lemmas nor a bound on the length of runs.
@@ -120,7 +137,7 @@ class Unbounded:
     """
 
     quick: Callable[[System], Mapping[str, Searcher]] = _quick
-    guessers: tuple[Guesser, ...] = ()
+    guessers: tuple[Guesser, ...] = (_guessed_about_sets,)
     parallel: Callable[[System], Mapping[str, Searcher]] = _parallel
     megabytes: int = 2_000
     most_bits: int = 2_000

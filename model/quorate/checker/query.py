@@ -8,6 +8,7 @@ from typing import TypeAlias
 from quorate._compat import protocol_method
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.failures import attempted
+from quorate.checker.inferred import sources
 from quorate.checker.model import Model, Mutant, Scenario
 from quorate.system import HoldsTo, Property, Proved, Refuted, Sometimes, Unknown, Verdict
 
@@ -160,10 +161,12 @@ def queries_about(claim: Claim, *, thorough: bool) -> tuple[Query, ...]:
 
 @dataclass(frozen=True)
 class ProofFound:
-    """A proof without its formulas: the names of the lemmas that it uses."""
+    """A proof without its formulas: the names of the lemmas that it uses. Those that were
+    `inferred` for a spec are there as the text of methods too."""
 
     lemmas: tuple[str, ...]
     engine: str
+    inferred: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -185,6 +188,6 @@ def answer(verdict: Verdict, cover: Sometimes | None = None) -> Answer:
         case Proved(invariant, engine) if cover is not None:
             return NeverHappens(cover.name, tuple(lemma.name for lemma in invariant), engine)
         case Proved(invariant, engine):
-            return ProofFound(tuple(lemma.name for lemma in invariant), engine)
+            return ProofFound(tuple(lemma.name for lemma in invariant), engine, sources(invariant))
         case Refuted() | HoldsTo() | Unknown():
             return verdict

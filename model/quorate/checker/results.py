@@ -476,6 +476,13 @@ JSON_KEYS = (
     JsonKey("shortest", {"type": "boolean"}, lambda r: getattr(r.answer, "shortest", False)),
     JsonKey("reason", MAYBE_TEXT, lambda r: r.reason or None, "Why it is not proved or refuted."),
     JsonKey("lemmas", TEXTS, lambda r: list(getattr(r.answer, "lemmas", ()))),
+    JsonKey(
+        "inferred_lemmas",
+        TEXTS,
+        lambda r: list(getattr(r.answer, "inferred", ())),
+        "The lemmas that were inferred for a spec, as methods to paste into it.",
+        lambda r: bool(getattr(r.answer, "inferred", ())),
+    ),
     JsonKey("seconds", {"type": "number", "minimum": 0}, lambda r: round(r.seconds, 3)),
     JsonKey(
         "trace",

@@ -14,7 +14,9 @@ from typing import Any, Protocol
 import z3
 
 from quorate.checker.claim import Claim, Expectation
+from quorate.checker.inferred import LemmaFinder, OneSize, Safety
 from quorate.checker.model import Context, Explanation, Scenario
+from quorate.checker.portfolio import Engines
 from quorate.checker.spec_explanation import explain
 from quorate.errors import EvidenceError, InputError, Place
 from quorate.evidence import spec_replay
@@ -99,6 +101,15 @@ class SpecModel:
     @property
     def system(self) -> System:
         return self.grounding.system
+
+    def engines(self, default: Engines) -> Engines:
+        spec = self.compiled
+        safety = {name: p for name, p in spec.properties.items() if isinstance(p, Safety)}
+        if self.errors and spec.errors is not None:
+            finder = LemmaFinder(spec.errors.system, {NO_ERRORS: spec.errors.invariant}, spec)
+        else:
+            finder = LemmaFinder(spec.system, safety, spec)
+        return OneSize(finder, self.grounding).engines(default)
 
     def run(self, trace: Trace) -> SpecRun:
         """The trace in the values of the spec."""

@@ -9,7 +9,9 @@ from typing import Any
 from quorate.checker.any_size import AnySizeModel
 from quorate.checker.claim import Claim
 from quorate.checker.files import read_text, shown
+from quorate.checker.inferred import LemmaFinder, OneSize
 from quorate.checker.model import Model
+from quorate.checker.portfolio import Engines
 from quorate.checker.spec_files import (
     MOST_MEMBERS,
     Settings,
@@ -43,6 +45,11 @@ class VmtModel:
     def system(self) -> System:
         return self.grounding.system
 
+    def engines(self, default: Engines) -> Engines:
+        properties = {claim.name: claim for claim in self.problem.properties}
+        finder = LemmaFinder(self.problem.system, properties)
+        return OneSize(finder, self.grounding).engines(default)
+
     def property_of(self, name: str) -> Always:
         [claim] = (claim for claim in self.problem.properties if claim.name == name)
         return Always(name, self.grounding.formula(claim.formula))
@@ -73,11 +80,7 @@ class VmtScenario:
         if len(fixed) == len(self.sizes):
             return VmtModel(problem, fixed)
         return AnySizeModel(
-            problem.system,
-            {claim.name: claim for claim in problem.properties},
-            fixed,
-            small_sizes=problem.sizes,
-            definitions=problem.definitions,
+            problem.system, {claim.name: claim for claim in problem.properties}, fixed
         )
 
 

@@ -7,6 +7,7 @@ of `signal`. A word is a sequence of signals, lowest bit first.
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import reduce
+from itertools import islice
 from typing import TypeAlias
 
 Signal: TypeAlias = int
@@ -34,6 +35,7 @@ class Aig:
         self.size = 0
         """The number of free signals and gates."""
         self._gates: dict[tuple[Signal, Signal], Signal] = {}
+        self._operands: dict[Signal, tuple[Signal, Signal]] = {}
 
     def free(self) -> Signal:
         """A new signal that no gate determines."""
@@ -122,6 +124,20 @@ class Aig:
                 needed.update((left & ~1, right & ~1))
                 gates.append((gate, left, right))
         return gates[::-1]
+
+    def new_gates(self, roots: Iterable[Signal], known: set[Signal]) -> list[Gate]:
+        """Those of the `cone` that are not `known` yet, which they then are. It is faster than
+        `cone` for a small part of a large graph."""
+        new = islice(reversed(self._gates.items()), len(self._gates) - len(self._operands))
+        self._operands.update((gate, operands) for operands, gate in new)
+        gates, stack = [], list(roots)
+        while stack:
+            gate = stack.pop() & ~1
+            if gate not in known and gate in self._operands:
+                known.add(gate)
+                gates.append((gate, *self._operands[gate]))
+                stack += self._operands[gate]
+        return sorted(gates)
 
     def clauses(self, roots: Iterable[Signal]) -> list[list[int]]:
         """Clauses that define `roots`, over the literals that `dimacs` gives."""

@@ -196,7 +196,7 @@ class Vocabulary:
         ):
             self._compare(left, right)
         for term in self._terms:
-            if self._is_atomic(term) and not _has_choice(term):
+            if self._is_atomic(term) and _is_simple(term):
                 self._add(term, 1)
         for term in self._terms:
             if term.op in (Op.EQUAL, Op.LESS) and term.height:
@@ -245,7 +245,7 @@ class Vocabulary:
 
     def _add_own_quantified(self) -> None:
         for term in self._terms:
-            if self._is_atomic(term) and _has_choice(term):
+            if self._is_atomic(term) and not _is_simple(term):
                 self._add(term, 2)
 
     def _add_new_quantified(self) -> None:
@@ -272,8 +272,16 @@ def _symbols(term: Term) -> Iterable[Symbol]:
     return dict.fromkeys(t.data for t in subterms([term]) if t.op is Op.APPLY)
 
 
-def _has_choice(term: Term) -> bool:
-    return any(t.op in (Op.FORALL, Op.EXISTS, Op.MIN, Op.MAX) for t in subterms([term]))
+def _is_simple(formula: Term) -> bool:
+    """It has no binder but sums, and counts no set with a member added or removed."""
+    for term in subterms([formula]):
+        if term.op is Op.SUM:
+            bound, body = term.arguments
+            if any(t.op is Op.EQUAL and bound in t.arguments for t in subterms([body])):
+                return False
+        elif term.op in fo.BINDERS:
+            return False
+    return True
 
 
 def _applied(symbol: Symbol) -> Term:

@@ -8,10 +8,10 @@ import operator
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, reduce
-from itertools import combinations, islice, product
+from itertools import combinations, product
 from typing import Any, TypeAlias
 
-from quorate.engines.aig import FALSE, TRUE, Aig, Gate, Signal, dimacs
+from quorate.engines.aig import FALSE, TRUE, Aig, Signal, dimacs
 from quorate.engines.inference.atoms import Atom, Cube, constants, formulas
 from quorate.system import first_order as fo
 from quorate.system.first_order import (
@@ -53,32 +53,22 @@ _OPERATORS: Mapping[Op, Callable[[Any, Any], Any]] = {
 }
 
 
+def is_wide(domain: Domain) -> bool:
+    """Whether an instance has only some of its values."""
+    match domain:
+        case Maybe(inner):
+            return is_wide(inner)
+        case Numbers(low, high):
+            return low is None or high is None or high - low > _WIDEST
+        case _:
+            return False
+
+
 class TooLarge(Exception):
     """An instance needs more than `_MOST_TERMS`."""
 
 
-class Graph(Aig):
-    """Finds the gates below a few signals without looking at all of them."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self._operands: dict[Signal, tuple[Signal, Signal]] = {}
-
-    def below_signals(self, roots: Iterable[Signal], known: set[Signal]) -> list[Gate]:
-        """The gates that `roots` depend on and that are not `known` yet, which they then are."""
-        new = islice(reversed(self._gates.items()), len(self._gates) - len(self._operands))
-        self._operands.update((gate, operands) for operands, gate in new)
-        gates, stack = [], list(roots)
-        while stack:
-            gate = stack.pop() & ~1
-            if gate not in known and gate in self._operands:
-                known.add(gate)
-                gates.append((gate, *self._operands[gate]))
-                stack += self._operands[gate]
-        return sorted(gates)
-
-
-class _Frame:
+class Frame:
     """The signals of terms, given those of the symbols."""
 
     def __init__(self, instance: "Instance", tables: Tables) -> None:
@@ -123,14 +113,14 @@ class _Frame:
                     choices.append((chosen, table.get(tuple(value for value, _ in row), outside)))
                 return self.chosen(choices)
             case Op.NOT:
-                return _truth(next(parts).get(False, FALSE))
+                return truth(next(parts).get(False, FALSE))
             case Op.AND | Op.FORALL | Op.OR | Op.EXISTS:
                 neutral, signal = op in (Op.AND, Op.FORALL), TRUE
                 for part in parts:
                     signal = graph.both(signal, part.get(neutral, FALSE))
                     if signal == FALSE:
                         break
-                return _truth(signal if neutral else signal ^ 1)
+                return truth(signal if neutral else signal ^ 1)
             case Op.IF:
                 branches = next(parts).items()
                 return self.chosen(
@@ -139,7 +129,7 @@ class _Frame:
             case Op.EQUAL:
                 left, right = parts
                 same = (graph.both(signal, right.get(v, FALSE)) for v, signal in left.items())
-                return _truth(graph.any(same))
+                return truth(graph.any(same))
             case Op.SOME:
                 return next(parts)
             case _:
@@ -160,14 +150,14 @@ class _Frame:
             return choices[0][1]
         graph, merged = self._graph, dict[Any, Signal]()
         if isinstance(next(iter(choices[0][1])), bool) and not any(None in c for _, c in choices):
-            return _truth(graph.any(graph.both(s, cases.get(True, FALSE)) for s, cases in choices))
+            return truth(graph.any(graph.both(s, cases.get(True, FALSE)) for s, cases in choices))
         for condition, cases in choices:
             for value, signal in cases.items():
                 merged[value] = graph.either(merged.get(value, 0), graph.both(condition, signal))
         return {value: signal for value, signal in merged.items() if signal != FALSE}
 
 
-def _truth(signal: Signal) -> Cases:
+def truth(signal: Signal) -> Cases:
     return {bool(signal): TRUE} if signal <= TRUE else {False: signal ^ 1, True: signal}
 
 
@@ -177,7 +167,7 @@ class Step:
     of which exactly one is true. `writes` has the new value of each latch that can change."""
 
     name: str
-    frame: _Frame
+    frame: Frame
     scalars: tuple[tuple[Signal, ...], ...]
     entries: tuple[tuple[Signal, ...], ...]
     guard: Signal
@@ -192,7 +182,7 @@ class Instance:
     def __init__(
         self, system: FirstOrderSystem, sizes: Sizes, reach: int, spend: Callable[[], None]
     ) -> None:
-        self.system, self.sizes, self.spend, self.graph = system, sizes, spend, Graph()
+        self.system, self.sizes, self.spend, self.graph = system, sizes, spend, Aig()
         literals = constants([system.initial, *formulas(system)])
         self._named = {term.domain for term in literals}
         values = (term for action in system.actions for term in action.updates.values())
@@ -203,7 +193,7 @@ class Instance:
         self._elements: dict[Domain, range] = {}
         self.element_values: list[Scalar] = []
         self._signals: dict[Atom, Mapping[tuple[int, ...], Signal]] = {}
-        self.now = _Frame(self, self._declared(system.variables))
+        self.now = Frame(self, self._declared(system.variables))
         self.state = _groups(self.now.tables)
         self.latches = [signal for group in self.state for signal in group if not signal & 1]
         self.initial = self.now.holds(system.initial, {})
@@ -215,7 +205,7 @@ class Instance:
             match domain:
                 case Maybe(inner):
                     values = (None, *self.values(inner))
-                case Numbers(low, high) if low is None or high is None or high - low > _WIDEST:
+                case Numbers(low, high) if is_wide(domain):
                     bounds = {bound for bound in (low, high) if bound is not None}
                     values = sorted(
                         n
@@ -244,7 +234,7 @@ class Instance:
             self._signals[atom] = {row: self.signal(atom, row, self.now) for row in rows}
         return self._signals[atom]
 
-    def signal(self, atom: Atom, elements: Iterable[int], frame: _Frame) -> Signal:
+    def signal(self, atom: Atom, elements: Iterable[int], frame: Frame) -> Signal:
         values = map(self.element_values.__getitem__, elements)
         return frame.holds(atom.formula, dict(zip(atom.parameters, values, strict=True)))
 
@@ -253,7 +243,7 @@ class Instance:
             if self.graph.size > _MOST_TERMS:
                 raise TooLarge
             if isinstance(domain, Truth):
-                return _truth(self.graph.free())
+                return truth(self.graph.free())
             return {value: self.graph.free() for value in self.values(domain)}
 
         return {
@@ -263,7 +253,7 @@ class Instance:
 
     def _step(self, action: fo.Transition) -> Step:
         inputs = self._declared(action.parameters)
-        frame = _Frame(self, {**self.now.tables, **inputs})
+        frame = Frame(self, {**self.now.tables, **inputs})
         guard, writes = frame.holds(action.guard, {}), {}
         for symbol, update in action.updates.items():
             for row, latches in self.now.tables[symbol].items():
@@ -292,7 +282,7 @@ class Solver:
         self._sat = Glucose4(bootstrap_with=[[dimacs(TRUE)]])
         self._loaded: set[Signal] = set()
         self._assumed: dict[Cube, int] = {}
-        self._violated: dict[tuple[Cube, _Frame], Signal] = {}
+        self._violated: dict[tuple[Cube, Frame], Signal] = {}
         self._never_initial: set[int] = set()
         self._model: Sequence[int] = ()
         for group in instance.state:
@@ -343,7 +333,7 @@ class Solver:
         return self._model[signal // 2] == dimacs(signal)
 
     @cached_property
-    def _transition(self) -> tuple[list[Signal], Mapping[Signal, Signal], _Frame]:
+    def _transition(self) -> tuple[list[Signal], Mapping[Signal, Signal], Frame]:
         """The signals that choose an action, the next values of the latches, and the next state."""
         instance, graph = self._instance, self._graph
         selectors = [graph.free() for _ in instance.steps]
@@ -357,14 +347,13 @@ class Solver:
                 later[latch] = graph.ite(selector, value, later[latch])
         for signal in later.values():
             self._literal(signal)
+        signals = [signal for group in _groups(instance.now.tables) for signal in group]
+        images = dict(zip(signals, graph.substituted(signals, later), strict=True))
         tables = {
-            symbol: {
-                row: {value: later[s & ~1] ^ (s & 1) for value, s in cases.items()}
-                for row, cases in table.items()
-            }
+            symbol: {row: {v: images[s] for v, s in cases.items()} for row, cases in table.items()}
             for symbol, table in instance.now.tables.items()
         }
-        return selectors, later, _Frame(instance, tables)
+        return selectors, later, Frame(instance, tables)
 
     def _assumption(self, lemma: Cube) -> int:
         if lemma not in self._assumed:
@@ -375,13 +364,13 @@ class Solver:
             self._assumed[lemma] = dimacs(switch)
         return self._assumed[lemma]
 
-    def _violation(self, cube: Cube, frame: _Frame) -> Signal:
+    def _violation(self, cube: Cube, frame: Frame) -> Signal:
         if (cube, frame) not in self._violated:
             cubes = self._ground(cube, frame, symmetric=True)
             self._violated[cube, frame] = self._graph.any(map(self._graph.all, cubes))
         return self._violated[cube, frame]
 
-    def _ground(self, cube: Cube, frame: _Frame, symmetric: bool) -> Iterator[list[Signal]]:
+    def _ground(self, cube: Cube, frame: Frame, symmetric: bool) -> Iterator[list[Signal]]:
         """The instances of the cube; only one of those that are `symmetric` to each other."""
         instance, domains = self._instance, list(cube.domains.items())
 
@@ -414,7 +403,7 @@ class Solver:
     def _literal(self, signal: Signal) -> int:
         if signal & ~1 not in self._loaded:
             add = self._sat.add_clause
-            for signals in self._graph.below_signals([signal], self._loaded):
+            for signals in self._graph.new_gates([signal], self._loaded):
                 gate, left, right = map(dimacs, signals)
                 add([-gate, left])
                 add([-gate, right])

@@ -1,15 +1,16 @@
 """States of an instance from random runs. Thousands are simulated and searched at once: each bit of
 an integer, its lane, belongs to one state."""
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, reduce
 from operator import or_
 from random import Random
 from typing import TypeAlias
 
-from quorate.engines.aig import FALSE, TRUE, Gate, Signal
+from quorate.engines.aig import FALSE, TRUE, Aig, Gate, Signal
 from quorate.engines.inference.atoms import Atom, Cube
-from quorate.engines.inference.instance import Graph, Instance, State, Step
+from quorate.engines.inference.instance import Instance, State, Step
 
 Lanes: TypeAlias = int
 Values: TypeAlias = dict[Signal, Lanes]
@@ -47,7 +48,7 @@ class Samples:
         if atom not in self._tables:
             self.instance.spend()
             signals = self.instance.signals(atom)
-            gates = self.instance.graph.below_signals(signals.values(), set())
+            gates = self.instance.graph.new_gates(signals.values(), set())
             values = dict(self._values) if gates else self._values
             evaluate(gates, values, self._everywhere)
             self._tables[atom] = {row: values[signal] for row, signal in signals.items()}
@@ -86,12 +87,13 @@ class Samples:
 
 
 class _Action:
-    """Draws inputs that satisfy the guard. Where a conjunct of it is false, only the inputs that it
-    reads are drawn again; and of those only the entries of tables, if it reads any."""
+    """Draws inputs that satisfy the guard. Where a conjunct of it is false, only inputs that it
+    reads are drawn again: the entries of tables if it reads any, and those that few other conjuncts
+    read."""
 
-    def __init__(self, graph: Graph, step: Step) -> None:
-        self.step, self._guard = step, graph.below_signals([step.guard], set())
-        self.writes = graph.below_signals(step.writes.values(), set())
+    def __init__(self, graph: Aig, step: Step) -> None:
+        self.step, self._guard = step, graph.new_gates([step.guard], set())
+        self.writes = graph.new_gates(step.writes.values(), set())
         groups = (*step.entries, *step.scalars)
         reads = {signal // 2: 1 << n for n, group in enumerate(groups) for signal in group}
         for gate, left, right in self._guard:
@@ -104,7 +106,12 @@ class _Action:
         for conjunct in dict.fromkeys(c for c in conjuncts if c not in inner):
             read = reads.get(conjunct // 2, 0)
             by_inputs.setdefault(read & entries or read, []).append(conjunct)
-        self._conjuncts = list(by_inputs.items())
+        readers = Counter(group for inputs in by_inputs for group in bits(inputs))
+        self._conjuncts: list[tuple[list[int], list[Signal]]] = []
+        for inputs, signals in by_inputs.items():
+            fewest = min(map(readers.__getitem__, bits(inputs)), default=0)
+            redrawn = [x.bit_length() - 1 for x in bits(inputs) if readers[x] <= 2 * fewest]
+            self._conjuncts.append((redrawn, signals))
         self._groups = groups
         self._tries = 1 + 3 * bool(step.scalars) + 8 * bool(step.entries)
 
@@ -126,8 +133,8 @@ class _Action:
             redrawn = [0] * len(self._groups)
             for inputs, conjuncts in self._conjuncts:
                 false = reduce(or_, (values[conjunct ^ 1] for conjunct in conjuncts))
-                for group in bits(inputs):
-                    redrawn[group.bit_length() - 1] |= false
+                for place in inputs:
+                    redrawn[place] |= false
         return wanted & values[self.step.guard]
 
 

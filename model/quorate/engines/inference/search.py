@@ -8,13 +8,13 @@ Short clauses tend to hold for every size, but nothing here proves that.
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from itertools import count
+from itertools import count, islice
 from random import Random
 from typing import TypeAlias
 
 from quorate.engines.contract import Remaining
-from quorate.engines.inference.atoms import Cube, Vocabulary, conjuncts, violation
-from quorate.engines.inference.instance import Instance, Solver, State, TooLarge
+from quorate.engines.inference.atoms import Atom, Cube, Vocabulary, conjuncts, violation
+from quorate.engines.inference.instance import Instance, Solver, State, TooLarge, is_wide
 from quorate.engines.inference.samples import Lanes, Samples, Simulator
 from quorate.engines.inference.separation import Separator
 from quorate.system.first_order import FirstOrderSystem, Invariant, Sizes, StepInvariant, Term
@@ -23,8 +23,6 @@ ENGINE = "inference"
 
 Goal: TypeAlias = Cube | StepInvariant
 
-_ATTEMPTS = ((0, 6), (1, 6), (2, 6), (1, 12))
-"""The level of the vocabulary and the length of the longest clause. They take turns."""
 _TURN = 40
 """Counterexamples to induction in the first turn of an attempt."""
 _STARTS, _RUNS, _ROUNDS = 24, 1024, 23
@@ -59,13 +57,16 @@ class Inference:
     """Finds lemmas for the `properties` of a system. What is found for one property or size is
     tried first for the next."""
 
+    _attempts: Sequence[tuple[int, int]] = ((0, 6), (1, 6), (2, 6), (1, 12))
+    """The level of the vocabulary and the length of the longest clause. They take turns."""
+
     def __init__(
         self, system: FirstOrderSystem, properties: Iterable[Invariant | StepInvariant]
     ) -> None:
         terms: list[Term] = []
         for claim in properties:
             terms += [claim.formula] if isinstance(claim, Invariant) else claim.formulas.values()
-        self.system, self.vocabulary = system, Vocabulary(system, terms)
+        self.system, self._vocabulary = system, Vocabulary(system, terms)
         changing = {symbol for action in system.actions for symbol in action.updates}
         axioms = (c for c in conjuncts(system.initial) if c.symbols.isdisjoint(changing))
         self.axioms = [*map(violation, axioms)]
@@ -80,17 +81,18 @@ class Inference:
         fixed: Sizes,
         remaining_seconds: Remaining,
         smallest: int = 1,
+        turns: int | None = None,
     ) -> Iterator[tuple[Term, ...]]:
         """Lemmas that, with the claim, prove it on small instances; then for larger ones. The sorts
         in `fixed` have these sizes, and the others at least `smallest` members. It ends when a run
-        breaks the claim, no lemmas are found or the time is over."""
+        breaks the claim, no lemmas are found, or the time or the `turns` are over."""
         self._remaining_seconds = remaining_seconds
         goal = violation(claim.formula) if isinstance(claim, Invariant) else claim
         stages, proposed = self._stages(fixed, smallest), set[frozenset[Term]]()
         attempts: dict[tuple[int, int], _Attempt] = {}
         with suppress(_OutOfTime, TooLarge):
-            for turn in count(1):
-                for kind in _ATTEMPTS:
+            for turn in islice(count(1), turns):
+                for kind in self._attempts:
                     attempt = attempts[kind] = attempts.get(kind) or _Attempt(self, goal, *kind)
                     while attempt.proves(stages, turn * _TURN):
                         needed = attempt.pruned()
@@ -110,9 +112,13 @@ class Inference:
         sorts are of one size, so each sort is the largest in some. The last number is the reach of
         unbounded integers."""
 
+        parameters = (symbol for action in self.system.actions for symbol in action.parameters)
+        symbols = (*self.system.variables, *parameters)
+        has_wide_numbers = any(is_wide(d) for s in symbols for d in (s.result, *s.arguments))
+
         def sizes(size: int, largest: str = "", more: int = 0) -> tuple[int, ...]:
             free = {sort.name: size + more * (sort.name == largest) for sort in self.system.sorts}
-            return *{**free, **fixed}.values(), max(size, 3)
+            return *{**free, **fixed}.values(), max(size, 3) if has_wide_numbers else 0
 
         names = [sort.name for sort in self.system.sorts if sort.name not in fixed]
         top = max(4, smallest + 1)
@@ -122,12 +128,18 @@ class Inference:
             stages.append([sizes(top - 1, name, 2) for name in names])
         return [*stages, [sizes(top + 1)], [sizes(top + 2)]]
 
+    def atoms(self, level: int) -> Sequence[Atom]:
+        return self._vocabulary.level(level)
+
     def size(self, sizes: tuple[int, ...]) -> _Size:
         if sizes not in self._sizes:
-            *members, reach = sizes
-            named = dict(zip((sort.name for sort in self.system.sorts), members, strict=True))
-            self._sizes[sizes] = _Size(Instance(self.system, named, reach, self._spend))
+            self._sizes[sizes] = _Size(self._instance(sizes))
         return self._sizes[sizes]
+
+    def _instance(self, sizes: tuple[int, ...]) -> Instance:
+        *members, reach = sizes
+        named = dict(zip((sort.name for sort in self.system.sorts), members, strict=True))
+        return Instance(self.system, named, reach, self._spend)
 
     def _spend(self) -> None:
         if self._remaining_seconds() <= 0:
@@ -139,7 +151,7 @@ class _Attempt:
 
     def __init__(self, inference: Inference, goal: Goal, level: int, longest: int) -> None:
         self._inference, self._goal, self._longest = inference, goal, longest
-        self._atoms = inference.vocabulary.level(level)
+        self._atoms = inference.atoms(level)
         self._given = [*inference.axioms, *([goal] if isinstance(goal, Cube) else ())]
         self._lemmas = list(dict.fromkeys([*self._given, *inference.lemmas]))
         self._sizes: dict[_Size, None] = {}

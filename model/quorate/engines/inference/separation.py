@@ -41,7 +41,7 @@ class Separator:
             self._atoms.append((atom, list(rows.values())))
             self._signals += [signal for signal, _ in rows]
         self._ground = [(atom, row) for atom, rows in self._atoms for row in rows]
-        self._gates = instance.graph.below_signals(self._signals, set())
+        self._gates = instance.graph.new_gates(self._signals, set())
         self._domains = dict.fromkeys(p.domain for atom in atoms for p in atom.parameters)
         self._rows: list[int] = []
         """For some samples, the atoms that are true."""

@@ -47,7 +47,8 @@ def lines(
     quiet: bool = False,
     every_run: bool = False,
 ) -> Iterator[str]:
-    """With `every_run`, also the runs of variants that are broken on purpose, and how to replay."""
+    """With `every_run`, also the runs of variants that are broken on purpose, how to replay,
+    and inferred lemmas."""
     for spec, own in _grouped(results, lambda result: _scenario(result).instance.spec).items():
         shown = [p for p in _properties(own) if not (quiet and all(r.as_expected for r in p))]
         if quiet and not shown:
@@ -60,11 +61,29 @@ def lines(
         yield from (escaped(f"  {p[0].claim.name:{width}}  {_answer(p)}") for p in shown)
         yield from (flowing(escaped(f"  {remark}")) for remark in _remarks(own))
         yield ""
+        yield from _inferred(spec.__name__, own) if every_run else ()
     for sizes in _properties(results):
         for result in [r for r in sizes if r.run and (every_run or not r.as_expected)][:1]:
             yield from _run(result, with_line=every_run)
     if notes and not quiet:
         yield from (flowing(escaped(f"Note: {note.where}: {note.text}.")) for note in notes)
+        yield ""
+
+
+def _inferred(spec: str, results: Sequence[Result]) -> Iterator[str]:
+    """A property that is proved for any size needs no other lemmas for one size."""
+    proofs = [(r, r.answer.inferred) for r in results if isinstance(r.answer, ProofFound)]
+    general = {r.claim.name for r, _ in proofs if _scenario(r).is_for_any_size}
+    methods = {
+        method: None
+        for result, inferred in proofs
+        if _scenario(result).is_for_any_size or result.claim.name not in general
+        for method in inferred
+    }
+    if methods:
+        yield from (escaped(f"Inferred lemmas, to paste into {spec}:"), "")
+    for method in methods:
+        yield from (escaped(f"    {line}") for line in method.splitlines())
         yield ""
 
 

@@ -1,0 +1,121 @@
+from dataclasses import replace
+from itertools import product
+from random import Random
+
+import pytest
+
+from quorate.checker.decide import Checker
+from quorate.checker.inferred import LemmaFinder, OneSize
+from quorate.checker.portfolio import Engines
+from quorate.engines.inference.instance import Instance
+from quorate.engines.inference.samples import Simulator
+from quorate.engines.inference.search import Inference
+from quorate.evidence.first_order import AnySizeChecker
+from quorate.system import Always, Proved, Refuted
+from quorate.system import first_order as fo
+from quorate.system.first_order import FirstOrderSystem, Invariant, Symbol, Transition
+from quorate.system.first_order_evaluation import rows, successor
+from quorate.system.grounding import ground
+from tests.evidence.elections import NODE, election, every
+
+
+def plenty():
+    return 60.0
+
+
+def without_lemmas(**options):
+    system, claim = election(**options)
+    return replace(system, lemmas=()), claim
+
+
+def first_proposal(system, claim):
+    return next(Inference(system, [claim]).proposals(claim, {}, plenty), None)
+
+
+def check_for_any_size(system, claim, lemmas):
+    invariant = [claim, *(Invariant(f"lemma {n}", lemma) for n, lemma in enumerate(lemmas))]
+    return AnySizeChecker(system).check(claim, invariant, plenty)
+
+
+@pytest.mark.parametrize("weights", [None, fo.Numbers(0, 2)])
+def test_an_election_by_majority_is_proved_for_any_size_with_at_most_two_lemmas(weights):
+    system, claim = without_lemmas(weights=weights)
+    lemmas = first_proposal(system, claim)
+    assert 1 <= len(lemmas) <= 2
+    assert check_for_any_size(system, claim, lemmas)
+
+
+def test_two_searches_find_the_same_lemmas():
+    assert first_proposal(*without_lemmas()) == first_proposal(*without_lemmas())
+
+
+def test_an_election_in_which_half_suffices_gets_no_proposal():
+    assert first_proposal(*without_lemmas(or_half=True)) is None
+
+
+def test_without_time_there_is_no_proposal():
+    system, claim = without_lemmas()
+    assert not list(Inference(system, [claim]).proposals(claim, {}, lambda: 0.0))
+
+
+def test_tickets_from_an_unbounded_counter_differ_for_any_size():
+    counter = Symbol("counter", (), fo.Numbers())
+    ticket = Symbol("ticket", (NODE,), fo.Maybe(fo.Numbers()))
+    node, [x], none = Symbol("node", (), NODE), ticket.parameters, fo.literal(None, ticket.result)
+    updates = {
+        counter: fo.add(counter(), fo.number(1)),
+        ticket: fo.if_(fo.equal(x, node()), fo.some(counter()), ticket(x)),
+    }
+    start = fo.and_(fo.equal(counter(), fo.number(0)), every(lambda a: fo.equal(ticket(a), none)))
+    draw = Transition("draw", (node,), fo.TRUE, updates)
+    system = FirstOrderSystem("tickets", (NODE,), (counter, ticket), start, (draw,))
+    differ = every(
+        lambda a, b: fo.or_(
+            fo.equal(a, b), fo.equal(ticket(a), none), fo.not_(fo.equal(ticket(a), ticket(b)))
+        )
+    )
+    claim = Invariant("differ", differ)
+    assert check_for_any_size(system, claim, first_proposal(system, claim))
+
+
+def test_simulation_visits_exactly_the_reachable_states_of_two_nodes():
+    system, sizes = without_lemmas()[0], {"Node": 2}
+    instance = Instance(system, sizes, 0, lambda: None)
+
+    def latches(state):
+        tables = instance.now.tables
+        signals = (tables[s][row][value] for s in state for row, value in state[s].items())
+        return frozenset(signal for signal in signals if not signal & 1)
+
+    start = {
+        symbol: dict.fromkeys(rows(symbol, sizes), False if symbol.result == fo.Truth() else None)
+        for symbol in system.variables
+    }
+    reachable, queue = {latches(start)}, [start]
+    for state in queue:
+        for action, values in product(system.actions, product(range(2), repeat=2)):
+            arguments = {s: {(): v} for s, v in zip(action.parameters, values, strict=True)}
+            after = successor(action, state, arguments, sizes)
+            if after is not None and latches(after) not in reachable:
+                reachable.add(latches(after))
+                queue.append(after)
+    samples = Simulator(instance, Random(0)).run([latches(start)], 256, 15)
+    assert {samples.state(1 << lane) for lane in range(samples.count)} == reachable
+
+
+def decided(nodes, **options):
+    system, claim = without_lemmas(**options)
+    grounding = ground(system, {"Node": [f"n{n}" for n in range(nodes)]}, [claim.formula])
+    engines = OneSize(LemmaFinder(system, {claim.name: claim}), grounding).engines(Engines())
+    checker = Checker(grounding.system, plenty, engines)
+    return checker.decide(Always(claim.name, grounding.formula(claim.formula)), 12)
+
+
+def test_lemmas_from_few_nodes_prove_an_election_of_seven():
+    verdict = decided(7)
+    assert isinstance(verdict, Proved)
+    assert verdict.engine == "inference"
+
+
+def test_an_election_of_six_in_which_half_suffices_is_still_refuted():
+    assert isinstance(decided(6, or_half=True), Refuted)
