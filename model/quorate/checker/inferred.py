@@ -139,8 +139,6 @@ class OneSize:
                         f"{lemma.name} (inferred)",
                         self.grounding.formula(lemma.formula),
                         everything.stage,
-                        everything.written_out,
-                        everything.in_unary,
                         source=lemma.source,
                     )
                     for lemma in lemmas

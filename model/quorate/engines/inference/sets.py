@@ -58,9 +58,8 @@ def reading_everything(system: System, known: Sequence[Lemma]) -> Lemma:
     """A tautology in the stage after `known`. A proof leaves out the guards about variables that
     no lemma reads, but inference has relied on all of them."""
     stage = 1 + max((lemma.stage for lemma in known), default=-1)
-    counts = bool(system.definitions)
     tautology = And(*(variable.term == variable.term for variable in system.variables))
-    return Lemma("all guards are used", tautology, stage, counts, counts)
+    return Lemma("all guards are used", tautology, stage)
 
 
 def _atoms(system: System, variables: Sequence[Variable], claim: Formula) -> list[Formula]:
