@@ -23,7 +23,7 @@ def evaluate(
     variables: Mapping[Term, Scalar] | None = None,
 ) -> Any:
     """`variables` has the values of the free variables. A symbol that is applied outside its bounds
-    raises `KeyError`; connectives and IF evaluate only what they need, from left to right."""
+    has one of its other values: formulas do not depend on which."""
     variables = variables or {}
     done: dict[Term, Any] = dict(variables)
 
@@ -45,7 +45,8 @@ def evaluate(
             case Op.VARIABLE:
                 raise KeyError(f"the variable {term.data} has no value")
             case Op.APPLY:
-                return interpretation[term.data][tuple(arguments)]
+                table, row = interpretation[term.data], tuple(arguments)
+                return table[row] if row in table else next(iter(table.values()))
             case Op.NOT:
                 return not next(arguments)
             case Op.AND:

@@ -9,6 +9,7 @@ from quorate.system import first_order as fo
 from quorate.system.first_order import TRUE, Term
 from quorate.system.first_order_evaluation import evaluate
 from quorate.system.spec.compiler import layout, values
+from quorate.system.spec.compiler.execution import labels_in
 from quorate.system.spec.compiler.source import check_class
 from quorate.system.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value
 from quorate.system.spec.instance import Attribute, SpecInstance
@@ -25,6 +26,9 @@ class Constants:
         self.instance = instance
         self.names_members = False
         self.written = {a.name: a.start for a in instance.attributes if a.is_constant}
+        declared = [attribute.type for attribute in instance.attributes]
+        declared += [type_ for method in instance.methods for _, type_ in method.parameters]
+        self.labels = [label for type_ in declared for label in labels_in(type_)]
         self.sizes = {sort.__name__: len(members) for sort, members in instance.members.items()}
         # Starting values are checked on an instance that has members for every sort.
         samples = {

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
-from types import FunctionType
+from types import FunctionType, UnionType
 from typing import Any
 
 from quorate.errors import InputError, Place
@@ -232,7 +232,8 @@ class Expressions(ABC):
 
     def _chain(self, left: Value, operators: list[ast.cmpop], rights: list[ast.expr]) -> Term:
         right = self.expression(rights[0])
-        holds = self.constants.folded(self.library.compare(operators[0], left, right))
+        holds = self.library.compare(operators[0], left, right)
+        holds = self.execution.simplified(self.constants.folded(holds))
         if len(operators) == 1:
             return holds
         rest = self.execution.branch(
@@ -276,7 +277,9 @@ class Expressions(ABC):
         lifted = self.constants.lift(value)
         if values.is_mutable(lifted):
             return self.execution.read(Root(name, is_constant=True, value=lifted))
-        return lifted if values.is_a(lifted, list) else immutable(lifted)
+        if isinstance(lifted, Container) and lifted.cls is list:
+            return values.listing(list, (immutable(case.item) for case in lifted.cases))
+        return immutable(lifted)
 
     def attribute(self, target: Value, name: str) -> Value:
         owners = [option for _, option in values.options(target) if option is not NONE]
@@ -381,6 +384,10 @@ class Expressions(ABC):
         """Classes, which `|` may join."""
         if isinstance(node, ast.BinOp) and isinstance(node.op, ast.BitOr):
             return Product(tuple, (self._union(node.left), self._union(node.right)))
+        if isinstance(node, ast.Name) and node.id not in self.frame.names:
+            alias = self._global(node.id)
+            if isinstance(alias, UnionType):
+                return Product(tuple, tuple(map(Known, alias.__args__)))
         value = self.expression(node)
         return Known(type(None)) if value is NONE else value
 
@@ -395,11 +402,13 @@ class Expressions(ABC):
         items = self._listed(node, may_repeat=function in library.IGNORE_REPEATS)
         read = {a.root for a in self.execution.log[logged:] if isinstance(a, Read)}
         for _, method in values.branches(callee):
-            if isinstance(method, BoundMethod) and isinstance(method.receiver, Reference):
-                if str(method.function).endswith("update") and method.receiver.root in read:
-                    raise Refusal(
-                        "the generator reads what the method changes; write {...} around it"
-                    )
+            if (
+                isinstance(method, BoundMethod)
+                and isinstance(method.receiver, Reference)
+                and str(method.function).endswith("update")
+                and method.receiver.root in read
+            ):
+                raise Refusal("the generator reads what the method changes; write {...} around it")
         yield replace(items, cls=Iterator)
 
     def _apply(self, callee: Value, arguments: list[Value], named: dict[str, Value]) -> Value:

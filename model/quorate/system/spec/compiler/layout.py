@@ -202,12 +202,21 @@ def _decoded(value: Any, kind: Kind, members: Members) -> Any:
 @dataclass(frozen=True)
 class Position:
     """Where a layout is: the name for its symbols, the domains of the keys that lead to it, the
-    Python that reads it, and whether it can be absent."""
+    Python that reads it, and the Python conditions on which it is there."""
 
     name: str
     text: str
     arguments: tuple[fo.Domain, ...] = ()
-    optional: bool = False
+    conditions: tuple[str, ...] = ()
+
+    def only_if(self, condition: str) -> "Position":
+        return replace(self, conditions=(*self.conditions, condition))
+
+    def reading(self, text: str, otherwise: str) -> str:
+        """Python that has the value of a symbol also where it is absent."""
+        if not self.conditions:
+            return text
+        return f"({text} if {' and '.join(self.conditions)} else {otherwise})"
 
 
 class Layout(ABC):
@@ -288,7 +297,7 @@ class ProductLayout(Layout):
         return Product(self.cls, items) if self.cls else NONE
 
     def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
-        items = (values.NOTHING,) * len(self.fields)
+        items: tuple[Value, ...] = (values.NOTHING,) * len(self.fields)
         for _, part in values.branches(value):
             if isinstance(part, Product) and (part.cls, len(part.items)) == (self.cls, len(items)):
                 items = part.items
@@ -480,9 +489,13 @@ class ContainerLayout(Layout):
 def layout_of(type_: Type, at: Position, is_total: IsTotal) -> Layout:
     if found := scalar(type_):
         kind, domain = found
-        is_wrapped = at.optional and isinstance(domain, fo.Members)
+        is_wrapped = bool(at.conditions) and isinstance(domain, fo.Members)
         result = fo.Maybe(domain) if is_wrapped and isinstance(domain, fo.Members) else domain
-        return ScalarLayout(Symbol(at.name, at.arguments, result), kind, at.text, is_wrapped)
+        absent = values.spelling(
+            _decoded(logic.default(result).data, kind, {}) if at.conditions else 0
+        )
+        text = at.reading(at.text, absent.replace("{", "{{").replace("}", "}}"))
+        return ScalarLayout(Symbol(at.name, at.arguments, result), kind, text, is_wrapped)
     first, *others = alternatives(type_)
     if others:
         return _union_layout([first, *others], at, is_total)
@@ -505,23 +518,19 @@ def layout_of(type_: Type, at: Position, is_total: IsTotal) -> Layout:
 
 
 def _union_layout(options: list[Type], at: Position, is_total: IsTotal) -> Layout:
-    inner = replace(at, optional=True)
     if options[1:] == [NoneType()]:
         tag = Symbol(f"{at.name}.is_set", at.arguments, fo.Truth())
-        some, none = (layout_of(option, inner, is_total) for option in options)
+        is_set = f"{at.text} is not None"
+        some, none = (layout_of(option, at.only_if(is_set), is_total) for option in options)
         both = [(TRUE, options[0], some), (FALSE, options[1], none)]
-        return UnionLayout(tag, f"({at.text} is not None)", both)
+        return UnionLayout(tag, at.reading(f"({is_set})", "False"), both)
     names = _unique([_type_name(option) for option in options])
     tag = Symbol(f"{at.name}.type", at.arguments, fo.Labels(tuple(names)))
-    layouts = [
-        (
-            fo.literal(n, tag.result),
-            t,
-            layout_of(t, replace(inner, name=f"{at.name}.{n}"), is_total),
-        )
-        for n, t in zip(names, options, strict=True)
-    ]
-    return UnionLayout(tag, f"type({at.text}).__name__", layouts)
+    text, layouts = f"type({at.text}).__name__", []
+    for name, option in zip(names, options, strict=True):
+        inner = replace(at.only_if(f"{text} == {name!r}"), name=f"{at.name}.{name}")
+        layouts.append((fo.literal(name, tag.result), option, layout_of(option, inner, is_total)))
+    return UnionLayout(tag, at.reading(text, repr(names[0])), layouts)
 
 
 def _type_name(type_: Type) -> str:
@@ -550,18 +559,19 @@ def _tables(key: Type, value: Type | None, at: Position, is_total: IsTotal) -> l
         case.item.cls.__name__ if isinstance(case.item, Product) else "item" for case in cases
     ]
     for shape, suffix in zip(cases, _unique(classes), strict=True):
+        values.check_bounded(shape)
         name = f"{at.name}.{suffix}" if len(cases) > 1 else at.name
         arguments = (*at.arguments, *(variable.domain for variable in shape.variables))
         item = _item_text(shape.item, itertools.count(len(at.arguments)))
         # Nested dicts share a name, so the depth tells their relations apart.
         has = name if value is None else f"{name}.has{at.text.count('[') or ''}"
         is_full = value is not None and is_total(has)
-        inner = Position(name, f"{at.text}[{item}]", arguments, at.optional or not is_full)
+        inner = Position(name, f"{at.text}[{item}]", arguments, at.conditions)
+        inner = inner if is_full else inner.only_if(f"{item} in {at.text}")
+        text = at.reading(f"({item} in {at.text})", "False")
         relation = None if is_full else Symbol(has, arguments, fo.Truth())
         layout = layout_of(value or NoneType(), inner, is_total)
-        tables.append(
-            Table(has, shape, len(at.arguments), relation, f"({item} in {at.text})", layout)
-        )
+        tables.append(Table(has, shape, len(at.arguments), relation, text, layout))
     return tables
 
 

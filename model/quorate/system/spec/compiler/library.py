@@ -160,7 +160,7 @@ class Library:
             return replace(self.iteration(dictionary, may_repeat), element=element)
         items = self.collection(value)
         for case in items.cases:
-            immutable(case.item)
+            immutable(values.check_bounded(case).item)
         cases = [case.substituted({}) for case in items.cases] if may_repeat else _once(items)
         parts = [part for _, part in values.branches(value)]
         parts = [part.dictionary if isinstance(part, View) else part for part in parts]
@@ -208,10 +208,11 @@ class Library:
             case ast.In():
                 return self._contains(right, left)
             case ast.Is():
+                self._check_spelling(left, right)
                 return _identical(left, right)
         left, right = self.resolved(left), self.resolved(right)
         if isinstance(operator, ast.Eq):
-            values.check_spelling(left, right)
+            self._check_spelling(left, right)
             return values.equal(left, right)
         if isinstance(operator, ast.Gt | ast.GtE):
             left, right = right, left
@@ -223,6 +224,9 @@ class Library:
         self.execution.fail(error)
         return result
 
+    def _check_spelling(self, left: Value, right: Value) -> None:
+        values.check_spelling(left, right, self.constants.labels)
+
     def _contains(self, collection: Value, item: Value) -> Term:
         if isinstance(collection, Reference):
             collection = self.execution.load(collection, item)
@@ -232,7 +236,7 @@ class Library:
         if is_a(collection, dict) or (is_a(collection, *SETS) and not is_a(item, set)):
             immutable(item)
         items = self.collection(collection)
-        values.check_spelling(items, item)
+        self._check_spelling(items, item)
         return values.contains(items, item)
 
     def binary(self, operator: ast.operator, left: Value, right: Value) -> Value:
@@ -252,7 +256,7 @@ class Library:
         match left, operator, right:
             case Container(cls), _, Container() if cls in SETS and right.cls in SETS:
                 if type(operator) in _SET_OPERATORS:
-                    values.check_spelling(left, right)
+                    self._check_spelling(left, right)
                     return _combined(_SET_OPERATORS[type(operator)], left, right)
             case Container(cls), ast.BitOr(), Container() if cls is right.cls is dict:
                 return _copy(left.with_cases(left.cases + right.cases))
@@ -318,7 +322,7 @@ class Library:
     def _entry(self, dictionary: Value, key: Value) -> tuple[Term, Value]:
         content = self.execution.peek(dictionary)
         assert isinstance(content, Container)
-        values.check_spelling(values.keys(content), immutable(key))
+        self._check_spelling(values.keys(content), immutable(key))
         return self.execution.item(dictionary, key)
 
     def set_item(self, dictionary: Value, key: Value, value: Value) -> None:
@@ -331,7 +335,7 @@ class Library:
     def method(self, target: Value, name: str, arguments: Sequence[Value]) -> Value:
         content = self.execution.peek(target)
         assert isinstance(content, Container)
-        result = None
+        result: Value | None = None
         if name == "copy" and not arguments and content.cls in (dict, *SETS):
             result = _copy(self._content(target))
         elif content.cls is dict:
@@ -356,7 +360,7 @@ class Library:
             return NONE
         others = [self._set(argument) for argument in arguments]
         for other in others:
-            values.check_spelling(content, other)
+            self._check_spelling(content, other)
         match name, others:
             case ("union" | "intersection" | "difference", _) | ("symmetric_difference", [_]):
                 own = self._content(target)
@@ -640,6 +644,10 @@ class Library:
                 return cls
         raise Refusal("the class of this is not tracked; ask for that of an attribute or an item")
 
+    def _assert_never(self, _: Value, /) -> Value:
+        self.execution.fail(TRUE)
+        return values.NOTHING
+
     def _cast(self, _: Value, value: Value, /) -> Value:
         return value
 
@@ -702,6 +710,7 @@ _FUNCTIONS: Mapping[Any, Callable[..., Value]] = {
     zip: Library._zip,
     dataclasses.replace: Library._replace,
     language.majority: Library._majority,
+    typing.assert_never: Library._assert_never,
     typing.cast: Library._cast,
 }
 IGNORE_REPEATS = (all, any, set, frozenset, min, max)
@@ -789,7 +798,8 @@ def _is_ordered(atom: Atom) -> bool:
 
 def _once(items: Container) -> list[Case]:
     """Cases with fresh variables that have each item as often as a loop gets it."""
-    return values.distinct(items) if items.cls is set else [c.substituted({}) for c in items.cases]
+    cases = values.distinct(items) if items.cls is set else (c.substituted({}) for c in items.cases)
+    return [*map(values.check_bounded, cases)]
 
 
 def _size(items: Container) -> Term:
@@ -841,5 +851,4 @@ def _identical(left: Value, right: Value) -> Term:
     sides = [[*values.options(side)] for side in (left, right)]
     if not any(all(is_singleton(option) for _, option in side) for side in sides):
         raise Refusal("`is` is for None, True, False and members of an Enum; write ==")
-    values.check_spelling(left, right)
     return or_(*(and_(c, d, same(a, b)) for c, a in sides[0] for d, b in sides[1]))

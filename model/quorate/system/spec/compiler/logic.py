@@ -140,7 +140,12 @@ def within(term: Term, domain: Domain) -> Term:
         if low <= least and most <= high:
             return TRUE
         if term.op is Op.IF:
-            return if_(term.arguments[0], *map(visit, term.arguments[1:]))
+            condition, then, otherwise = term.arguments
+            return if_(
+                condition,
+                given(visit(then), {*consequences(condition)}),
+                given(visit(otherwise), {*consequences(not_(condition))}),
+            )
         value = unwrapped(term)
         too_low = FALSE if low <= least else fo.less(value, fo.number(int(low)))
         too_high = FALSE if most <= high else fo.less(fo.number(int(high)), value)

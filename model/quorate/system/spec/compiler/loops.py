@@ -1,8 +1,8 @@
 """Loops over collections that have no order.
 
-The body is run once, for any item. If the log shows that no iteration can see what another one does,
-its writes are then made for all items at once. That is so for a variable if each iteration has its
-own cells of it, or if nothing reads it and its writes commute.
+The body is run once, for any item. If the log shows that no iteration can see what another one
+does, its writes are then made for all items at once. That is so for a variable if each iteration
+has its own cells of it, or if nothing reads it and its writes commute.
 """
 
 import ast
@@ -184,6 +184,8 @@ def _check_not_iterated(write: Write, sources: Sequence[Reference], item: Value)
     """Python raises an exception if a set or dict changes its size while a loop runs over it."""
     for source in sources:
         depth = len(source.keys)
-        if write.root is source.root and len(write.keys) == depth + (write.change in REPLACING):
-            if write.change is not Change.ASSIGN or write.keys[depth] is not item:
-                raise Refusal(f"the loop changes {write.root.name}; loop over a copy, set(...)")
+        if write.root is not source.root or len(write.keys) != depth + (write.change in REPLACING):
+            continue
+        keeps_keys = write.change is Change.ASSIGN and write.keys[depth] is item
+        if not keeps_keys:
+            raise Refusal(f"the loop changes {write.root.name}; loop over a copy, set(...)")

@@ -145,7 +145,6 @@ class Statements(Expressions):
                 execution.fail(not_(self.test(test)))
             case ast.Raise(ast.Call(raised) | (ast.Name() as raised)) if self._is_exception(raised):
                 execution.fail(TRUE)
-                self._set(frame.exits[0], boolean(TRUE))
             case _:
                 what, remedy = _REFUSED.get(type(node), ("this statement", "see docs/specs.md"))
                 raise Refusal(f"{what} is not compiled; {remedy}")
@@ -170,7 +169,7 @@ class Statements(Expressions):
                     self.execution.each(
                         value,
                         lambda option: is_a(option, tuple),
-                        "only tuples can be unpacked; use min, max or a parameter for an item of a set",
+                        "only tuples can be unpacked; for an item of a set, use a parameter",
                         partial(self._unpack, targets),
                     )
                 case _:

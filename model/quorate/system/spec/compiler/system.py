@@ -66,8 +66,13 @@ Property: TypeAlias = Invariant | StepInvariant | Reachable | Response
 @dataclass(frozen=True)
 class ErrorCheck:
     """The system with one more variable, `failed`. An action that raises an exception or leaves a
-    type sets it and changes nothing else; if `init` does, it is set at the start. The `invariant`
-    says that it is not set, and that no property raises an exception."""
+    type sets it and changes nothing else; if `init` does, it is set at the start. A step for which
+    an `each_step` property raises one is taken, and sets it too. The `invariant` says that it is
+    not set, and that no other property raises an exception.
+
+    `all`, `any` and loops over sorts, sets and dicts count as raising one if they do so for some
+    order of the items.
+    """
 
     system: FirstOrderSystem
     invariant: Invariant
@@ -163,7 +168,7 @@ _BEFORE, _AFTER = "before init.", "after the step."
 def _refusing(owner: Any, key: str = "") -> Iterator[None]:
     try:
         yield
-    except Refusal as refusal:
+    except (Refusal, types.UnsupportedType) as refusal:
         raise InputError(str(refusal), place_of(owner, key)) from None
     except RecursionError:
         reason = "its formulas are nested too deeply; shorten its loops or split it"
@@ -285,7 +290,7 @@ class _Compiler:
         initial, fails_at_start = self._initial()
         actions = [self._action(method) for method in instance.actions]
         transitions = tuple(transition for transition, _ in actions)
-        failures = {transition.name: [error] for transition, error in actions}
+        failures: dict[str, list[Term]] = {transition.name: [] for transition in transitions}
         properties: dict[str, Property] = {}
         raises = []
         for method in instance.methods:
@@ -294,7 +299,15 @@ class _Compiler:
             elif method.role not in (Role.INIT, Role.ACTION, Role.FAULT):
                 properties[method.name], error = self._property(method)
                 raises.append(FALSE if method.role is Role.LEMMA else error)
-        lemmas = (properties[method.name] for method in instance.with_role(Role.LEMMA))
+        encodings = {name: part.is_canonical((), TRUE) for name, part in self.layouts.items()}
+        lemmas = [
+            *(
+                Invariant(f"encoding of {name}", f)
+                for name, f in encodings.items()
+                if f is not TRUE
+            ),
+            *(properties[method.name] for method in instance.with_role(Role.LEMMA)),
+        ]
         sorts = (values.domain_of(SortType(sort)) for sort in instance.sorts)
         spellings = _symbols(self.layouts)
         system = FirstOrderSystem(
@@ -305,7 +318,7 @@ class _Compiler:
             transitions,
             tuple(lemma for lemma in lemmas if isinstance(lemma, Invariant)),
         )
-        errors = {name: or_(*terms) for name, terms in failures.items()}
+        errors = [(error, or_(*failures[transition.name])) for transition, error in actions]
         return CompiledSpec(
             instance,
             system,
@@ -387,7 +400,7 @@ class _Compiler:
             for symbol, text in hidden.items():
                 if symbol.arguments and not self.partial - partial:
                     reason = (
-                        f"the start is computed from an arbitrary set or dict, in {text.format(*'....')}; "
+                        f"the start depends on any value of {text.format(*'_' * len(symbol.arguments))}; "
                         "leave the attributes without a value, and q.require what they start with"
                     )
                     raise InputError(
@@ -491,15 +504,16 @@ def _is_like(first: Symbol, second: Symbol) -> bool:
 
 
 def _error_check(
-    system: FirstOrderSystem, at_start: Term, of_actions: Mapping[str, Term], of_properties: Term
+    system: FirstOrderSystem, at_start: Term, in_steps: Sequence[tuple[Term, Term]], in_states: Term
 ) -> ErrorCheck | None:
-    if or_(at_start, of_properties, *of_actions.values()) is FALSE:
+    """`in_steps` has, for each action, when it fails, and when a property of its step does."""
+    if or_(at_start, in_states, *(or_(*pair) for pair in in_steps)) is FALSE:
         return None
     actions = []
-    for action in system.actions:
-        error = of_actions[action.name]
+    for action, (error, of_property) in zip(system.actions, in_steps, strict=True):
         updates = {s: fo.if_(error, _identity(s), term) for s, term in action.updates.items()}
-        updates |= {} if error is FALSE else {FAILED: error}
+        if or_(error, of_property) is not FALSE:
+            updates[FAILED] = or_(error, of_property)
         guard = and_(not_(FAILED()), or_(action.guard, error))
         actions.append(replace(action, guard=guard, updates=updates))
     failing = replace(
@@ -509,5 +523,5 @@ def _error_check(
         actions=tuple(actions),
     )
     return ErrorCheck(
-        failing, Invariant("no-errors", and_(not_(FAILED()), not_(of_properties))), FAILED
+        failing, Invariant("no-errors", and_(not_(FAILED()), not_(in_states))), FAILED
     )

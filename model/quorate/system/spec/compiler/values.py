@@ -251,6 +251,7 @@ def merge(condition: Term, then: Value, otherwise: Value) -> Value:
         return then
     if condition is FALSE or then is NOTHING:
         return otherwise
+    then, otherwise = _as_labels(then, otherwise), _as_labels(otherwise, then)
     merged, others = [], [*branches(otherwise)]
     for first, left in branches(then):
         for second, right in others:
@@ -265,6 +266,17 @@ def merge(condition: Term, then: Value, otherwise: Value) -> Value:
     return merged[0][1] if len(merged) == 1 else Choice(tuple(merged))
 
 
+def _as_labels(value: Value, like: Value) -> Value:
+    """With each string or member of an enum as a label of the other value's type, if it is one."""
+    if not (isinstance(like, Atom) and isinstance(like.kind, EnumType)):
+        return value
+    atoms = {(type(label), label): Atom(term, like.kind) for term, label in labelled(like.kind)}
+    return choice(
+        (c, atoms.get((type(part.value), part.value), part) if isinstance(part, Known) else part)
+        for c, part in branches(value)
+    )
+
+
 def _joined(condition: Term, left: Value, right: Value) -> Value | None:
     """One value for both, if they are of one kind."""
     match left, right:
@@ -272,17 +284,15 @@ def _joined(condition: Term, left: Value, right: Value) -> Value | None:
             return left
         case Known(a), Known(b) if type(a) is type(b) and a == b:
             return left
-        case Known(), Atom():
-            return _joined(not_(condition), right, left)
+        case Known(None), Atom(term, kind):
+            term = logic.wrapped(term)
+            return Atom(if_(condition, logic.default(term.domain), term), kind)
         case Atom(term, kind), Known(None):
             maybe = term.arguments[0] if term.op is Op.OR_ELSE else None
             if maybe and condition is not_(logic.is_none(maybe)):
                 return Atom(maybe, kind)
             term = logic.wrapped(term)
             return Atom(if_(condition, term, logic.default(term.domain)), kind)
-        case Atom(_, EnumType() as kind), Known(b):
-            same = (t for t, label in labelled(kind) if type(label) is type(b) and label == b)
-            return next((_joined(condition, left, Atom(term, kind)) for term in same), None)
         case Atom(a, kind), Atom(b) if kind == right.kind:
             if isinstance(a.domain, fo.Maybe) or isinstance(b.domain, fo.Maybe):
                 a, b = logic.wrapped(a), logic.wrapped(b)
@@ -605,13 +615,22 @@ def distinct(collection: Container) -> list[Case]:
     return result
 
 
-def check_spelling(left: Value, right: Value) -> None:
+def check_bounded(case: Case) -> Case:
+    for variable in case.variables:
+        domain = variable.domain.inner if isinstance(variable.domain, fo.Maybe) else variable.domain
+        if isinstance(domain, fo.Numbers) and None in (domain.low, domain.high):
+            raise Refusal("these items or keys are ints without bounds; bound them with q.Range")
+    return case
+
+
+def check_spelling(left: Value, right: Value, every_label: list[Any]) -> None:
     """Refuses to compare a label with a string that it can never be."""
     for typed, written in ((left, right), (right, left)):
         kinds = [part.kind for part in parts(typed) if isinstance(part, Atom)]
         labels = [label for kind in kinds if isinstance(kind, EnumType) for label in kind.values]
         # A field with one label tells the classes of a union apart, so others are compared with it.
-        if len(labels) > 1:
+        labels += every_label if len(labels) == 1 else []
+        if labels:
             check_labels(written, labels + [p.value for p in parts(typed) if isinstance(p, Known)])
 
 
