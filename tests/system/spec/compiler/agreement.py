@@ -73,11 +73,12 @@ class Agreement:
         assert compiled.decode_arguments(method.name, inputs) == arguments
         expected = outcome(self.interpreter.step, method, state, arguments)
         actual = successor(compiled.system.actions[position], encoded, inputs, self.sizes)
-        fails = False
+        fails = is_flagged = False
         if errors := compiled.errors:
             before = {**encoded, errors.failed: {(): False}}
             after = successor(errors.system.actions[position], before, inputs, self.sizes)
-            fails = bool(after and after.pop(errors.failed)[()])
+            is_flagged = bool(after and after.pop(errors.failed)[()])
+            fails = is_flagged and not actual
             assert after == (encoded if fails else actual)
         context = (method.name, arguments, state)
         if expected == FAILS or (fails and not self.exact):
@@ -85,10 +86,14 @@ class Agreement:
             return FAILS
         assert not fails, context
         assert actual == (None if expected is None else compiled.encode(expected)), context
+        raises = False
         for step_property in self.instance.with_role(Role.EACH_STEP) if actual else ():
             formula = compiled.properties[step_property.name].formulas[method.name]
             results = self._results(step_property, state, expected)
-            assert self.holds(formula, {**encoded, **inputs}) == all(results), context
+            holds = all(result != FAILS and result for result in results)
+            assert self.holds(formula, {**encoded, **inputs}) == holds, context
+            raises |= FAILS in results
+        assert is_flagged == raises, context
         return expected
 
     def _results(self, method, *states):

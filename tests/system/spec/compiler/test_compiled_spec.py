@@ -74,6 +74,12 @@ def test_a_guarded_operation_needs_no_check_for_errors(body):
     assert compiled(body).errors is None
 
 
+def test_a_property_of_steps_over_a_partial_dict_holds_and_fails_as_in_cpython():
+    text = text_of("self.vote[n] = m", "after.vote[n] == self.vote.get(n, n)")
+    text = text.replace("q.always", "q.each_step").replace("holds(self", "holds(self, after")
+    Agreement(instance_of(text)).check_reachable(9)
+
+
 def test_an_error_in_init_sets_the_flag_at_the_start():
     spec = compile_spec(instance_of(text_of("self.x = 3", decorator="q.init")))
     state = {**spec.encode({"x": 0}), spec.errors.failed: {(): True}}

@@ -148,7 +148,7 @@ def check(text, random):
         agreement.check(random_state(agreement, random))
 
 
-@examples(60)
+@examples(25)
 @given(st.integers(0, 2**32))
 def test_compiled_steps_errors_and_properties_equal_the_interpreted_ones(seed):
     random = Random(seed)

@@ -193,9 +193,7 @@ def solved(variables: Variables, condition: Term) -> tuple[Variables, Term, dict
     """The one-point rule. Returns the variables that no equation in the condition defines, the
     condition without the others, and their definitions."""
     for part in conjuncts(condition):
-        if part.op is not Op.EQUAL:
-            continue
-        for left, right in (part.arguments, part.arguments[::-1]):
+        for left, right in _equations(part):
             is_some = left.op is Op.SOME
             variable = left.arguments[0] if is_some else left
             if variable in variables and variable not in right.free:
@@ -215,6 +213,12 @@ def solved(variables: Variables, condition: Term) -> tuple[Variables, Term, dict
                     {**definitions, variable: fo.substituted(value, definitions)},
                 )
     return variables, condition, {}
+
+
+def _equations(conjunct: Term) -> list[tuple[Term, ...]]:
+    if conjunct.op is Op.EQUAL:
+        return [conjunct.arguments, conjunct.arguments[::-1]]
+    return [(conjunct.arguments[0], FALSE) if conjunct.op is Op.NOT else (conjunct, TRUE)]
 
 
 def exists(variables: Variables, body: Term) -> Term:

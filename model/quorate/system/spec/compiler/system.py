@@ -286,7 +286,7 @@ class _Compiler:
     def compiled(self) -> CompiledSpec:
         instance = self.instance
         self.requirements = {}
-        self.layouts = self._state_layouts("", self._is_total)
+        self.layouts, after = (self._state_layouts(p, self._is_total) for p in ("", _AFTER))
         initial, fails_at_start = self._initial()
         actions = [self._action(method) for method in instance.actions]
         transitions = tuple(transition for transition, _ in actions)
@@ -295,7 +295,7 @@ class _Compiler:
         raises = []
         for method in instance.methods:
             if method.role is Role.EACH_STEP:
-                properties[method.name] = self._step_invariant(method, transitions, failures)
+                properties[method.name] = self._step_invariant(method, after, transitions, failures)
             elif method.role not in (Role.INIT, Role.ACTION, Role.FAULT):
                 properties[method.name], error = self._property(method)
                 raises.append(FALSE if method.role is Role.LEMMA else error)
@@ -399,8 +399,9 @@ class _Compiler:
             hidden = {s: text for s, text in _symbols(inputs).items() if s in formula.symbols}
             for symbol, text in hidden.items():
                 if symbol.arguments and not self.partial - partial:
+                    value = text.format(*"_" * len(symbol.arguments))
                     reason = (
-                        f"the start depends on any value of {text.format(*'_' * len(symbol.arguments))}; "
+                        f"the start is computed from any value of {value}; "
                         "leave the attributes without a value, and q.require what they start with"
                     )
                     raise InputError(
@@ -464,10 +465,13 @@ class _Compiler:
         return response, error if error is FALSE else self._for_parameters(method)[1]
 
     def _step_invariant(
-        self, method: Method, actions: Sequence[Transition], failures: Mapping[str, list[Term]]
+        self,
+        method: Method,
+        after: Mapping[str, Layout],
+        actions: Sequence[Transition],
+        failures: Mapping[str, list[Term]],
     ) -> StepInvariant:
         """Adds to the `failures` of each action the steps for which the property fails."""
-        after = self._state_layouts(_AFTER, self._is_total)
         formula, error = self._for_parameters(method, after)
         pairs = [*zip(_symbols(after), _symbols(self.layouts), strict=True)]
         formulas = {}
