@@ -62,7 +62,8 @@ def load_all(
     files, beside = [*map(Path, paths)], optional_path(supplement)
     readers = {n: partial(load, path, supplement, settings) for n, path in enumerate(paths)}
     rest = [] if settings or len(files) == 1 else files
-    for family in families().values():
+    # A single file, such as a spec, need not wait for the families to be imported.
+    for family in families().values() if rest else ():
         for group in [*family.together(rest)] if len(rest) > 1 else ():
             rest = [file for file in rest if file not in group]
             readers = {n: reader for n, reader in readers.items() if files[n] not in group}

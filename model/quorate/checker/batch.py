@@ -16,10 +16,12 @@ from quorate.checker.portfolio import ChoosesEngines, Engines
 from quorate.checker.query import ProofFound, Query, QueryKind, answer
 from quorate.checker.results import Result
 from quorate.checker.specs import SpecModel
+from quorate.engines import random_walks
 from quorate.errors import EvidenceError, TruthValueError
 from quorate.evidence.binding import Bound
 from quorate.evidence.obligation import Discharged
-from quorate.system import Property, Proved, Refuted, Sometimes, Unknown, Verdict
+from quorate.evidence.replay import replay_refutation
+from quorate.system import Always, EachStep, Property, Proved, Refuted, Sometimes, Unknown, Verdict
 from quorate.system.first_order import Invariant, StepInvariant
 
 MODEL = "model"
@@ -164,9 +166,14 @@ def _verdict(checker: Checker, query: Query, asked: Property | Sometimes) -> Ver
 def _spec_verdict(checker: Checker, model: SpecModel, query: Query, asked: Property) -> Verdict:
     """Whatever is expected, the engines without a bound are asked early: no author has chosen a
     depth. A run counts only if CPython agrees."""
-    verdict = checker.decide(asked, query.claim.depth_bound, query.claim.shown_along)
+    claim, system, walk = query.claim, checker.system, None
+    if claim.is_sometimes and isinstance(asked, Always | EachStep):
+        walk = random_walks.search(system, asked, model.start, checker.remaining_seconds)
+    verdict = walk or checker.decide(asked, claim.depth_bound, claim.shown_along)
     if isinstance(verdict, Refuted):
         try:
+            if walk is not None:
+                replay_refutation(system, walk.trace, asked)
             model.confirm(verdict.trace, asked)
         except EvidenceError as error:
             return Unknown(str(error), MODEL)

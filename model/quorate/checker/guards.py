@@ -11,6 +11,7 @@ from quorate.checker.results import Result
 from quorate.checker.selection import Progress, Selection, solve
 from quorate.checker.spec_files import SpecScenario, SpecSubject, sizes_in_words
 from quorate.checker.specs import NO_ERRORS, compiled, spec_claim
+from quorate.errors import InputError
 from quorate.system.spec.compiler import Requirement
 from quorate.system.spec.language import Role
 
@@ -39,13 +40,17 @@ def _of_mutants(scenario: SpecScenario) -> Iterator[Claim]:
     instance = scenario.instance
     actions = {action.name for action in instance.actions}
     for guard in compiled(instance, ()).requirements:
-        if actions.intersection(guard.actions):
-            mutant = SpecScenario(instance, without=(guard,))
-            for method in instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEADS_TO):
-                yield spec_claim(mutant, method.name, expectation=Expectation.OPEN)
-            if compiled(instance, (guard,)).errors is not None:
-                with_errors = replace(mutant, errors=True)
-                yield spec_claim(with_errors, NO_ERRORS, expectation=Expectation.OPEN)
+        if actions.isdisjoint(guard.actions):
+            continue
+        try:
+            may_fail = compiled(instance, (guard,)).errors is not None
+        except InputError:  # The rest of the action makes no sense without the guard.
+            continue
+        mutant = SpecScenario(instance, without=(guard,))
+        for method in instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEADS_TO):
+            yield spec_claim(mutant, method.name, expectation=Expectation.OPEN)
+        if may_fail:
+            yield spec_claim(replace(mutant, errors=True), NO_ERRORS, expectation=Expectation.OPEN)
 
 
 def unneeded_guards(

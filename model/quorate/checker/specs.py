@@ -20,6 +20,7 @@ from quorate.checker.portfolio import Engines
 from quorate.checker.spec_explanation import explain
 from quorate.errors import EvidenceError, InputError, Place
 from quorate.evidence import spec_replay
+from quorate.evidence.replay import first_state
 from quorate.system import (
     ActionKind,
     Always,
@@ -28,6 +29,7 @@ from quorate.system import (
     LeadsTo,
     Property,
     Sometimes,
+    State,
     System,
     Trace,
 )
@@ -90,7 +92,7 @@ class SpecModel:
         members = self.instance.members.items()
         names = {sort.__name__: [member.name for member in every] for sort, every in members}
         try:
-            return ground(source, names, terms)
+            return ground(source, names, terms, symmetric=not spec.names_members)
         except TooLarge as error:
             raise InputError(str(error), self._place(error.symbol)) from None
 
@@ -110,6 +112,11 @@ class SpecModel:
         else:
             finder = LemmaFinder(spec.system, safety, spec)
         return OneSize(finder, self.grounding).engines(default)
+
+    @cached_property
+    def start(self) -> State:
+        """One of the initial states."""
+        return first_state(self.system, {})
 
     def run(self, trace: Trace) -> SpecRun:
         """The trace in the values of the spec."""

@@ -121,6 +121,8 @@ class Grounding:
         source: fo.FirstOrderSystem,
         members: Mapping[str, Sequence[str]],
         properties: Iterable[fo.Term] = (),
+        *,
+        symmetric: bool = False,
     ) -> None:
         self.source = source
         self.members = {name: tuple(names) for name, names in members.items()}
@@ -139,7 +141,7 @@ class Grounding:
         actions = tuple(map(self._action, source.actions))
         lemmas = [Lemma(f"the type of {name}", part) for name, part in typing.items()]
         lemmas += (Lemma(x.name, as_formula(self._closed(x.formula))) for x in source.lemmas)
-        symmetries = tuple(self._symmetries())
+        symmetries = tuple(self._symmetries(set() if symmetric else self._named_sorts))
         for term in properties:
             self._closed(term)
         variables = tuple(v for symbol in source.variables for v in self.variables(symbol))
@@ -338,11 +340,11 @@ class Grounding:
                         step[variable] = value
         return step.build()
 
-    def _symmetries(self) -> Iterator[Mapping[Bit, Bit]]:
+    def _symmetries(self, named: set[str]) -> Iterator[Mapping[Bit, Bit]]:
         """A swap and a rotation generate all permutations of a sort."""
         for sort in self.source.sorts:
             size = self.sizes[sort.name]
-            if not sort.ordered and size > 1 and sort.name not in self._named_sorts:
+            if not sort.ordered and size > 1 and sort.name not in named:
                 for order in dict.fromkeys([(1, 0, *range(2, size)), (*range(1, size), 0)]):
                     moved = {old: new for old, new in self._moved(sort, order) if old != new}
                     yield from [moved] if moved else []
@@ -640,10 +642,13 @@ def ground(
     system: fo.FirstOrderSystem,
     members: Mapping[str, Sequence[str]],
     properties: Iterable[fo.Term] = (),
+    *,
+    symmetric: bool = False,
 ) -> Grounding:
     """`members` has the names of the members of each sort. The system defines the counting
-    functions of `properties` too; in other formulas, those that it lacks are written out."""
-    return Grounding(system, members, properties)
+    functions of `properties` too; in other formulas, those that it lacks are written out. A sort
+    with a literal has no symmetries, unless `symmetric` says that no such value matters."""
+    return Grounding(system, members, properties, symmetric=symmetric)
 
 
 def _either(condition: Condition, then: Term, otherwise: Term) -> Term:

@@ -128,7 +128,9 @@ def _answer(results: Sequence[Result]) -> str:
     parts = []
     for verdict, same in _grouped(worst_first, _verdict).items():
         word, _, condition = verdict.partition(" if ")
-        parts.append(f"{word}{_sizes(same)}{condition and f', if {condition}'}")
+        is_rest = parts and same[0].is_undecided and _scenario(same[-1]).is_for_any_size
+        sizes = " for other sizes" if is_rest else _sizes(same)
+        parts.append(f"{word}{sizes}{condition and f', if {condition}'}")
     first = results[0]
     if _scenario(first).instance.spec.__violates__ and not first.is_undecided:
         parts[0] += ", as intended" if first.as_expected else ", but it should be violated"

@@ -427,10 +427,14 @@ class Expressions(ABC):
     def _require(self, node: ast.Call, condition: ast.expr) -> Value:
         if not self.execution.may_change_state:
             raise Refusal("a property cannot call require; write `if not ...: return True`")
-        place = self.frame.source.place(node)
-        if place not in self.without:
-            self.requirements[place] = ast.unparse(condition)
-            self.execution.require(self.test(condition))
+        parts: dict[ast.expr, ast.expr] = {node: condition}
+        if isinstance(condition, ast.BoolOp) and isinstance(condition.op, ast.And):
+            parts = {part: part for part in condition.values}
+        for located, part in parts.items():
+            place = self.frame.source.place(located)
+            if place not in self.without:
+                self.requirements[place] = ast.unparse(part)
+                self.execution.require(self.test(part))
         return NONE
 
     # Comprehensions

@@ -81,7 +81,8 @@ class ErrorCheck:
 
 @dataclass(frozen=True)
 class Requirement:
-    """A call of `require`: where it is, its condition as written, and the actions that reach it."""
+    """A call of `require`, or one part of an `and` in it: where it is, its condition as written,
+    and the actions that reach it."""
 
     place: Place
     text: str
