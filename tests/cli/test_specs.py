@@ -144,8 +144,20 @@ def test_a_bug_beyond_the_depth_bound_is_found_by_a_shortest_run(run):
 def test_an_overflow_refutes_no_errors_and_qualifies_the_other_proofs(run):
     result = run(COUNTER.replace("count < 30", "count < 31").replace("30", "3"))
     assert "no-errors REFUTED in 4 steps" in lines(result)
+    assert "no-errors: REFUTED in 4 steps" in lines(result)
     assert "is-small PROVED, if no method raises an error" in lines(result)
     assert result.returncode == 1
+
+
+@pytest.mark.parametrize(
+    ("method", "expected"),
+    [
+        ("@q.init\n    def start(self): self.count = 31", "start() sets count to 31"),
+        ("@q.each_step\n    def ok(self, new): return 2 // (new.count - 1) < 9", "ok() raises"),
+    ],
+)
+def test_an_error_in_init_or_a_property_of_steps_is_named(run, method, expected):
+    assert expected in run(f"{COUNTER}    {method}", "--claim", "no-errors").stdout
 
 
 def test_a_sometimes_that_is_never_reached_fails_and_a_dead_action_is_named(run):

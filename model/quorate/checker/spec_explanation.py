@@ -28,12 +28,13 @@ from quorate.text import capital, enumerated, escaped, number_of
 
 
 def explain(
-    instance: SpecInstance, run: SpecRun, context: Context, method: str | None = None
+    instance: SpecInstance, run: SpecRun, context: Context, method: str | None = None, failed_steps: int = 0
 ) -> "SpecExplanation":
-    """`method` names the property that the run is about; by default `context.shown` does."""
+    """`method` names the property that the run is about; by default `context.shown` does. The title
+    also counts the `failed_steps`, which raise an error after the run."""
     name = method or (context.shown if isinstance(context.shown, str) else context.title)
     debugger, violation = Debugger(instance), None
-    top = heading(context, subject_of(instance), len(run.steps), run.loop_start)
+    top = heading(context, subject_of(instance), len(run.steps) + failed_steps, run.loop_start)
     # Parameters without a bound cannot be searched; then the context says what is wrong.
     with contextlib.suppress(UnsupportedType, SpecError):
         if name == NO_ERRORS:

@@ -9,6 +9,7 @@ from pathlib import Path
 from quorate.checker.family import Chapter, families
 from quorate.checker.model import Subject
 from quorate.checker.results import Result, explained
+from quorate.checker.spec_files import SpecScenario
 from quorate.report.drawing.layout import svg
 from quorate.report.files.labels import Called
 from quorate.report.files.pictures import Pictures
@@ -30,13 +31,16 @@ MUTATED = Chapter(
     "No real cluster does this. Each run follows a mutant: the model with one rule broken. It "
     "shows that the claim notices the fault, because a claim that did not would prove nothing.",
 )
+SPECS = Chapter("Specs", "Runs of protocols that are written in Python, and of their broken variants.")
 OTHERS = Chapter("Others", "Claims about other kinds of systems, or without a usual violation.")
 
 
 def best(refuted: Sequence[Result]) -> list[Result]:
     """One refutation for each kind of violation, in the order of the gallery. Prefers a run in
     which the rules are as they are. If there is room, adds the best run in which a rule is broken
-    on purpose."""
+    on purpose. Every spec has its own pictures."""
+    of_specs = _one_of_each([result for result in refuted if _part(result) is SPECS])
+    refuted = [result for result in refuted if _part(result) is not SPECS]
     real = _one_of_each([result for result in refuted if result.query.mutant is None])
     mutated = _one_of_each([result for result in refuted if result.query.mutant is not None])
     chapter_kinds = [kind for chapter in _chapters() for kind in chapter.shows]
@@ -44,7 +48,7 @@ def best(refuted: Sequence[Result]) -> list[Result]:
     first = [every[kind] for kind in every if kind in chapter_kinds]
     second = [mutated[kind] for kind in chapter_kinds if kind in real and kind in mutated]
     others = [every[kind] for kind in every if kind not in chapter_kinds]
-    return _in_order([*first, *second, *others][:MOST])
+    return _in_order([*[*first, *second, *others][:MOST], *of_specs.values()])
 
 
 def _in_order(results: Sequence[Result]) -> list[Result]:
@@ -57,10 +61,16 @@ def _in_order(results: Sequence[Result]) -> list[Result]:
 
 
 def _parts(drawn: Sequence[Result]) -> Iterator[tuple[Chapter, list[Result]]]:
-    """The runs by the real rules, then those of mutants, without an empty part."""
-    for part, mutated in ((REAL, False), (MUTATED, True)):
-        if results := [result for result in drawn if (result.query.mutant is not None) == mutated]:
+    """The runs by the real rules, then those of mutants and of specs, without an empty part."""
+    for part in (REAL, MUTATED, SPECS):
+        if results := [result for result in drawn if _part(result) is part]:
             yield part, results
+
+
+def _part(result: Result) -> Chapter:
+    if isinstance(result.claim.scenario, SpecScenario):
+        return SPECS
+    return REAL if result.query.mutant is None else MUTATED
 
 
 def _one_of_each(results: Sequence[Result]) -> dict[Hashable, Result]:
@@ -157,11 +167,12 @@ def page_of(drawn: Sequence[Result], pictures: Pictures) -> str:
     for part, in_part in _parts(drawn):
         lines += ["", f"## {part.title}", "", part.opening]
         for chapter, results in _by_chapter(in_part):
-            lines += ["", f"### {chapter.title}"]
-            if chapter not in introduced:
+            lines += [] if part is SPECS else ["", f"### {chapter.title}"]
+            if chapter not in introduced and part is not SPECS:
                 lines += ["", chapter.opening]
                 introduced.add(chapter)
             for result in results:
+                lines += ["", f"### {_plain(result.claim.subject.name)}"] if part is SPECS else []
                 lines += _shown(result, pictures.name(result))
     return "\n".join(lines) + "\n"
 

@@ -179,4 +179,5 @@ def verdict_line(results: Sequence[Result]) -> str:
     total = "1 property" if len(properties) == 1 else f"{len(properties)} properties"
     dead = sum(r.claim.expectation is Expectation.OPEN and r.trace is None for r in results)
     warnings = f" ({number_of(dead, 'warning')})" if dead else ""
-    return f"PASS: {total}{': ' if parts else ''}{', '.join(parts)}{warnings}."
+    conditions = "".join({f", if {r.condition}": None for r in results if r.condition})
+    return f"PASS: {total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}."

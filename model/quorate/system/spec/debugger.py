@@ -1,6 +1,7 @@
 """Finds out why a spec does what it does: which `require` fails, and which property, on what."""
 
 import contextlib
+import itertools
 import traceback
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -72,7 +73,8 @@ class Debugger(Interpreter):
         return None
 
     def error(self, states: Sequence[SpecState]) -> Violation | None:
-        """An action or a property that raises an error in the last of the states."""
+        """An action or a property that raises an error in the last of the states, or in a step
+        from there; or `init`, if it is the only state."""
         for method in self.instance.methods:
             count = 2 if method.role is Role.EACH_STEP else 1
             if method.role is Role.INIT or len(states) < count:
@@ -86,6 +88,19 @@ class Debugger(Interpreter):
                             self.evaluate(method, arguments, *states[-count:])
                     except SpecError as error:
                         return Violation(method, arguments, error)
+        for method in self.instance.with_role(Role.EACH_STEP):
+            for step, arguments in itertools.product(self.steps(states[-1]), self.choices(method)):
+                try:
+                    self.evaluate(method, arguments, states[-1], step.state)
+                except SpecError as error:
+                    return Violation(method, arguments, error)
+        for method in self.instance.with_role(Role.INIT) if len(states) == 1 else ():
+            try:
+                for _ in self.initial_states():
+                    pass
+            except SpecError as error:
+                if str(error).startswith(f"{method.name} "):
+                    return Violation(method, {}, error)
         return None
 
     def reads(
