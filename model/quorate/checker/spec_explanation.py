@@ -28,7 +28,11 @@ from quorate.text import capital, enumerated, escaped, number_of
 
 
 def explain(
-    instance: SpecInstance, run: SpecRun, context: Context, method: str | None = None, failed_steps: int = 0
+    instance: SpecInstance,
+    run: SpecRun,
+    context: Context,
+    method: str | None = None,
+    failed_steps: int = 0,
 ) -> "SpecExplanation":
     """`method` names the property that the run is about; by default `context.shown` does. The title
     also counts the `failed_steps`, which raise an error after the run."""

@@ -138,8 +138,10 @@ class SpecModel:
         run, shown = self.run(trace), context.shown
         if self._has_failed(trace):
             run = replace(run, steps=run.steps[:-1])
-        method = shown.method if isinstance(shown, ShownMethod) else None
-        return explain(self.instance, run, context, method)
+        method = None
+        if isinstance(shown, ShownMethod):
+            method, context = shown.method, replace(context, assuming=shown.assuming)
+        return explain(self.instance, run, context, method, len(trace) - len(run.steps))
 
     def confirm(self, trace: Trace, claim: Property) -> None:
         """Raises `EvidenceError` unless CPython agrees that the trace refutes the claim. It cannot
@@ -310,10 +312,12 @@ class PropertyOf:
 
 @dataclass(frozen=True)
 class ShownMethod:
-    """`Claim.shown`: the property that a run of a spec is explained by."""
+    """`Claim.shown`: the property that a run of a spec is explained by, and what the claim is
+    `assuming`. Its side condition matters only to proofs."""
 
     spec: str
     method: str
+    assuming: str = ""
 
 
 @dataclass(frozen=True)
@@ -344,13 +348,10 @@ def spec_claim(scenario: OfSpec, method: str, /, cover: str = "", **parts: Any) 
         }
     else:
         defaults = _parts(scenario.instance, {m.name: m for m in scenario.instance.methods}[method])
+    parts = {**defaults, **parts}
+    shown = ShownMethod(scenario.instance.spec.__name__, method, parts.get("assuming", ""))
     return Claim(
-        **{
-            "why": "",
-            "shown": ShownMethod(scenario.instance.spec.__name__, method),
-            **defaults,
-            **parts,
-        },
+        **{"why": "", "shown": shown, **parts},
         scenario=scenario,
         make_property=PropertyOf(method),
         make_cover=_CoverOf(cover) if cover else None,

@@ -31,7 +31,9 @@ MUTATED = Chapter(
     "No real cluster does this. Each run follows a mutant: the model with one rule broken. It "
     "shows that the claim notices the fault, because a claim that did not would prove nothing.",
 )
-SPECS = Chapter("Specs", "Runs of protocols that are written in Python, and of their broken variants.")
+SPECS = Chapter(
+    "Specs", "Runs of protocols that are written in Python, and of their broken variants."
+)
 OTHERS = Chapter("Others", "Claims about other kinds of systems, or without a usual violation.")
 
 
