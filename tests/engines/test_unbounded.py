@@ -225,3 +225,14 @@ def test_ic3_over_counts_proves_a_majority_in_few_clauses_and_its_certificate_re
 
 def test_ic3_over_counts_gives_up_on_a_false_claim():
     assert isinstance(ic3.over_counts(*crashes(7, 4), 0, minute), Unknown)
+
+
+@pytest.mark.parametrize("search", [ic3.search, integers.spacer])
+def test_a_proof_may_rely_on_a_guard_that_reads_what_its_invariant_does_not(search):
+    guard = z3.And(FREE.term, ASKED.term != 0)
+    action = Action("hold", STEP, (guard,), {"held": ~HELD.term})
+    system = System("guarded", (FREE, ASKED, HELD), (z3.Not(FREE.term), HELD.term == 0), (action,))
+    claim = Always("never held", HELD.term == 0)
+    verdict = search(system, claim, 0, minute)
+    assert isinstance(verdict, Proved)
+    assert Checker(system, minute)._checked(claim, verdict) == verdict

@@ -5,6 +5,7 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 
+from quorate.checker.parallel.race import LOG
 from quorate.checker.portfolio import Engines, Unbounded, followed, proved, searched, state_bits
 from quorate.engines import bmc
 from quorate.engines.contract import Searcher
@@ -251,6 +252,8 @@ class Checker:
                     if isinstance(verdict, Refuted):
                         answers.close()
                         return self._simplest(claim, verdict, depth_bound)
+                    if isinstance(verdict, Unknown):
+                        LOG.info("%s: %s", claim.name, verdict.reason)
                     if isinstance(verdict, HoldsTo) and verdict.depth > so_far.depth:
                         so_far = verdict
         return so_far
@@ -274,9 +277,9 @@ class Checker:
 
     def _simplest(self, claim: Property, refuted: Refuted, depth_bound: int) -> Refuted:
         """The run of the bounded search if it finds one soon: that is a shortest one with few
-        faults, whichever engine was first."""
+        faults, whichever engine was first. Beyond the depth bound it seldom would."""
         steps = len(refuted.trace)
-        if refuted.engine.startswith(bmc.ENGINE) or (refuted.shortest and steps > depth_bound):
+        if refuted.engine.startswith(bmc.ENGINE) or steps > depth_bound:
             return refuted
         search = partial(bmc.search, patience=_SECONDS_TO_SIMPLIFY)
         soon = self._share_of_time(1 / 4)

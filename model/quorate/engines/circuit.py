@@ -80,8 +80,7 @@ class Circuit:
         """`known`, and one more stage: `claimed` holds, and the state is in none of the cubes,
         which are conjunctions of latches and their negations."""
         clauses = [Or(*(self._formulas[signal ^ 1] for signal in sorted(cube))) for cube in cubes]
-        invariant, counts = And(claimed, *clauses), bool(self.system.definitions)
-        return strengthened(self.system, known, name, invariant, in_unary=counts)
+        return strengthened(self.system, known, name, And(claimed, *clauses))
 
     def trace(self, start: Collection[Signal], steps: Iterable[Collection[Signal]]) -> Trace:
         """The run from the state in which the latches `start` are true, with these true inputs in

@@ -85,16 +85,11 @@ class Sufficiency(Protocol):
 
 
 def strengthened(
-    system: System,
-    known: Sequence[Lemma],
-    engine: str,
-    invariant: Formula,
-    *,
-    in_unary: bool = False,
+    system: System, known: Sequence[Lemma], engine: str, invariant: Formula
 ) -> tuple[Lemma, ...]:
-    """`known`, and in a stage after them the invariant that an engine found with their help."""
+    """`known`, and in a stage after them the invariant that an engine found with their help. Its
+    obligations are written out: the others lack the guards that read variables which no lemma
+    mentions, and the engine has relied on all of them."""
     stage = 1 + max((lemma.stage for lemma in known), default=-1)
-    return (
-        *known,
-        Lemma(f"found by {engine}", invariant, stage, bool(system.definitions), in_unary),
-    )
+    written_out = bool(system.definitions)
+    return (*known, Lemma(f"found by {engine}", invariant, stage, written_out, in_unary=True))

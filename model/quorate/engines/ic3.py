@@ -38,7 +38,7 @@ _CONFLICTS = 5_000
 _MOST_IMAGES = 200
 """Of one clause under the symmetries."""
 
-_LITTLE_EFFORT = 1_000_000
+_LITTLE_EFFORT = 300_000
 
 
 def search(
@@ -103,7 +103,7 @@ def over_counts(
         return Unknown("no invariant about the sizes of sets was found", OVER_COUNTS)
     assert not isinstance(cubes, Trace)
     invariant = And(claim.formula, *(Or(*(formulas[-x] for x in sorted(cube))) for cube in cubes))
-    return Proved(strengthened(system, known, OVER_COUNTS, invariant, in_unary=True), OVER_COUNTS)
+    return Proved(strengthened(system, known, OVER_COUNTS, invariant), OVER_COUNTS)
 
 
 class _ExhaustedError(Exception):
@@ -241,8 +241,8 @@ class _Frames:
         self._run: Trace | None = None
 
     def run(self) -> Trace | list[Cube]:
-        """A counterexample, or the cubes that an invariant excludes. After a counterexample, a few
-        times the effort so far goes into finding a shortest one."""
+        """A counterexample, or the cubes that an invariant excludes. After a counterexample, as much
+        effort again goes into finding a shortest one."""
         try:
             while not self._has_shortest_run():
                 self.depth += 1
@@ -267,7 +267,7 @@ class _Frames:
             reached = self._block(_Obligation(self._lifted(solver.model(), [bad])), last)
             if reached is not None:
                 self._run = self._trace(reached)
-                self._effort = min(self._effort, 4 * self._spent + _LITTLE_EFFORT)
+                self._effort = min(self._effort, 2 * self._spent + _LITTLE_EFFORT)
         return True
 
     def _spend(self) -> None:

@@ -31,7 +31,7 @@ from quorate.system.serialization import (
     system_of,
 )
 
-_LOG = logging.getLogger("quorate.engines")
+LOG = logging.getLogger("quorate.engines")
 
 _PROGRAM = f"""
 import pickle, sys
@@ -73,7 +73,7 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
                 running[name] = _Process(name, task, answers)
             except OSError as error:
                 yield Unknown(f"no process could be started for {name}: {error.strerror}", name)
-        _LOG.info("%s: started %s", claim.name, ", ".join(running))
+        LOG.info("%s: started %s", claim.name, ", ".join(running))
         while running and remaining_seconds() > 0:
             for name in [name for name in running if running[name].megabytes() > megabytes]:
                 running.pop(name).end()
@@ -85,7 +85,7 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
             if name in running:
                 running.pop(name).end()
                 verdict = _verdict(name, answer, system, known)
-                _LOG.info("%s: %s answered %s", claim.name, name, type(verdict).__name__)
+                LOG.info("%s: %s answered %s", claim.name, name, type(verdict).__name__)
                 yield verdict
         for name in running:
             yield Unknown(f"{name} had no answer in time", name)
