@@ -195,6 +195,9 @@ class Vocabulary:
             *product([*values, *variables], literals),
         ):
             self._compare(left, right)
+        for relation, value in product(applied, values):
+            if isinstance(relation.domain, Truth) and len(value.arguments) <= 1:
+                self._compose(relation, value)
         for term in self._terms:
             if self._is_atomic(term) and _is_simple(term):
                 self._add(term, 1)
@@ -221,6 +224,20 @@ class Vocabulary:
             below = _below(low, high)
             if below is not None:
                 self._add(below, cost)
+
+    def _compose(self, relation: Term, value: Term) -> None:
+        """The relation with the value for one argument, and that of the value for another."""
+        if isinstance(value.domain, Maybe):
+            value = fo.or_else(value, fo.literal(0, value.domain.inner))
+        for place in relation.arguments:
+            if place.domain != value.domain or not isinstance(place.domain, Members):
+                continue
+            composed = fo.substituted(relation, {place: value})
+            if not value.free:
+                self._add(composed, 1)
+            for key, other in product(value.free, relation.arguments):
+                if other is not place and other.domain == key.domain:
+                    self._add(fo.substituted(composed, {key: other}), 1)
 
     def _count_other_sets(self, comparison: Term) -> None:
         """The comparison with each set of the state in the place of one that it counts."""

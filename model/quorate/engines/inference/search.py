@@ -13,17 +13,33 @@ from random import Random
 from typing import TypeAlias
 
 from quorate.engines.contract import Remaining
-from quorate.engines.inference.atoms import Atom, Cube, Vocabulary, conjuncts, violation
+from quorate.engines.inference.atoms import (
+    Atom,
+    Cube,
+    Vocabulary,
+    conjuncts,
+    formulas,
+    subterms,
+    violation,
+)
 from quorate.engines.inference.instance import Instance, Solver, State, TooLarge, is_wide
 from quorate.engines.inference.samples import Lanes, Samples, Simulator
 from quorate.engines.inference.separation import Separator
-from quorate.system.first_order import FirstOrderSystem, Invariant, Sizes, StepInvariant, Term
+from quorate.system.first_order import (
+    FirstOrderSystem,
+    Invariant,
+    Members,
+    Op,
+    Sizes,
+    StepInvariant,
+    Term,
+)
 
 ENGINE = "inference"
 
 Goal: TypeAlias = Cube | StepInvariant
 
-_TURN = 40
+_TURN = 100
 """Counterexamples to induction in the first turn of an attempt."""
 _STARTS, _RUNS, _ROUNDS = 24, 1024, 23
 _MOST_SIMULATIONS = 12
@@ -126,6 +142,10 @@ class Inference:
         if len(names) > 1:
             stages[0][-1:-1] = (sizes(max(smallest, top - 2), name, 2) for name in names)
             stages.append([sizes(top - 1, name, 2) for name in names])
+        # With fewer than five members, one member and one other are a majority, or nearly so.
+        sums = (t for t in subterms(formulas(self.system)) if t.op is Op.SUM)
+        counted = {sort for total in sums if isinstance(sort := total.arguments[0].domain, Members)}
+        stages[0] += (sizes(3, sort.name, 2) for sort in self.system.sorts if sort in counted)
         return [*stages, [sizes(top + 1)], [sizes(top + 2)]]
 
     def atoms(self, level: int) -> Sequence[Atom]:
