@@ -9,6 +9,7 @@ from hypothesis.stateful import run_state_machine_as_test
 
 import quorate
 from quorate.analysis.conformance import pytest_source
+from tests.cli import running
 from tests.spec_examples import FOLDER
 
 SPEC = FOLDER / "two_phase.py"
@@ -77,3 +78,18 @@ def test_the_test_of_a_counterexample_fails_if_the_implementation_has_the_bug(dr
 def test_a_wrong_driver_or_run_is_an_error_and_no_pass(driver, steps, expected):
     with pytest.raises(quorate.InputError, match=expected):
         quorate.reproduces(SPEC, driver, steps)
+
+
+def test_show_writes_a_counterexample_as_a_test_and_as_itf(tmp_path):
+    report = quorate.check(
+        SPEC, claims=["consistent"], sizes={"RM": 2}, limits=quorate.Limits(60, 1)
+    )
+    [line] = (result.run.line for result in report.results if result.verdict == "refuted")
+    shown = ("show", line, "--claims", SPEC)
+    scope = {}
+    exec(running.quorate(*shown, "--pytest", f"{__name__}:TrustingDriver").stdout, scope)
+    with pytest.raises(AssertionError):
+        scope["test_the_implementation_does_not_violate_consistent"]()
+    assert "names no driver" in running.refused(running.quorate(*shown, "--pytest", "a b"))
+    (tmp_path / "run.json").write_text(running.quorate(*shown, "--itf").stdout, encoding="utf-8")
+    assert quorate.replay(SPEC, tmp_path / "run.json", name="Hasty").verdict == "violated"

@@ -202,9 +202,10 @@ def test_a_free_start_is_searched_for_and_an_error_is_no_step(log):
         (step("vote", r=None), "the name of a member of RM"),
         (step("vote", {"tm": "done"}), "expected one of 'init'"),
         (step("vote", {"tm[a]": "init"}), "tm is no dict"),
+        ({"state": {"sent": list(range(257))}}, "more than 256 members of RM"),
         ('{"vars": [], "states": [3]}', "states[0]: this is no JSON object"),
     ],
-    ids=range(15),
+    ids=range(16),
 )
 def test_a_bad_log_is_refused_in_one_sentence(log, line, expected):
     assert expected in refused(quorate("replay", TWO_PHASE, log(line)))

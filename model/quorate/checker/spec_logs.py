@@ -9,11 +9,12 @@ from pathlib import Path
 from typing import Any
 
 from quorate.checker.files import plain, read_text
+from quorate.checker.spec_files import MOST_MEMBERS
 from quorate.errors import InputError, Place
 from quorate.system.spec.instance import Method, SpecInstance
 from quorate.system.spec.interpreter import Arguments, SpecRun
-from quorate.system.spec.language import Sort
-from quorate.system.spec.types import DictType, Type
+from quorate.system.spec.language import Each, Sort
+from quorate.system.spec.types import DictType, SortType, Type
 from quorate.system.spec.values import (
     ACTION,
     PICKS,
@@ -75,30 +76,38 @@ def read_log(path: Path, instance: SpecInstance, asked: Collection[str] = ()) ->
     def entries(member: MemberNamed) -> list[Entry]:
         return [_entry(instance, member, *record, first=not n) for n, record in enumerate(records)]
 
-    entries(note)
-    sizes = {
-        s.__name__: _members(instance, s, list(names[s]), Place.of(path), asked) for s in names
-    }
+    given = {path[0] for entry in entries(note) for path in entry.state if not path[1:]}
+    full = [a.type for a in instance.attributes if a.name in given and isinstance(a.start, Each)]
+    sizes = {}
+    for sort, seen in names.items():
+        usual = [member.name for member in instance.members[sort]]
+        is_listed = any(isinstance(t, DictType) and t.key == SortType(sort) for t in full)
+        if sort.__name__ in asked:
+            size = instance.sizes[sort.__name__]
+            sizes[sort.__name__] = _filled(sort, [*seen], usual, size, Place.of(path))
+        elif seen.keys() <= set(usual) and not (is_listed and seen):
+            sizes[sort.__name__] = usual
+        else:
+            sizes[sort.__name__] = sorted(seen, key=natural)
     named = replace(instance, sizes=sizes)
+    if large := [name for name, every in sizes.items() if len(every) > MOST_MEMBERS]:
+        reason = f"the log has more than {MOST_MEMBERS} members of {large[0]}; split it"
+        raise InputError(reason, Place.of(path))
     members = {(s, m.name): m for s, every in named.members.items() for m in every}
     ignored = sorted({key for _, record in records for key in record} - set(KEYS))
     return Log(named, entries(lambda sort, name: members[sort, name]), ignored)
 
 
-def _members(
-    instance: SpecInstance, sort: type[Sort], names: list[str], log: Place, asked: Collection[str]
+def _filled(
+    sort: type[Sort], names: list[str], usual: list[str], size: object, log: Place
 ) -> list[str]:
-    """The usual members if the log names no others. Else those of the log, filled up to a size that
-    was asked for."""
-    usual = [member.name for member in instance.members[sort]]
-    size: Any = instance.sizes[sort.__name__] if sort.__name__ in asked else None
+    """The members of a size that was asked for."""
     if set(names) <= set(usual):
         return usual
-    if size is not None and (not isinstance(size, int) or size < len(names)):
+    if not isinstance(size, int) or size < len(names):
         reason = f"the log has other members of {sort.__name__} ({written(', '.join(names))})"
         raise InputError(f"{reason}; correct --size", log)
-    filling = [name for name in usual if name not in names] if size else []
-    return [*sorted(names, key=natural), *filling][:size]
+    return [*sorted(names, key=natural), *(name for name in usual if name not in names)][:size]
 
 
 def _parsed(text: str, place: Place) -> Any:

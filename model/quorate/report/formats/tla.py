@@ -6,6 +6,7 @@ or numbers from 1 if it is ordered.
 
 import re
 import textwrap
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import count
@@ -44,7 +45,7 @@ _TAKEN = (
 _MODULES = ("Integers", "Naturals", "FiniteSets", "Sequences", "TLC")
 
 Names: TypeAlias = Mapping[Term | Symbol, str]
-"""Of the bound variables and parameters that are in scope."""
+"""Of the bound variables, parameters and LET definitions that are in scope."""
 
 # How tightly an expression binds.
 _OPEN, _LOGIC, _RELATION, _SUM, _PRODUCT, _ATOM = range(6)
@@ -82,12 +83,19 @@ def _item(text: str, bullet: str = "/\\ ") -> str:
     )
 
 
-def _definition(head: str, items: Sequence[str], bullet: str = "/\\ ", comment: str = "") -> str:
+def _definition(
+    head: str,
+    items: Sequence[str],
+    bullet: str = "/\\ ",
+    comment: str = "",
+    shared: Sequence[str] = (),
+) -> str:
     words = " ".join(comment.partition("\n\n")[0].split()).encode("ascii", "replace").decode()
     lines = [f"\\* {line}" for line in textwrap.wrap(words.replace("(*", "( *"), 96)]
     empty = "TRUE" if bullet == "/\\ " else "FALSE"
     body = [_item(item, bullet if len(items) > 1 else "") for item in items or [empty]]
-    return "\n".join([*lines, f"{head} ==", *body])
+    lets = [_item(text, "    " if n else "LET ") for n, text in enumerate(shared)]
+    return "\n".join([*lines, f"{head} ==", *lets, *(["    IN"] if lets else []), *body])
 
 
 def _conjuncts(term: Term) -> tuple[Term, ...]:
@@ -102,19 +110,39 @@ def _tuple(items: Sequence[str]) -> str:
     return items[0] if len(items) == 1 else f"<<{', '.join(items)}>>"
 
 
-def _point(condition: Term, symbol: Symbol) -> list[Term] | None:
-    """The arguments, if the condition says that the symbol's parameters are just those."""
-    point = {}
-    for part in _conjuncts(condition):
-        sides = part.arguments if part.op is Op.EQUAL else (part, fo.TRUE)
-        sides = (part.arguments[0], fo.FALSE) if part.op is Op.NOT else sides
-        parameter, value = sides if sides[0] in symbol.parameters else reversed(sides)
-        if parameter not in symbol.parameters or parameter in point or value.free:
-            return None
-        if not _is_within(value, parameter.domain):
-            return None
-        point[parameter] = value
-    return [point[p] for p in symbol.parameters] if len(point) == len(symbol.arguments) else None
+def _subterms(terms: Iterable[Term]) -> list[Term]:
+    """Each once, after its arguments."""
+    seen: dict[Term, None] = {}
+
+    def visit(term: Term) -> None:
+        if term not in seen:
+            for argument in term.arguments:
+                visit(argument)
+            seen[term] = None
+
+    for term in terms:
+        visit(term)
+    return list(seen)
+
+
+def _point(value: Term, symbol: Symbol) -> dict[Term, Term] | None:
+    """The only arguments for which the new `value` may differ from the old one, if that shows."""
+    parts, point = _subterms([value]), {}
+    for test in (part for part in parts if part.op is Op.EQUAL):
+        for parameter, key in (test.arguments, test.arguments[::-1]):
+            if (
+                parameter in symbol.parameters
+                and not key.free
+                and _is_within(key, parameter.domain)
+            ):
+                elsewhere = dict.fromkeys(
+                    (fo.equal(parameter, key), fo.equal(key, parameter)), fo.FALSE
+                )
+                for part in (part for part in parts if part not in elsewhere):
+                    elsewhere[part] = fo.rebuilt(part, tuple(elsewhere[a] for a in part.arguments))
+                if elsewhere[value] is symbol(*symbol.parameters):
+                    point[parameter] = key
+    return {p: point[p] for p in symbol.parameters} if len(point) == len(symbol.arguments) else None
 
 
 def _is_within(term: Term, domain: fo.Domain) -> bool:
@@ -249,6 +277,14 @@ class _Writer:
 
     def action(self, action: fo.Transition) -> str:
         names = self.parameters(action.parameters)
+        parts = _subterms([action.guard, *action.updates.values()])
+        uses = Counter(argument for part in parts for argument in part.arguments)
+        shared = []
+        for part in parts:
+            if part.op in (Op.SUM, Op.MIN, Op.MAX) and not part.free and uses[part] > 1:
+                name = _identifier(part.op.value, [*self.names.values(), *names.values()])
+                shared.append(f"{name} == {self.formula(part, names)}")
+                names = {**names, part: name}
         items = [self.formula(part, names) for part in _conjuncts(action.guard)]
         items += [
             f"{self.names[symbol]}' = {self.table(symbol, value, names)}"
@@ -256,7 +292,9 @@ class _Writer:
         ]
         if kept := [self.names[v] for v in self.system.variables if v not in action.updates]:
             items.append(f"UNCHANGED {_tuple(kept)}")
-        return _definition(self.call(action), items, comment=_doc(self.methods[action.name]))
+        return _definition(
+            self.call(action), items, comment=_doc(self.methods[action.name]), shared=shared
+        )
 
     def fairness(self) -> Iterator[str]:
         """For each choice of the parameters that are members."""
@@ -367,23 +405,20 @@ class _Writer:
         """The whole symbol, from its value for its `parameters`."""
         if not symbol.arguments:
             return self.formula(value, names, _SUM)
-        old, name = symbol(*symbol.parameters), self.names[symbol]
-        if _is_relation(symbol):
-            if value in (fo.TRUE, fo.FALSE):
-                return self.keys(symbol) if value is fo.TRUE else "{}"
-            if value.op in (Op.OR, Op.AND) and old in value.arguments:
-                rest = fo.rebuilt(value, tuple(part for part in value.arguments if part is not old))
-                if point := _point(rest if value.op is Op.OR else fo.not_(rest), symbol):
-                    sign = "\\cup" if value.op is Op.OR else "\\"
-                    return f"{name} {sign} {{{_tuple([self.formula(p, names) for p in point])}}}"
-        elif value.op is Op.IF and value.arguments[2] is old:
-            point = _point(value.arguments[0], symbol)
-            if point:
-                new = fo.substituted(
-                    value.arguments[1], dict(zip(symbol.parameters, point, strict=True))
-                )
-                index = ", ".join(self.formula(part, names) for part in point)
-                return f"[{name} EXCEPT ![{index}] = {self.formula(new, names)}]"
+        if _is_relation(symbol) and value in (fo.TRUE, fo.FALSE):
+            return self.keys(symbol) if value is fo.TRUE else "{}"
+        if point := _point(value, symbol):
+            name, new = self.names[symbol], fo.substituted(value, point)
+            keys = [self.formula(key, names) for key in point.values()]
+            if not _is_relation(symbol):
+                return f"[{name} EXCEPT ![{', '.join(keys)}] = {self.formula(new, names)}]"
+            more, fewer = (f"{name} {sign} {{{_tuple(keys)}}}" for sign in ("\\cup", "\\"))
+            if new in (fo.TRUE, fo.FALSE):
+                return more if new is fo.TRUE else fewer
+            old = symbol(*point.values())
+            if new.op is Op.OR and old in new.arguments:
+                new, fewer = fo.or_(*(part for part in new.arguments if part is not old)), name
+            return f"IF {self.formula(new, names)} THEN {more} ELSE {fewer}"
         inner = self.bound(symbol.parameters, names)
         head = f"{_tuple([inner[p] for p in symbol.parameters])} \\in {self.keys(symbol)}"
         body = self.formula(value, inner)
@@ -391,6 +426,8 @@ class _Writer:
 
     def formula(self, term: Term, names: Names, least: int = _OPEN) -> str:
         """In parentheses unless it binds at `least` so tightly."""
+        if term in names:
+            return names[term]
         if _size(term) > MOST_NODES:
             reason = (
                 f"a formula would have more than {MOST_NODES:,} parts; split the longest action"
@@ -410,8 +447,6 @@ class _Writer:
         match term.op, parts:
             case Op.LITERAL, _:
                 result = self.literal(term.data, term.domain), _ATOM
-            case Op.VARIABLE, _:
-                result = names[term], _ATOM
             case Op.APPLY, _:
                 result = self._applied(term, names, "\\in")
             case Op.NOT, [inner] if inner.op in (Op.EQUAL, Op.LESS):
@@ -420,6 +455,11 @@ class _Writer:
                 result = self._applied(inner, names, "\\notin")
             case Op.NOT, [inner]:
                 result = f"~{self.formula(inner, names, _ATOM)}", _RELATION
+            case Op.OR, [first, *rest] if first.op is Op.NOT:
+                premise, conclusion = (
+                    self.formula(p, names, _LOGIC) for p in (fo.not_(first), fo.or_(*rest))
+                )
+                result = f"{premise} => {conclusion}", _OPEN
             case Op.IF, _:
                 texts = (self.formula(part, names, _LOGIC) for part in parts)
                 result = "IF {} THEN {} ELSE {}".format(*texts), _OPEN
@@ -461,7 +501,14 @@ class _Writer:
         if term.op is not Op.SUM:
             return f"{term.op.value.title()}({{({self.formula(body, inner)}) : {ranges}}})", _ATOM
         if body.op is Op.IF and body.arguments[1:] == (fo.number(1), fo.number(0)):
-            return f"Cardinality({{{ranges} : {self.formula(body.arguments[0], inner)}}})", _ATOM
+            test = body.arguments[0]
+            if (
+                test.op is Op.APPLY
+                and test.arguments == (*variables,)
+                and test.data.arguments == (variables[0].domain,)
+            ):
+                return f"Cardinality({names.get(test.data) or self.names[test.data]})", _ATOM
+            return f"Cardinality({{{ranges} : {self.formula(test, inner)}}})", _ATOM
         if body is fo.number(1):
             return f"Cardinality({self.domain(variables[0].domain)})", _ATOM
         return f"Sum([{ranges} |-> {self.formula(body, inner)}])", _ATOM
