@@ -42,7 +42,7 @@ class Awkward(q.Spec):
 
     @q.init
     def start(self) -> None:
-        q.require(self.Next > 0)
+        q.require(self.Next > 0 and len(self.weight) == len(Node))
 
     @q.action
     def halve(self, by: Small) -> None:
