@@ -92,7 +92,7 @@ def test_text_has_each_change_and_the_members_for_which_the_property_fails():
     ("name", "sentence"),
     [
         ("last-stays", "last_stays() is false for step 3."),
-        ("no-errors", "finish(node=node2) sets count to 2, which is outside its type."),
+        ("no-errors", "In step 4, finish(node=node2) sets count to 2, which is outside its type."),
         ("of-a-family", "It fails."),
     ],
 )

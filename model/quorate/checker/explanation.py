@@ -62,7 +62,9 @@ class Heading:
         if self.mutant:
             if self.mutant not in self.title:
                 yield "broken on purpose", written(self.mutant)
-        elif self.kind == "cluster" or self.assuming:
+        elif self.kind != "cluster":
+            yield from [("assumed", escaped(self.assuming))] if self.assuming else ()
+        else:
             assumption = f", assuming that {escaped(self.assuming)}" if self.assuming else ""
             yield "rules", f"unchanged{assumption}"
 

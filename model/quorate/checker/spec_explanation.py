@@ -101,6 +101,8 @@ class SpecExplanation:
             return
         called = call(violation.method.name, violation.arguments)
         if violation.error:
+            if violation.method in self.instance.actions:
+                called = f"In step {len(self.run.steps) + 1}, {called}"
             yield f"{called}{escaped(str(violation.error).removeprefix(violation.method.name))}."
             if where := raised_at(violation.error):
                 yield f"It happens at {escaped(str(where))}."

@@ -60,7 +60,7 @@ def picture(
         fixed = {n: v for n, v in run.initial.items() if all(s[n] == v for s in states)}
         body = _table(run, [name for name in run.initial if name not in fixed], read)
         start, key = "Never changes", "Each row is the state after its step. Bold: changed by it."
-        key += " Red: read by the property that fails." if read else ""
+        key += " Red: read by the method that fails." if read else ""
     width, heading = max(body.width, LEAST_WIDTH), outline.heading
     color, fill = (WRONG, WRONG_FILL) if fails else (TEXT, FAINT)
     wrong, *reasons = outline.conclusion
