@@ -12,6 +12,10 @@ import z3
 from quorate.system.variables import Formula, Term
 
 
+class OwnOperators(z3.ExprRef):  # type: ignore[misc]
+    """The base of classes of terms that have operators of their own. `If` keeps such a class."""
+
+
 def And(*formulas: Formula | bool) -> Formula:
     return _joined(z3.Z3_mk_and, formulas) if _are_terms(formulas) else z3.And(*formulas)
 
@@ -41,6 +45,8 @@ def If(condition: Formula, then: Term, otherwise: Term) -> Term:
     made = z3.Z3_mk_ite(context.ref(), condition.ast, then.ast, otherwise.ast)
     if isinstance(then, z3.BitVecRef):
         return z3.BitVecRef(made, context)
+    if isinstance(then, OwnOperators):
+        return type(then)(made, context)
     return z3.z3._to_expr_ref(made, context)
 
 

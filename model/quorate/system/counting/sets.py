@@ -45,6 +45,10 @@ class Sets(ABC):
     def single(self, name: str) -> Variable:
         """A variable for a set of at most one node."""
 
+    def rows(self, name: str, keys: Sequence[str]) -> Sequence[Variable]:
+        """The variables for a relation. `keys` tell those of the nodes apart."""
+        return [self.variable(f"{name}.{key}") for key in keys]
+
     @abstractmethod
     def of(self, chosen: Iterable[str]) -> Members:
         """The set of the named nodes. Raises `ValueError` for an unknown name."""

@@ -129,8 +129,8 @@ class Ranks:
         places = range(1, partitions + 1)
         return cls(
             tuple(Ballot.named(f"island.{place}.", sets, witness=witness) for place in places),
-            tuple(sets.variable(f"stored.{key}") for key in keys),
-            tuple(sets.variable(f"newer.{key}") for key in keys),
+            tuple(sets.rows("stored", keys)),
+            tuple(sets.rows("newer", keys)),
             sets.variable("stored.witness_votes") if witness else None,
             Variable("force_ends_by_configured", Boolean()),
         )

@@ -139,7 +139,7 @@ class SpecState(ABC):
 
     @cached_property
     def reach_variables(self) -> Sequence[Variable]:
-        return [self.sets.variable(f"reach.{key}") for key in self.constants.keys]
+        return self.sets.rows("reach", self.constants.keys)
 
     @cached_property
     def partition_variables(self) -> Sequence[Variable]:

@@ -33,6 +33,7 @@ from quorate.families.windows.membership.rules import (
 from quorate.families.windows.membership.rules.quorum import InForce, Quorum
 from quorate.families.windows.membership.rules.regroup import regroup
 from quorate.families.windows.membership.rules.step import (
+    TRUE,
     Step,
     a_place_is_free,
     chosen_members,
@@ -161,7 +162,8 @@ def planned_stop(step: Step, state: SpecState) -> None:
         if leaving.all_store is not None:
             # This refuses no reboot, since new votes give the rest a majority. Proofs need it.
             step.require(Or(Not(leaving.all_store), allowed))
-        step.require(If(is_reboot, witness.is_switched_off(state), And(runs, allowed)))
+        is_off = TRUE if state.host is None else state.off.term
+        step.require(If(is_reboot, is_off, And(runs, allowed)))
 
     step[state.up_variable] = state.up & ~node
     holder = witness.fails_with_host(step, off)

@@ -137,10 +137,6 @@ def switched_off(step: Step) -> Members:
     return state.sets.where(step.choose(state.off), state.node.term)
 
 
-def is_switched_off(state: SpecState) -> Formula:
-    return TRUE if state.host is None else state.off.term
-
-
 def power_failure(step: Step) -> None:
     """Nobody holds the witness. One that is on no node still works."""
     state = step.state
