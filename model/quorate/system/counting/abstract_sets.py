@@ -65,7 +65,7 @@ class AbstractSet(OwnOperators):
         return _applied("exactly two", _BOOL, self)
 
     def odd(self) -> Formula:
-        return size(self) % 2 == 1
+        return _applied("odd", _BOOL, self)
 
 
 def size(members: Members) -> Term:
@@ -130,7 +130,8 @@ class AbstractSets(Sets):
 
 
 def first_order(system: System) -> fo.FirstOrderSystem:
-    """What a system over abstract sets means. That a state variable has at most one node is true at
+    """A system with all runs that one over abstract sets has, for each number of nodes. It has
+    more, if a step asks whether a set is `odd` or has `exactly_two` nodes: it then gets either answer. That a state variable has at most one node is true at
     the start, and is proposed as a lemma. Raises `ValueError` for an operation that has no meaning
     for any number of nodes."""
     meaning = Meaning(system.variables)
@@ -160,7 +161,11 @@ def _transition(system: System, action: Action) -> fo.Transition:
     }
     return fo.Transition(
         action.name,
-        (*(symbols[variable.name] for variable in action.inputs), *conditions.values()),
+        (
+            *(symbols[variable.name] for variable in action.inputs),
+            *conditions.values(),
+            *meaning.open.values(),
+        ),
         fo.and_(*guard, *(fo.equal(name(), formula) for formula, name in conditions.items())),
         updates,
         action.kind,
@@ -223,6 +228,10 @@ class Meaning:
         """A formula that chooses between two sets."""
         return formula
 
+    def _exact_size(self, formula: fo.Term) -> fo.Term:
+        """A formula that says that a set is odd, or has two nodes."""
+        return formula
+
     def _variable(self, symbol: fo.Symbol, member: Any, generic: fo.Term | None) -> fo.Term:
         if isinstance(symbol.result, fo.Maybe):
             return fo.equal(symbol(), fo.some(member))
@@ -247,13 +256,8 @@ class Meaning:
         def has(node: fo.Term, part: int = 0) -> fo.Term:
             return self.of(parts[part], node, generic)
 
-        def are_all(*nodes: fo.Term) -> fo.Term:
-            return fo.forall(
-                NODE, lambda x: fo.implies(has(x), fo.or_(*(fo.equal(x, node) for node in nodes)))
-            )
-
-        def are_two(x: fo.Term, y: fo.Term) -> fo.Term:
-            return fo.and_(has(x), has(y), fo.not_(fo.equal(x, y)), are_all(x, y))
+        def count() -> fo.Term:
+            return fo.sum_(NODE, lambda x: fo.if_(has(x), fo.number(1), fo.number(0)))
 
         match name:
             case "nothing":
@@ -271,11 +275,19 @@ class Meaning:
             case "has":
                 return has(_bound(generic))
             case "at most one":
-                return fo.forall(NODE, lambda x: fo.implies(has(x), are_all(x)))
-            case "exactly two":
-                return fo.exists(NODE, lambda x: fo.exists(NODE, lambda y: are_two(x, y)))
+                return fo.forall(
+                    NODE,
+                    lambda x: fo.forall(
+                        NODE, lambda y: fo.implies(fo.and_(has(x), has(y)), fo.equal(x, y))
+                    ),
+                )
             case "size":
-                return fo.sum_(NODE, lambda x: fo.if_(has(x), fo.number(1), fo.number(0)))
+                return count()
+            case "exactly two":
+                return self._exact_size(fo.equal(count(), fo.number(2)))
+            case "odd":
+                half = fo.divide(count(), fo.number(2))
+                return self._exact_size(fo.less(fo.add(half, half), count()))
             case "for all":
                 return fo.forall(NODE, lambda x: self.of(parts[0], None, x))
             case "for some":
@@ -286,11 +298,23 @@ class Meaning:
 
 class _StepMeaning(Meaning):
     """In an action, each of the `conditions` that choose between sets becomes a parameter, which
-    the guard defines. A count of such a set then contains no quantifier and no other count."""
+    the guard defines. A count of such a set then contains no quantifier and no other count.
+
+    Whether a set is odd, and whether it has two nodes, is left `open`: a parameter that nothing
+    defines. That only adds steps. No argument about majorities needs the answers, and with them
+    some obligations take z3 more than ten times as long.
+    """
 
     def __init__(self, variables: Iterable[Variable], inputs: Iterable[Variable]) -> None:
         super().__init__(variables, inputs)
         self.conditions: dict[fo.Term, fo.Symbol] = {}
+        self.open: dict[fo.Term, fo.Symbol] = {}
+
+    def _exact_size(self, formula: fo.Term) -> fo.Term:
+        if formula.free:
+            return formula
+        name = fo.Symbol(f"open {len(self.open) + 1}", (), fo.Truth())
+        return self.open.setdefault(formula, name)()
 
     def _condition(self, formula: fo.Term) -> fo.Term:
         if formula.free or not formula.height:
@@ -305,10 +329,6 @@ def _bound(generic: fo.Term | None) -> fo.Term:
     return generic
 
 
-def _remainder(left: fo.Term, right: fo.Term) -> fo.Term:
-    return fo.add(left, fo.multiply(fo.number(-1), fo.multiply(right, fo.divide(left, right))))
-
-
 _INTERPRETED: dict[int, Callable[..., fo.Term]] = {
     z3.Z3_OP_TRUE: fo.and_,
     z3.Z3_OP_FALSE: fo.or_,
@@ -319,7 +339,6 @@ _INTERPRETED: dict[int, Callable[..., fo.Term]] = {
     z3.Z3_OP_ITE: fo.if_,
     z3.Z3_OP_ADD: fo.add,
     z3.Z3_OP_MUL: fo.multiply,
-    z3.Z3_OP_MOD: _remainder,
     z3.Z3_OP_LT: fo.less,
     z3.Z3_OP_GT: lambda left, right: fo.less(right, left),
     z3.Z3_OP_LE: lambda left, right: fo.not_(fo.less(right, left)),
