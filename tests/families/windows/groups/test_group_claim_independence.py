@@ -26,7 +26,7 @@ from quorate.families.windows.config import (
     Window,
     WindowsVersion,
 )
-from quorate.families.windows.groups.rules import required_data
+from quorate.families.windows.groups.rules import storage
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
 from quorate.families.windows.importers import read_cluster
 from quorate.families.windows.model_claims.catalogue import claims_about_steps_of_groups
@@ -143,12 +143,12 @@ def nobody_is_avoided() -> Iterator[None]:
 
 @contextmanager
 def only_the_first_volume_is_looked_at() -> Iterator[None]:
-    real = required_data._required
+    real = storage._required
 
     def first(*asked: Any) -> Iterator[Formula]:
         yield from list(real(*asked))[:1]
 
-    with patch.object(required_data, "_required", first):
+    with patch.object(storage, "_required", first):
         yield
 
 

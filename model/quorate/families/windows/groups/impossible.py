@@ -10,16 +10,16 @@ from quorate.families.windows.groups.state import GroupsState
 
 def lacking_labels(state: GroupsState, group: GroupVariables) -> frozenset[ActionLabel]:
     """The action labels for which no action is about the group, or about nothing in particular."""
+    return frozenset(label for label in ActionLabel if not may_happen(label, state, group))
+
+
+def may_happen(label: ActionLabel, state: GroupsState, group: GroupVariables | None = None) -> bool:
+    """The model has an action with this label, about the group or about nothing in particular."""
     incident = state.assumptions.incident
-    return frozenset(
-        label
-        for label in ActionLabel
-        if not _happens(label, state, group)
-        or (incident is not None and not is_left(label, incident))
-    )
+    return _happens(label, state, group) and (incident is None or is_left(label, incident))
 
 
-def _happens(label: ActionLabel, state: GroupsState, group: GroupVariables) -> bool:
+def _happens(label: ActionLabel, state: GroupsState, group: GroupVariables | None) -> bool:
     late, operator = state.stale_variable is not None, state.paused_variable is not None
     match label:
         case ActionLabel.CRASH | ActionLabel.OUTAGE | ActionLabel.RETURN | ActionLabel.FORM:
@@ -43,24 +43,24 @@ def _happens(label: ActionLabel, state: GroupsState, group: GroupVariables) -> b
         case ActionLabel.FAIL | ActionLabel.KEEP_REPORTING | ActionLabel.RESTART_PERIOD_PASSES:
             return True
         case ActionLabel.WRITE:
-            return group.writes is not None
+            return group is not None and group.writes is not None
         case ActionLabel.BEGIN_FAILOVER | ActionLabel.FAILOVER_PERIOD_PASSES:
             return True
         case ActionLabel.TRANSFER | ActionLabel.TAKE_OVER:
             return True
         case ActionLabel.BEGIN_FAILBACK:
-            return group.returned is not None
+            return group is not None and group.returned is not None
         case ActionLabel.SWITCH:
-            return group.moves_live
+            return group is not None and group.moves_live
         case ActionLabel.START_CUT_OFF | ActionLabel.COME_ONLINE_CUT_OFF:
             return late
         case ActionLabel.ASK_AGAIN:
-            return group.asked is not None
+            return group is not None and group.asked is not None
         case ActionLabel.PAUSE | ActionLabel.RESUME | ActionLabel.DRAIN:
             return operator
         case ActionLabel.MOVE | ActionLabel.TAKE_OFFLINE | ActionLabel.BRING_ONLINE:
             return operator
         case ActionLabel.MIGRATE:
-            return operator and group.moves_live
+            return operator and group is not None and group.moves_live
         case _:
             assert_never(label)

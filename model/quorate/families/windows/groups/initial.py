@@ -8,8 +8,8 @@ from itertools import combinations
 
 import z3
 
+from quorate.families.windows.groups.rules.clients import addresses
 from quorate.families.windows.groups.rules.group_state import GroupState
-from quorate.families.windows.groups.rules.stale import addresses
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.start import (
     Beginning,

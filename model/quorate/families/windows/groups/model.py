@@ -14,15 +14,10 @@ from quorate.families.windows.groups.group_variables import GroupVariables
 from quorate.families.windows.groups.impossible import lacking_labels
 from quorate.families.windows.groups.initial import initial_formulas
 from quorate.families.windows.groups.labels import ActionLabel
+from quorate.families.windows.groups.proof import lemmas, with_hints
 from quorate.families.windows.groups.rules.group_state import GroupState
-from quorate.families.windows.groups.rules.hosts import host_actions
-from quorate.families.windows.groups.rules.lemmas import group_lemmas
-from quorate.families.windows.groups.rules.moving import hour_actions, moving_actions
-from quorate.families.windows.groups.rules.narrowed import narrowed, narrowed_lemmas
-from quorate.families.windows.groups.rules.operator import operator_actions
-from quorate.families.windows.groups.rules.ordering import ordering_actions
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup, placed_groups
-from quorate.families.windows.groups.rules.stale import ask_again, stale_actions
+from quorate.families.windows.groups.rules.spec import steps
 from quorate.families.windows.groups.situation import (
     Counted,
     Event,
@@ -35,8 +30,6 @@ from quorate.families.windows.groups.start import Beginning, beginnings
 from quorate.families.windows.groups.state import GroupsState
 from quorate.families.windows.membership.model import members
 from quorate.system import (
-    Action,
-    Lemma,
     Step,
     System,
     Trace,
@@ -98,12 +91,13 @@ class Groups:
     @cached_property
     def _rules(self) -> System:
         """The system before it is rewritten."""
+        state, groups = self.state, self.placed_groups
         return System(
             name=self.cluster.name,
             variables=tuple(self.state.variables),
             initial=tuple(initial_formulas(self.state, self.beginnings)),
-            actions=tuple(self._happening()),
-            lemmas=tuple(self._lemmas()),
+            actions=tuple(with_hints(state, groups, step) for step in steps(state, groups)),
+            lemmas=tuple(lemmas(state, groups)),
             definitions=self.state.quorum.votes.definitions,
         )
 
@@ -141,34 +135,6 @@ class Groups:
     def beginnings(self) -> tuple[Beginning, ...]:
         """Where each group is at the start."""
         return beginnings(self.cluster, [group.group for group in self.state.groups])
-
-    def _happening(self) -> Iterator[Action]:
-        """The actions, or the narrower ones if only one incident happens."""
-        incident = self.assumptions.incident
-        if incident is None:
-            return self._actions()
-        return narrowed(self._actions(), self.state, incident)
-
-    def _actions(self) -> Iterator[Action]:
-        for placed in self.placed_groups:
-            group = placed.group
-            yield from ordering_actions(placed)
-            yield from moving_actions(placed)
-            if group.stale_run is not None:
-                yield from stale_actions(placed, group.stale_run)
-            if group.asked is not None:
-                yield ask_again(group, group.asked)
-        yield from host_actions(self.state)
-        if self.state.hour is not None:
-            yield from hour_actions(self.state.hour, self.placed_groups)
-        yield from operator_actions(self.state, self.placed_groups)
-
-    def _lemmas(self) -> Iterator[Lemma]:
-        for placed in self.placed_groups:
-            yield from group_lemmas(placed)
-        incident = self.assumptions.incident
-        if incident is not None:
-            yield from narrowed_lemmas(self.state, self.placed_groups, incident)
 
 
 def moments(model: Groups, trace: Trace) -> tuple[Moment, ...]:

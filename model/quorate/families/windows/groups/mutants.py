@@ -12,17 +12,25 @@ from quorate.families.windows.groups.configured_group import as_configured
 from quorate.families.windows.groups.impossible import lacking_labels
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.model import Groups
-from quorate.families.windows.groups.rules.failing import Failure, failure_of_one
+from quorate.families.windows.groups.rules.failback import better_owner, window_is_open
 from quorate.families.windows.groups.rules.group_state import GroupState
-from quorate.families.windows.groups.rules.hosts import failure_with_volume
-from quorate.families.windows.groups.rules.losses import losses
-from quorate.families.windows.groups.rules.moving import better_owner, beyond_repair, window_is_open
-from quorate.families.windows.groups.rules.narrowed import untouched
+from quorate.families.windows.groups.rules.incidents import untouched
 from quorate.families.windows.groups.rules.operator import node_is_awake
-from quorate.families.windows.groups.rules.ordering import needed_by, saved_in_order
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.required_data import with_data
-from quorate.families.windows.groups.rules.starting import free, is_its_turn, owner_is_awake
+from quorate.families.windows.groups.rules.spec import (
+    beyond_repair,
+    loss_by,
+    needed_by,
+    owner_is_awake,
+)
+from quorate.families.windows.groups.rules.stale import free
+from quorate.families.windows.groups.rules.start_order import is_its_turn
+from quorate.families.windows.groups.rules.step import Failure
+from quorate.families.windows.groups.rules.storage import (
+    failure_with_volume,
+    saved_in_order,
+    with_data,
+)
 from quorate.families.windows.groups.state import GroupsState
 from quorate.system import System, Term, Variable
 from quorate.system.connectives import If, Not
@@ -85,7 +93,7 @@ def _keeps_dependents(rules: _Rules) -> System:
     if not rules.group.is_ordered:
         raise ValueError(_UNUSED)
     group, volumes = rules.group, rules.placed.state.volumes
-    of_one = _ends_alone(failure_of_one(group))
+    of_one = _ends_alone(Failure(group, group.resource.term))
     system = rules.instead(*of_one, labels=[ActionLabel.FAIL])
     if volumes is None:
         return system
@@ -251,7 +259,13 @@ def _ignores_anti_affinity(rules: _Rules) -> System:
 
 def _leaves_resources_running(rules: _Rules) -> System:
     group, system = rules.group, rules.system
-    for label, loss in losses(rules.placed.state).items():
+    is_cut = rules.state.stale_variable is not None or rules.state.isolates
+    for label in (
+        ActionLabel.CRASH,
+        ActionLabel.OUTAGE,
+        *([ActionLabel.CUT_OFF] if is_cut else []),
+    ):
+        loss = loss_by(label, rules.state)
         still_there = group.owner & (loss.lost & ~loss.dead)
         rule = (loss.goes_on(group), still_there)
         system = _Rules(system, rules.placed).instead(rule, labels=[label])

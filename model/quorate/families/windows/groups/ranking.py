@@ -7,9 +7,9 @@ import z3
 
 from quorate.families.windows.config import HOURS, Window
 from quorate.families.windows.groups.bits import gathered
+from quorate.families.windows.groups.rules.clients import answering_addresses, answers
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.stale import answering_addresses, answers
 from quorate.families.windows.groups.situation import Phase
 from quorate.system import Formula, Term
 from quorate.system.connectives import And, If

@@ -1,1 +1,1 @@
-"""What a cluster does with its groups, as steps, and the lemmas that hold of them."""
+"""What a cluster does with its groups. Start with `spec.py`."""

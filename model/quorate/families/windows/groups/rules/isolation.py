@@ -12,67 +12,92 @@ from collections.abc import Iterator
 
 import z3
 
+from quorate.families.windows.config import ResourceKind
 from quorate.families.windows.groups.bits import gathered
-from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.rules.group_state import GroupState
-from quorate.families.windows.groups.rules.updates import gone
+from quorate.families.windows.groups.rules.placed_group import PlacedGroup
+from quorate.families.windows.groups.rules.step import Loss, Step, gone
 from quorate.families.windows.groups.state import GroupsState
-from quorate.system import Action, ActionKind, Formula, Term, Variable
-from quorate.system.connectives import And, If, Or
-from quorate.system.counting.sets import Members, disjoint, empty, has, lowest, meets, one, subset
+from quorate.system import Formula
+from quorate.system.connectives import And, Not, Or
+from quorate.system.counting.sets import Members, disjoint, empty, has, meets, some
 
 
-def isolate(state: GroupsState, stale: Variable, isolated: Variable) -> Action:
+def isolate(step: Step, state: GroupsState) -> None:
     """A node that was cut off notices it: its service stops, with all but the machines."""
-    node = state.node
-    updates: dict[str, Term] = {isolated.name: isolated.term | node.term}
+    assert state.isolated_variable is not None
+    node = step.choose_one(state.node, state.unaware)
+
+    step[state.isolated_variable] = state.isolated_variable.term | node
     for group in state.groups:
         for name, active in zip(group.names, group.stale_activity_variables, strict=True):
             if name not in group.runs_unmonitored:
-                updates[active.name] = active.term & ~node.term
+                step[active] = active.term & ~node
         if group.unmonitored is not None:
-            there = gathered([meets(nodes, node.term) for nodes in group.stale_activity])
+            there = gathered([meets(nodes, node) for nodes in group.stale_activity])
             kept = there & ~group.stale_starting & group.sets.of(group.kept)
-            is_owner = meets(group.owner, node.term)
-            updates[group.unmonitored.name] = If(is_owner, kept, group.unmonitored.term)
-    return Action.of(
-        ActionLabel.ISOLATE,
-        ActionKind.CLUSTER,
-        guard=(one(node.term), subset(node.term, state.unaware)),
-        updates=updates,
-        inputs=(node,),
-        subject="node",
-        choices={"node": lowest(stale.term & ~isolated.term)},
+            step.assign_if(meets(group.owner, node), {group.unmonitored: kept})
+
+
+# What isolation adds to other actions.
+
+
+def lose(step: Step, group: GroupState, loss: Loss) -> None:
+    """With instant detection, an owner that is cut off is isolated in the same step."""
+    if group.unmonitored is not None and loss.state.stale_variable is None:
+        is_alive = some(group.owner & loss.lost & ~loss.dead)
+        kept = group.sets.where(is_alive, group.online & group.sets.of(group.kept))
+        step.assign_if(meets(group.owner, loss.lost), {group.unmonitored: kept})
+
+
+def take_over(step: Step, placed: PlacedGroup) -> None:
+    """An owner that was cut off and runs virtual machines of the group must notice before another
+    node takes the group over."""
+    state = placed.state
+    if state.isolated_variable and placed.group.unmonitored and state.cluster.isolates_for_long:
+        step.require(Not(_hosts_unaware(placed)))
+
+
+def _hosts_unaware(placed: PlacedGroup) -> Formula:
+    """The owner has not noticed, and a virtual machine of the group is up there. Only a node with
+    virtual machines is left alone for a while. It is not documented whether one that is still
+    coming online counts, so the others need not wait for that."""
+    group, machines = placed.group, placed.group.of_kind(ResourceKind.VIRTUAL_MACHINE)
+    unaware = group.owner & placed.state.unaware
+    return Or(
+        *(
+            And(meets(nodes, unaware), Not(has(group.stale_starting, place)))
+            for place, (name, nodes) in enumerate(
+                zip(group.names, group.stale_activity, strict=True)
+            )
+            if name in machines
+        )
     )
 
 
-def given_up(state: GroupsState, nodes: Members) -> dict[str, Term]:
+def give_up(step: Step, state: GroupsState, nodes: Members) -> None:
     """Nothing is kept on `nodes` any more."""
-    updates: dict[str, Term] = {}
     if state.isolated_variable is not None:
-        updates[state.isolated_variable.name] = state.isolated_variable.term & ~nodes
+        step[state.isolated_variable] = state.isolated_variable.term & ~nodes
     for group in state.groups:
         if group.unmonitored is not None:
-            kept = If(meets(group.owner, nodes), group.sets.nothing, group.unmonitored.term)
-            updates[group.unmonitored.name] = kept
-    return updates
+            step.assign_if(meets(group.owner, nodes), {group.unmonitored: group.sets.nothing})
 
 
-def back_in_time(state: GroupsState, nodes: Members) -> dict[str, Term]:
+def come_back(step: Step, state: GroupsState, nodes: Members) -> None:
     """The `nodes` are members again. What they kept of the groups that they still own continues,
     and what they run of others stops."""
     if not state.isolates:
-        return {}
-    updates = given_up(state, nodes)
+        return
+    give_up(step, state, nodes)
     if state.stale_variable is not None:
-        updates[state.stale_variable.name] = state.stale & ~nodes
+        step[state.stale_variable] = state.stale & ~nodes
     for group in state.groups:
         if state.stale_variable is not None:
-            updates |= gone(group, nodes)
+            step.assign(gone(group, nodes))
         if group.unmonitored is not None:
             still = group.sets.where(meets(group.owner, nodes), _goes_on(state, group, nodes))
-            updates[group.online_variable.name] = group.online | still
-    return updates
+            step[group.online_variable] = group.online | still
 
 
 def _goes_on(state: GroupsState, group: GroupState, nodes: Members) -> Members:

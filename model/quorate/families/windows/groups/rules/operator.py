@@ -1,95 +1,67 @@
 """What the operator does to nodes, groups and resources (rules M6, F4, R1, R2, G2)."""
 
-from collections.abc import Iterator, Mapping, Sequence
-from types import MappingProxyType
-
 import z3
 
 from quorate.families.windows.groups.bits import gathered
-from quorate.families.windows.groups.labels import ActionLabel
+from quorate.families.windows.groups.rules import failback, migration
 from quorate.families.windows.groups.rules.group_state import GroupState
-from quorate.families.windows.groups.rules.moving import goes, settled
-from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.updates import available_again, called_again, when
+from quorate.families.windows.groups.rules.placed_group import PlacedGroup, placed_groups
+from quorate.families.windows.groups.rules.step import Step
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.state import GroupsState
-from quorate.system import Action, ActionKind, Enumeration, Formula, Term, Variable
+from quorate.system import Enumeration, Formula, Variable
 from quorate.system.connectives import And, If, Not, Or
 from quorate.system.counting.sets import Members, disjoint, empty, has, one, some, subset
 
 
-def operator_actions(state: GroupsState, groups: Sequence[PlacedGroup]) -> Iterator[Action]:
-    if state.paused_variable is None:
-        return
-    yield _pause(state, state.paused_variable)
-    yield _resume(state, state.paused_variable)
-    yield _drain(state, state.paused_variable, groups)
-    for placed in groups:
-        yield _move(placed)
-        if placed.group.moves_live:
-            yield _migrate(placed)
-        yield _take_offline(placed.group)
-        yield _bring_online(placed.group)
-
-
-def _to_node(
-    state: GroupsState,
-    label: ActionLabel,
-    may_be: Formula,
-    updates: dict[str, Term],
-    choices: Mapping[Variable, Formula] = MappingProxyType({}),
-) -> Action:
-    """A command about one node. `choices` are the other inputs, with their possible values."""
-    node = state.node
-    return Action.of(
-        label,
-        ActionKind.OPERATOR,
-        guard=(one(node.term), may_be, *choices.values()),
-        updates=updates,
-        inputs=(node, *choices),
-        subject="node",
-    )
-
-
-def _paused(state: GroupsState, paused: Variable) -> dict[str, Term]:
+def pause(step: Step, state: GroupsState) -> None:
     """Nothing is sent to the node any more."""
-    node = state.node.term
-    updates: dict[str, Term] = {paused.name: paused.term | node}
+    assert state.paused_variable is not None
+    node = step.choose_one(state.node, state.members & ~state.paused)
+
+    step[state.paused_variable] = state.paused | node
     for group in state.groups:
-        updates |= called_again(group, node, state.members & ~node)
-    return updates
+        failback.lose(step, group, node, state.members & ~node)
 
 
-def _pause(state: GroupsState, paused: Variable) -> Action:
-    awake = subset(state.node.term, state.members & ~paused.term)
-    return _to_node(state, ActionLabel.PAUSE, awake, _paused(state, paused))
-
-
-def _resume(state: GroupsState, paused: Variable) -> Action:
+def resume(step: Step, state: GroupsState) -> None:
     """A node takes groups again; groups may fail back to it."""
-    node = state.node.term
-    updates: dict[str, Term] = {paused.name: paused.term & ~node}
-    for group in state.groups:
-        updates |= available_again(group, node & state.members)
-    return _to_node(state, ActionLabel.RESUME, subset(node, paused.term), updates)
+    assert state.paused_variable is not None
+    node = step.choose_one(state.node, state.paused)
+
+    step[state.paused_variable] = state.paused & ~node
+    failback.become_available(step, state, node & state.members)
 
 
-def _drain(state: GroupsState, paused: Variable, groups: Sequence[PlacedGroup]) -> Action:
+def drain(step: Step, state: GroupsState) -> None:
     """Rule F4: the node is paused, and each of its groups moves if it can: to the first node in its
     NodeList, or to any node if sites matter."""
-    node = state.node.term
-    updates, choices = _paused(state, paused), dict[Variable, Formula]()
-    for placed in groups:
-        group, anywhere = placed.group, placed.group.drained_to
-        leaves = And(group.owner == node, group.is_in(Phase.SERVING), some(placed.others))
-        target = group.node_list.first_of(placed.others)
-        if anywhere is not None:
-            target = anywhere.term
-            chosen = And(one(target), subset(target, placed.others))
-            choices[anywhere] = If(leaves, chosen, empty(target))
-        updates |= when(leaves, goes(group, target), group)
-    awake = subset(node, state.members & ~paused.term)
-    return _to_node(state, ActionLabel.DRAIN, awake, updates, choices)
+    pause(step, state)
+    for placed in placed_groups(state):
+        group = placed.group
+        leaves = And(
+            group.owner == state.node.term, group.is_in(Phase.SERVING), some(placed.others)
+        )
+        if group.drained_to is None:
+            target = group.node_list.first_of(placed.others)
+        else:
+            target = step.choose(group.drained_to)
+            step.require(If(leaves, And(one(target), subset(target, placed.others)), empty(target)))
+
+        step.assign_if(leaves, migration.goes(group, target))
+
+
+def move(step: Step, placed: PlacedGroup, phase: Phase = Phase.MOVING) -> None:
+    """The operator sends a group to a node that may own it, in the four steps."""
+    group = placed.group
+    step.require(group.is_in(Phase.SERVING), placed.owner_runs)
+    node = step.choose_one(placed.state.node, placed.survivors & ~group.owner)
+    step.require(node_is_awake(placed.state))
+    if placed.is_kept_apart:
+        step.require(disjoint(node, placed.occupied), disjoint(node, placed.avoided))
+
+    step[group.phase_variable] = group.phase_value(phase)
+    step[group.target_variable] = node
 
 
 def node_is_awake(state: GroupsState) -> Formula:
@@ -97,64 +69,10 @@ def node_is_awake(state: GroupsState) -> Formula:
     return disjoint(state.node.term, state.paused)
 
 
-def _planned(
-    placed: PlacedGroup, label: ActionLabel, phase: Phase, guard: tuple[Formula, ...] = ()
-) -> Action:
-    """The operator sends a group to a node that may own it."""
-    group, state = placed.group, placed.state
-    node = state.node
-    apart = [disjoint(node.term, placed.occupied), disjoint(node.term, placed.avoided)]
-    return Action.of(
-        label,
-        ActionKind.OPERATOR,
-        guard=(
-            group.is_in(Phase.SERVING),
-            placed.owner_runs,
-            one(node.term),
-            subset(node.term, placed.survivors & ~group.owner),
-            node_is_awake(state),
-            *(apart if placed.is_kept_apart else ()),
-            *guard,
-        ),
-        updates={
-            group.phase_variable.name: group.phase_value(phase),
-            group.target_variable.name: node.term,
-        },
-        inputs=(node,),
-        subject="node",
-        about=group.key,
-    )
-
-
-def _move(placed: PlacedGroup) -> Action:
-    """In the four steps."""
-    return _planned(placed, ActionLabel.MOVE, Phase.MOVING)
-
-
-def _migrate(placed: PlacedGroup) -> Action:
-    """Its machines while they run."""
-    guard = settled(placed.group, placed.state.node.term)
-    return _planned(placed, ActionLabel.MIGRATE, Phase.MIGRATING, guard)
-
-
-def _to_resource(
-    group: GroupState,
-    label: ActionLabel,
-    may_be: Formula,
-    updates: dict[str, Term],
-    inputs: tuple[Variable, ...] = (),
-) -> Action:
-    """A command about one resource. `inputs` are the other inputs."""
-    resource = group.resource
-    return Action.of(
-        label,
-        ActionKind.OPERATOR,
-        guard=(one(resource.term), may_be, Not(group.is_in(Phase.MIGRATING))),
-        updates=updates,
-        inputs=(resource, *inputs),
-        subject="resource",
-        about=group.key,
-    )
+def migrate(step: Step, placed: PlacedGroup) -> None:
+    """The same for machines while they run."""
+    move(step, placed, Phase.MIGRATING)
+    step.require(*migration.settled(placed.group, placed.state.node.term))
 
 
 PROVIDERS = Variable("providers", Enumeration(("brought online", "wanted")))
@@ -166,61 +84,46 @@ failure; they stay offline until the group starts anew; or their persistent stat
 well. Which of these is not documented."""
 
 
-def _take_offline(group: GroupState) -> Action:
+def take_offline(step: Step, placed: PlacedGroup) -> None:
     """The operator wants a resource offline, from now on and after every move, and what cannot be
     without it goes first (rules R2, G2)."""
-    resource, driven = group.resource.term, group.driven_variable
-    if driven is None or not group.reaches_others:
-        updates: dict[str, Term] = {group.wanted_variable.name: group.wanted & ~resource}
-        if driven is not None:
-            updates[driven.name] = group.driven & ~resource
-        may_be = subset(resource, group.wanted | group.driven)
-        return _to_resource(group, ActionLabel.TAKE_OFFLINE, may_be, updates)
-    fall = group.desired & ~group.standing(group.desired & ~resource)
-    stays, unwanted = (DEPENDENTS.term != 0, DEPENDENTS.term == 2)
-    updates = {
-        group.wanted_variable.name: group.wanted & ~resource & ~group.sets.where(unwanted, fall),
-        driven.name: group.driven & ~resource & ~group.sets.where(stays, fall),
-    }
-    may_be = subset(resource, group.wanted | group.driven)
-    return _to_resource(group, ActionLabel.TAKE_OFFLINE, may_be, updates, (DEPENDENTS,))
+    group = placed.group
+    resource = step.choose_one(group.resource, group.wanted | group.driven)
+    step.require(Not(group.is_in(Phase.MIGRATING)))
+
+    wanted, driven = group.wanted & ~resource, group.driven & ~resource
+    if group.driven_variable is not None and group.reaches_others:
+        fate = step.choose(DEPENDENTS)
+        dependents = group.desired & ~group.standing(group.desired & ~resource)
+        wanted &= ~group.sets.where(fate == 2, dependents)
+        driven &= ~group.sets.where(fate != 0, dependents)
+    step[group.wanted_variable] = wanted
+    if group.driven_variable is not None:
+        step[group.driven_variable] = driven
 
 
-def _bring_online(group: GroupState) -> Action:
+def bring_online(step: Step, placed: PlacedGroup) -> None:
     """The operator wants a resource online, and what it depends on is brought online first; which
-    also tries again what was given up (rule R1)."""
-    resource, driven = group.resource.term, group.driven_variable
-    if driven is None or not group.reaches_others:
-        may_be = ~(group.wanted & group.driven) | group.failed
-        updates: dict[str, Term] = {group.wanted_variable.name: group.wanted | resource}
-        if driven is not None:
-            updates[driven.name] = group.driven | resource
-        return _bring(group, may_be, updates, resource)
-    below = _below(group, resource)
-    too = group.sets.where(PROVIDERS.term == 1, below)
-    updates = {
-        group.wanted_variable.name: group.wanted | resource | too,
-        driven.name: group.driven | resource | below,
-    }
-    missing = ~group.driven | group.failed
-    may_be = (
-        ~(group.wanted & group.driven) | group.failed | (_above(group, missing) & ~group.active)
-    )
-    return _bring(group, may_be, updates, resource | (below & ~group.active), (PROVIDERS,))
+    also tries again what was given up, as if it had not failed (rule R1)."""
+    group = placed.group
+    reaches_others = group.driven_variable is not None and group.reaches_others
+    held_back = ~(group.wanted & group.driven) | group.failed
+    if reaches_others:
+        held_back |= _above(group, ~group.driven | group.failed) & ~group.active
+    resource = step.choose_one(group.resource, held_back)
+    step.require(Not(group.is_in(Phase.MIGRATING)))
 
-
-def _bring(
-    group: GroupState,
-    may_be: Members,
-    updates: dict[str, Term],
-    anew: Members,
-    inputs: tuple[Variable, ...] = (),
-) -> Action:
-    """Those in `anew` are tried as if they had not failed."""
-    updates = updates | {group.failed_variable.name: group.failed & ~anew}
-    updates |= {v.name: v.term & ~anew for v in group.failures_variables}
-    chosen = subset(group.resource.term, may_be)
-    return _to_resource(group, ActionLabel.BRING_ONLINE, chosen, updates, inputs)
+    wanted, driven, retried = group.wanted | resource, group.driven | resource, resource
+    if reaches_others:
+        providers = _below(group, resource)
+        wanted |= group.sets.where(step.choose(PROVIDERS) == 1, providers)
+        driven |= providers
+        retried |= providers & ~group.active
+    step[group.wanted_variable] = wanted
+    if group.driven_variable is not None:
+        step[group.driven_variable] = driven
+    for failed in (group.failed_variable, *group.failures_variables):
+        step[failed] = failed.term & ~retried
 
 
 def _below(group: GroupState, chosen: Members) -> Members:

@@ -1,59 +1,43 @@
-"""What a node that was cut off does before it notices: it continues, and starts what it can."""
+"""What a node that was cut off does before it notices: it continues, and starts what it can.
 
-from collections.abc import Iterator
+Resources that are coming online are remembered for all such nodes together, which only puts off
+what the others may do next.
+"""
 
-from quorate.families.windows.config import ResourceKind
+import z3
+
 from quorate.families.windows.groups.bits import gathered
-from quorate.families.windows.groups.group_variables import StaleRun
-from quorate.families.windows.groups.labels import ActionLabel
+from quorate.families.windows.groups.rules import isolation, storage
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.required_data import with_data_on_stale
-from quorate.system import Action, ActionKind, Formula, Variable
-from quorate.system.connectives import And, If
+from quorate.families.windows.groups.rules.step import Loss, Step, gone, left_behind
+from quorate.families.windows.groups.state import GroupsState
 from quorate.system.counting.sets import Members, empty, has, meets, one, some, subset
 
 
-def stale_actions(placed: PlacedGroup, run: StaleRun) -> Iterator[Action]:
-    """Resources start on a node that believes to own the group. Those that are coming online are
-    remembered for all such nodes together, which only puts off what the others may do next."""
-    yield _start(placed, run)
-    yield _come_online(placed.group, run)
-
-
-def _start(placed: PlacedGroup, run: StaleRun) -> Action:
-    group = placed.group
-    node, resource, starting = placed.state.node, group.resource, run.starting
-    active = gathered([meets(nodes, node.term) for nodes in group.stale_activity])
-    may = (
+def start(step: Step, placed: PlacedGroup) -> None:
+    """A resource starts on a node that believes that it owns the group."""
+    group, state, run = placed.group, placed.state, placed.group.stale_run
+    assert run is not None
+    node = step.choose(state.node)
+    step.require(one(node), subset(node, (run.driven or run.owners).term))
+    active = gathered([meets(nodes, node) for nodes in group.stale_activity])
+    resource = step.choose_one(
+        group.resource,
         group.wanted,
-        group.local(node.term),
+        group.local(node),
         group.supported(active),
-        group.supported(active & ~starting.term),
+        group.supported(active & ~run.starting.term),
         ~active,
         _unreserved(group),
-        with_data_on_stale(placed, node.term),
+        storage.with_data_on_stale(placed, node),
     )
-    unaware = (subset(node.term, placed.state.unaware),) if placed.state.isolates else ()
-    begun = {
-        variable.name: variable.term | If(has(resource.term, place), node.term, group.nodes.nothing)
-        for place, variable in enumerate(group.stale_activity_variables)
-    }
-    return Action.of(
-        ActionLabel.START_CUT_OFF,
-        ActionKind.CLUSTER,
-        guard=(
-            one(node.term),
-            subset(node.term, (run.driven or run.owners).term),
-            one(resource.term),
-            *(subset(resource.term, members) for members in may),
-            *unaware,
-        ),
-        updates={starting.name: starting.term | resource.term, **begun},
-        inputs=(node, resource),
-        subject="resource",
-        about=group.key,
-    )
+    if state.isolates:
+        step.require(subset(node, state.unaware))
+
+    step[run.starting] = run.starting.term | resource
+    for place, nodes in enumerate(group.stale_activity_variables):
+        step[nodes] = nodes.term | group.nodes.where(has(resource, place), node)
 
 
 def _unreserved(group: GroupState) -> Members:
@@ -64,44 +48,54 @@ def _unreserved(group: GroupState) -> Members:
     return (nowhere & ~group.active) | ~group.sets.of(group.guarded)
 
 
-def _come_online(group: GroupState, run: StaleRun) -> Action:
-    resource, starting = group.resource, run.starting
-    return Action.of(
-        ActionLabel.COME_ONLINE_CUT_OFF,
-        ActionKind.CLUSTER,
-        guard=(one(resource.term), subset(resource.term, starting.term)),
-        updates={starting.name: starting.term & ~resource.term},
-        inputs=(resource,),
-        subject="resource",
-        about=group.key,
+def come_online(step: Step, placed: PlacedGroup) -> None:
+    run = placed.group.stale_run
+    assert run is not None
+    resource = step.choose_one(placed.group.resource, run.starting.term)
+
+    step[run.starting] = run.starting.term & ~resource
+
+
+def notice(step: Step, state: GroupsState) -> None:
+    """A node that was cut off notices that it has no quorum. Its cluster service stops, with
+    everything that it runs."""
+    assert state.stale_variable is not None
+    node = step.choose_one(state.node, state.stale)
+
+    step[state.stale_variable] = state.stale & ~node
+    for group in state.groups:
+        step.assign(gone(group, node))
+    isolation.give_up(step, state, node)
+
+
+def fence(step: Step, state: GroupsState) -> None:
+    """The members make sure that a node that was cut off is switched off."""
+    notice(step, state)
+    step.require(some(state.members))
+
+
+# What such nodes add to other actions.
+
+
+def lose(step: Step, group: GroupState, loss: Loss) -> None:
+    """An owner that is lost and has not noticed goes on with the group."""
+    owner = loss.goes_on(group)
+    for nodes, still_active in left_behind(group, owner).items():
+        step[nodes] = still_active & ~loss.dead
+    if run := group.stale_run:
+        step[run.owners] = run.owners.term | owner
+        step[run.starting] = run.starting.term | group.sets.where(some(owner), group.starting)
+        if run.driven is not None:
+            step[run.driven] = run.driven.term | group.nodes.where(some(group.driven), owner)
+
+
+def free(group: GroupState) -> Members:
+    """The resources that no other node is using: disks by their reservation (rule M3), virtual
+    machines on shared volumes by the locks on their files, availability groups by their lease
+    (rule L1)."""
+    return gathered(
+        [
+            empty(active) if name in group.guarded else z3.BoolVal(True)
+            for name, active in zip(group.names, group.stale_activity, strict=True)
+        ]
     )
-
-
-# Clients that follow the network name of a group (wsfc.md 8): which addresses they use, and which
-# node answers.
-
-
-def ask_again(group: GroupState, asked: Variable) -> Action:
-    """A client asks the name service for the addresses again, when what it knows is out of date."""
-    return Action.of(
-        ActionLabel.ASK_AGAIN,
-        ActionKind.CLUSTER,
-        guard=(answers(group), asked.term != answering_addresses(group)),
-        updates={asked.name: answering_addresses(group)},
-        about=group.key,
-    )
-
-
-def addresses(group: GroupState) -> Members:
-    return group.sets.of(group.of_kind(ResourceKind.ADDRESS))
-
-
-def answering_addresses(group: GroupState) -> Members:
-    """The addresses that are registered for the name: those that are online."""
-    return group.online & addresses(group)
-
-
-def answers(group: GroupState) -> Formula:
-    """The owner answers for a network name of the group: name and an address are online."""
-    names = group.sets.of(group.of_kind(ResourceKind.NETWORK_NAME))
-    return And(meets(group.online, names), some(answering_addresses(group)))

@@ -1,0 +1,52 @@
+"""What has to be online before a group starts (group sets, wsfc.md 5.3).
+
+The order only applies to starts. A running group continues if one that it starts after goes
+offline, and a failed resource is restarted in place without waiting. It is not documented that
+these would stop or wait.
+"""
+
+from quorate.families.windows.groups.bits import gathered
+from quorate.families.windows.groups.rules.group_state import GroupState
+from quorate.families.windows.groups.rules.placed_group import PlacedGroup
+from quorate.families.windows.groups.rules.step import Step
+from quorate.system import Formula
+from quorate.system.connectives import And, Or
+from quorate.system.counting.sets import Members, meets, some, subset
+
+
+def start(step: Step, placed: PlacedGroup) -> None:
+    """The group has started before, or failed on its node, or all groups are online that it starts
+    after."""
+    if placed.start_conditions:
+        step.require(Or(some(placed.group.active | placed.group.failed), is_its_turn(placed)))
+
+
+def is_its_turn(placed: PlacedGroup) -> Formula:
+    """So many groups of each set that it starts after are online."""
+    conditions = []
+    for condition in placed.start_conditions:
+        groups = [g for g in placed.state.groups if g.group.name in condition.groups]
+        online = gathered([_is_online(placed, group) for group in groups])
+        conditions.append(some(_without_lowest(condition.count - 1, online)))
+    return And(*conditions)
+
+
+def _without_lowest(number: int, members: Members) -> Members:
+    """The set without this many of its lowest members."""
+    for _ in range(number):
+        members = members & (members - 1)
+    return members
+
+
+def _is_online(placed: PlacedGroup, group: GroupState) -> Formula:
+    """All of the group is online but addresses whose subnet is elsewhere (rule G1), and so are the
+    shared volumes that it keeps data on: some member has a path to each (wsfc.md 7)."""
+    state = placed.state
+    here = group.local(group.owner)
+    runs = subset(group.owner, state.members)
+    paths = [
+        meets(state.members, state.sets.of(row.reached_by))
+        for row in state.cluster.storage
+        if row.name in group.group.data and row.name in state.cluster.volumes
+    ]
+    return And(runs, some(group.online), subset(here, group.online), *paths)
