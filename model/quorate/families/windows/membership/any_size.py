@@ -48,7 +48,8 @@ class AnySizeState(SpecState):
     @cached_property
     def constants(self) -> Constants:
         terms = {name: parameter.term for name, parameter in self.parameters.items()}
-        may_vote, witness = terms.get("may_vote", self.sets.nothing), self.example.witness
+        may_vote: Members = terms.get("may_vote", self.sets.nothing)
+        witness = self.example.witness
         sites = [SiteNodes("without the witness", self.side.term, has_witness=False)]
         if witness is not None:
             sites.append(SiteNodes("with the witness", self.side.term, has_witness=True))
