@@ -46,7 +46,11 @@ def evaluate(
                 raise KeyError(f"the variable {term.data} has no value")
             case Op.APPLY:
                 table, row = interpretation[term.data], tuple(arguments)
-                return table[row] if row in table else next(iter(table.values()))
+                try:
+                    # Not `row in table`: the table of a solver's model computes rows on demand.
+                    return table[row]
+                except KeyError:
+                    return next(iter(table.values()))
             case Op.NOT:
                 return not next(arguments)
             case Op.AND:
