@@ -14,7 +14,7 @@ from quorate.checker.inferred import sources
 from quorate.checker.model import Model
 from quorate.checker.portfolio import ChoosesEngines, Engines
 from quorate.checker.query import ProofFound, Query, QueryKind, answer
-from quorate.checker.results import Result
+from quorate.checker.results import MODEL, Result
 from quorate.checker.specs import SpecModel
 from quorate.engines import random_walks
 from quorate.errors import EvidenceError, TruthValueError
@@ -23,8 +23,6 @@ from quorate.evidence.obligation import Discharged
 from quorate.evidence.replay import replay_refutation
 from quorate.system import Always, EachStep, Property, Proved, Refuted, Sometimes, Unknown, Verdict
 from quorate.system.first_order import Invariant, StepInvariant
-
-MODEL = "model"
 
 
 @dataclass

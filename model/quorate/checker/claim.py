@@ -105,6 +105,8 @@ class Claim:
     why_never: Callable[["Claim"], str | None] | None = None
     is_sometimes: bool = False
     unless_refuted: "Claim | None" = field(default=None, compare=False, repr=False)
+    follows_from: "Claim | None" = field(default=None, compare=False, repr=False)
+    """A more general claim. Its proof counts for this one, if this one is not decided itself."""
     topic: str = field(default="", compare=False)
     is_generic: bool = field(default=False, compare=False)
     topic_rank: int = field(default=0, compare=False)

@@ -22,6 +22,9 @@ from quorate.text import number_of
 IMPORTER = "importer"
 """The engine that is named for claims that are not decided because of an unmodelled setting."""
 
+MODEL = "model"
+"""The same for a fault of the model, which no other proof may hide."""
+
 
 _T = TypeVar("_T")
 
@@ -324,6 +327,17 @@ def complete_results(results: Sequence[Result]) -> list[Result]:
     would say nothing, so only the cover keeps its certificate. The side condition of a claim is met
     if the claim that decides it was proved for the same subject.
     """
+    proofs = {r.claim: r.answer for r in results if r.is_claim and isinstance(r.answer, ProofFound)}
+    results = [
+        replace(result, answer=proofs[general])
+        if (general := result.claim.follows_from) is not None
+        and general in proofs
+        and result.is_claim
+        and result.is_undecided
+        and result.answer.engine != MODEL
+        else result
+        for result in results
+    ]
     never = {r.claim: r.answer for r in results if isinstance(r.answer, NeverHappens)}
     covered = [
         replace(result, answer=never[result.claim], certificate={})

@@ -297,7 +297,20 @@ def spec_claims(spec: type[Spec], settings: Settings) -> list[Claim]:
     claims += _actions_can_happen(claims[0].scenario if claims else SpecScenario(first), first)
     earlier = {claim.name: claim for claim in claims if not claim.is_sometimes}
     later = (claim for instance in others for claim in claims_of(instance))
-    return [*claims, *(replace(claim, unless_refuted=earlier.get(claim.name)) for claim in later)]
+    claims += (replace(claim, unless_refuted=earlier.get(claim.name)) for claim in later)
+    return [replace(claim, follows_from=_more_general(claim, claims)) for claim in claims]
+
+
+def _more_general(claim: Claim, claims: Iterable[Claim]) -> Claim | None:
+    """The same claim for any size, unless that fixes another sort at another size."""
+    own = claim.scenario
+    for other in claims:
+        theirs = other.scenario
+        if isinstance(own, SpecScenario) and isinstance(theirs, SpecScenario):
+            covers = all(size in (ANY, own.sizes[name]) for name, size in theirs.sizes.items())
+            if covers and other.name == claim.name and other is not claim:
+                return other
+    return None
 
 
 def _actions_can_happen(known: object, instance: SpecInstance) -> Iterator[Claim]:

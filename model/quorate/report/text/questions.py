@@ -87,7 +87,8 @@ def questions(results: Iterable[Result]) -> list[Question]:
 
 def _mark(result: Result) -> Mark:
     mark = Mark.of(result.outcome)
-    return Mark.WARNING if mark is Mark.PASS and result.verdict_text != "PROVED" else mark
+    is_plain = result.verdict_text == "PROVED" or result.verdict == "reached"
+    return Mark.WARNING if mark is Mark.PASS and not is_plain else mark
 
 
 def lines(checked: Checked, *, quiet: bool = False) -> list[str]:
