@@ -19,6 +19,7 @@ _WIDTH = 96
 _OPPOSITES: Mapping[type[ast.cmpop], type[ast.cmpop]] = {
     ast.Eq: ast.NotEq,
     ast.Lt: ast.GtE,
+    ast.Gt: ast.LtE,
     ast.In: ast.NotIn,
     ast.Is: ast.IsNot,
 }
@@ -33,7 +34,7 @@ def lemma_source(spec: CompiledSpec, formula: Term) -> tuple[str, str]:
         bound, formula = formula.arguments
         names[bound] = printer.unused_name(bound.domain, names)
         parameters.append(f"{names[bound]}: {annotation}")
-    tree = _Negations().visit(ast.parse(printer.text(formula, names), mode="eval")).body
+    tree = _Simplifier().visit(ast.parse(printer.text(formula, names), mode="eval")).body
     body = f"    return {_unparsed(tree)}"
     words = [*dict.fromkeys(re.findall(r"self\.(\w+)", body))][:2] or ["lemma"]
     name = "_".join([*words, sha256(f"{parameters}{body}".encode()).hexdigest()[:4]])
@@ -56,8 +57,37 @@ def _operand(tree: ast.expr) -> str:
     return f"({_unparsed(tree)})" if isinstance(tree, ast.BoolOp | ast.IfExp) else _unparsed(tree)
 
 
-class _Negations(ast.NodeTransformer):
-    """`not a in b` becomes `a not in b`, and `not (a and b)` becomes `not a or not b`."""
+class _Simplifier(ast.NodeTransformer):
+    """Writes `a not in b`, `d.get(k)` and `len(s)`, and moves `not` inwards."""
+
+    def visit_IfExp(self, node: ast.IfExp) -> ast.AST:
+        match node:
+            case ast.IfExp(test, ast.Subscript(table, key), ast.Constant(None)):
+                if ast.dump(test) == ast.dump(ast.Compare(key, [ast.In()], [table])):
+                    get = ast.Attribute(table, "get", ast.Load())
+                    return self.generic_visit(ast.Call(get, [key], []))
+        return self.generic_visit(node)
+
+    def visit_Call(self, node: ast.Call) -> ast.AST:
+        self.generic_visit(node)
+        match node:
+            case ast.Call(
+                ast.Name("sum"),
+                [
+                    ast.GeneratorExp(
+                        ast.Constant(1), [ast.comprehension(ast.Name(bound), _, [test])]
+                    )
+                ],
+            ):
+                match test:
+                    case ast.Compare(ast.Name(item), [ast.In()], [members]) if item == bound:
+                        if all(getattr(n, "id", "") != bound for n in ast.walk(members)):
+                            return ast.Call(ast.Name("len"), [members], [])
+        match node:
+            case ast.Call(function, [ast.GeneratorExp() as generator], []):
+                # `unparse` would put a second pair of parentheses around it.
+                return ast.Call(function, [ast.Name(ast.unparse(generator)[1:-1])], [])
+        return node
 
     def visit_UnaryOp(self, node: ast.UnaryOp) -> ast.AST:
         opposites = {**_OPPOSITES, **{b: a for a, b in _OPPOSITES.items()}}
@@ -99,6 +129,8 @@ class _Printer:
         """In parentheses, unless it needs none anywhere."""
         if term.op in fo.BINDERS:
             return self._binder(term, names)
+        if term.op is Op.LESS and (comparison := self._with_none(term, names)):
+            return comparison
         parts = [self.text(argument, names) for argument in term.arguments]
         match term.op:
             case Op.LITERAL:
@@ -125,6 +157,15 @@ class _Printer:
                 return f"({parts[1]} if {parts[0]} is None else {parts[0]})"
             case _:
                 raise TypeError(f"{term.data} is no attribute of the spec")
+
+    def _with_none(self, less: Term, names: Mapping[Term, str]) -> str | None:
+        """A comparison in which None is replaced by the other side, so that it is false."""
+        for side, other in (less.arguments, less.arguments[::-1]):
+            if side.op is Op.OR_ELSE and side.arguments[1] is other:
+                value, bound = (self.text(argument, names) for argument in side.arguments)
+                sign = "<" if side is less.arguments[0] else ">"
+                return f"({value} is not None and {value} {sign} {bound})"
+        return None
 
     def _binder(self, term: Term, names: Mapping[Term, str]) -> str:
         bound, body = term.arguments
