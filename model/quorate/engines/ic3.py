@@ -241,8 +241,8 @@ class _Frames:
         self._run: Trace | None = None
 
     def run(self) -> Trace | list[Cube]:
-        """A counterexample, or the cubes that an invariant excludes. After a counterexample, as much
-        effort again goes into finding a shortest one."""
+        """A counterexample, or the cubes that an invariant excludes. After a counterexample, as
+        much effort again goes into finding a shortest one."""
         try:
             while not self._has_shortest_run():
                 self.depth += 1

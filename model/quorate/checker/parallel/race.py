@@ -182,7 +182,10 @@ def serve() -> None:
     name, engine, data, symmetries, depth_bound, deadline = pickle.load(sys.stdin.buffer)
     system = replace(system_of(data[0]), symmetries=symmetries)
     claim, known = property_of(data[1], system), lemmas_of(data[2], system)
-    threading.Thread(target=_end_with_input, args=(folder,), daemon=True).start()
+    # On Windows, loading a library blocks while another thread reads from the standard input.
+    parent = os.dup(0)
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    threading.Thread(target=_end_with_input, args=(parent, folder), daemon=True).start()
     found: list[object] = []
     try:
         verdict = engine(system, claim, depth_bound, lambda: deadline - time.time(), known)
@@ -199,9 +202,9 @@ def serve() -> None:
     _end(folder)
 
 
-def _end_with_input(folder: str) -> None:
+def _end_with_input(parent: int, folder: str) -> None:
     """The solvers let other threads run while they work."""
-    os.read(0, 1)
+    os.read(parent, 1)
     _kill(_tree(os.getpid())[1:])
     _end(folder)
 
