@@ -18,7 +18,7 @@ from quorate.system import first_order as fo
 from quorate.system.counting.laws import Law, Observed, Rule, scaled, violations
 from quorate.system.first_order import Domain, Interpretation, Op, Scalar, Sizes, Symbol, Term
 from quorate.system.first_order_evaluation import evaluate, rows
-from quorate.system.free_sorts import Translation, skolemized
+from quorate.system.free_sorts import RESERVED, Translation, leaves, skolemized
 
 EFFORT = 400_000
 """z3's resource limit in a first attempt: about a tenth of a second, but the same on every
@@ -28,8 +28,11 @@ settings and a higher limit."""
 ATTEMPTS = 12
 
 _SMALL = (2, 3, 4)
+_FEW = f"{RESERVED}member"
 _MOST_ROUNDS = 200
 _LAWS_AT_ONCE = 8
+_COMMON = 5
+"""So many shapes of laws are what most arguments about majorities need."""
 _MOST_ROWS = 2_000
 
 
@@ -97,6 +100,11 @@ class Model:
             for variable, value in zip(free, row, strict=True)
             for part in self._encoded(value, variable.domain)
         ]
+        if term.op is Op.SUM:
+            context = self._model.ctx
+            arguments = [z3.IntVal(x, context) if isinstance(x, int) else x for x in arguments]
+            total = z3.substitute_vars(self._solver.sums[term], *arguments)
+            return int(self._evaluated(total).as_long())
         *present, function = self._solver.functions[term]
         if present and not z3.is_true(self._evaluated(present[0](*arguments))):
             return None
@@ -157,6 +165,7 @@ class Solver:
     def __init__(self, sorts: Sequence[fo.Members], fixed: Sizes | None = None) -> None:
         self.sorts, self.translation = sorts, Translation(fixed or {})
         self.functions: dict[Term, list[Any]] = _Lazy(self._functions_of)
+        self.sums: dict[Term, Any] = _Lazy(self._sum_of)
         self._context = z3.Context()
         self._parser, self._declared = z3.ParserContext(self._context), 0
         self._parsed: dict[str, Any] = _Lazy(self._parse)
@@ -176,6 +185,8 @@ class Solver:
         small = (self._small_model(formulas, size, deadline) for size in _SMALL)
         for attempt in range(attempts):
             answer = self._attempt(formulas, laws, attempt, deadline)
+            if answer is None and sums and attempt + 1 < attempts:
+                answer = self._among_few(formulas, laws, attempt + 1, deadline)
             if isinstance(answer, Undecided):
                 return next(filter(None, small), answer)
             if answer := answer or (next(small, None) if attempt else None):
@@ -183,6 +194,22 @@ class Solver:
             if time.monotonic() >= deadline:
                 return Undecided("the time ran out")
         return Undecided("z3 reached its resource limit")
+
+    def _among_few(
+        self, formulas: Sequence[Term], laws: list[Law], attempt: int, deadline: float
+    ) -> Unsatisfiable | Model | None:
+        """With laws, z3 often finds no model, and so no further laws. It does if each sort has only
+        a few members. Laws with variables are kept only if they help to rule out such models."""
+        bound = fo.TRUE
+        for sort in filter(self.translation.is_free, self.sorts):
+            x, most = fo.fresh(sort), min(attempt + 1, _SMALL[-1])
+            few = (Symbol(f"{_FEW} {n}", (), sort)() for n in range(most))
+            bound = fo.and_(bound, fo.closed(fo.or_(*(fo.equal(x, member) for member in few))))
+        answer = self._attempt([*formulas, bound], laws, attempt | 1, deadline)
+        if not isinstance(answer, Unsatisfiable):
+            return answer if isinstance(answer, Model) else None
+        laws[:] = (law for law in laws if law in answer.laws or law.summand.free == {law.member})
+        return None if len(formulas) in answer.core else answer
 
     def _small_model(self, formulas: Sequence[Term], size: int, deadline: float) -> Model | None:
         """z3 often fails to find a model over free sorts, but not with their size given."""
@@ -224,31 +251,34 @@ class Solver:
                 counting = (term for term in formulas if self.translation.needs([term])[1])
                 if all(map(model.value, counting)):
                     return model
-                missing = self._missing_laws(model, sums, laws)
+                missing = self._missing_laws(model, formulas, sums, laws)
             except TypeError:
                 return Undecided("a formula has both sums and quantifiers over all integers")
             if not missing:
                 break
-            if len(laws) > _LAWS_AT_ONCE << attempt + 2:
+            if len(laws) > _LAWS_AT_ONCE << attempt + 3:
                 return None
             laws += missing
         return Undecided("the laws of counting do not decide it")
 
-    def _missing_laws(self, model: Model, sums: Sequence[Term], known: list[Law]) -> list[Law]:
+    def _missing_laws(
+        self, model: Model, formulas: Sequence[Term], sums: Sequence[Term], known: list[Law]
+    ) -> list[Law]:
         """The simplest laws that the model violates."""
         missing = list[Law]()
+        constants = [
+            part
+            for part in leaves(*formulas)
+            if part.op is Op.APPLY and self.translation.is_free(part.domain)
+            if not part.data.name.startswith(_FEW)
+        ]
         for sort in self.sorts:
             over_sort = [term for term in sums if term.arguments[0].domain == sort]
-            observed = [*dict.fromkeys(row for t in over_sort for row in _observed(model, t))]
-            for violated in violations([row for _, row in observed]) if observed else ():
-                laws = (
-                    _law(rule, [(sign, observed[index][0]) for sign, index in parts])
-                    for rule, parts in violated
-                )
-                new = islice(_unique(laws, known), _LAWS_AT_ONCE)
-                if added := [*new]:
-                    missing += added
-                    break
+            observed = [
+                *dict.fromkeys(row for t in over_sort for row in _observed(model, t, constants))
+            ]
+            closed = [pair for pair in observed if not pair[0].free]
+            missing += _violated(closed, known, _COMMON) or _violated(observed, known, None)
         return missing
 
     def _formula(self, term: Term) -> Any:
@@ -266,24 +296,27 @@ class Solver:
         return self._parsed[f"(= {text} {text})"].arg(0)
 
     def _functions_of(self, term: Term) -> list[Any]:
-        """z3's functions for a symbol, a sum or an order: for a `Maybe`, first that which says
+        """z3's functions for a symbol or an order: for a `Maybe`, first that which says
         whether it has a value."""
-        constants = {x: Symbol(f"!of {x.data}", (), x.domain)() for x in term.free}
-        if term.op is not Op.SUM:
-            term, constants = fo.substituted(term, constants), {}
-        value, present = self.translation.text(term)
-        bound = " ".join(
-            f"({self.translation.text(x).value} {self.translation.sort(x.domain)})"
-            for x in constants
-        )
-        return [
-            self._parsed[f"(forall ((x Bool) {bound}) (= {text} {text}))"].body().arg(0).decl()
-            for text in ([present, value] if isinstance(term.domain, fo.Maybe) else [value])
-        ]
+        constants = {x: Symbol(f"{RESERVED}of {x.data}", (), x.domain)() for x in term.free}
+        value, present = self.translation.text(fo.substituted(term, constants))
+        texts = [present, value] if isinstance(term.domain, fo.Maybe) else [value]
+        return [self._parsed[f"(= {text} {text})"].arg(0).decl() for text in texts]
+
+    def _sum_of(self, term: Term) -> Any:
+        """z3's term for a sum, in which $n is the variable with the index n."""
+        text, sort = self.translation.text, self.translation.sort
+        free = reversed(fo.free_in_order(term))
+        bound = " ".join(f"({text(x).value} {sort(x.domain)})" for x in free)
+        value = text(term).value
+        return self._parsed[f"(forall ((x Bool) {bound}) (= {value} {value}))"].body().arg(0)
 
 
-def _observed(model: Model, total: Term) -> Iterator[tuple[Term, Observed]]:
-    """A sum for each value of its free variables."""
+def _observed(
+    model: Model, total: Term, constants: Sequence[Term]
+) -> Iterator[tuple[Term, Observed]]:
+    """A sum for each value of its free variables. Where possible, `constants` with these values
+    replace them: a law without variables needs no new function, and so stays in EPR."""
     member, summand = total.arguments
     free = fo.free_in_order(total)
     # A law is violated or not by what z3 takes the sums inside the summand to be.
@@ -296,7 +329,30 @@ def _observed(model: Model, total: Term) -> Iterator[tuple[Term, Observed]]:
         )
         value = model.read(total, row)
         assert isinstance(value, int)
-        yield total, Observed(summands, value)
+        named = dict[Term, Term]()
+        for x in free:
+            equal = (
+                c for c in constants if c.domain == x.domain and model.value(c) == variables[x]
+            )
+            unused = (c for c in equal if c.data not in total.symbols and c not in named.values())
+            named[x] = next(unused, x)
+        yield fo.substituted(total, named), Observed(summands, value)
+
+
+def _violated(
+    observed: Sequence[tuple[Term, Observed]], known: list[Law], shapes: int | None
+) -> list[Law]:
+    """Some new laws of each of the first `shapes`; without that, of the first that has any."""
+    new = list[Law]()
+    for violated in islice(violations([row for _, row in observed]) if observed else (), shapes):
+        laws = (
+            _law(rule, [(sign, observed[index][0]) for sign, index in parts])
+            for rule, parts in violated
+        )
+        new += islice(_unique(laws, known), _LAWS_AT_ONCE)
+        if new and shapes is None:
+            break
+    return new
 
 
 def _closed_sums(term: Term) -> Iterator[Term]:

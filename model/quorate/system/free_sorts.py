@@ -199,7 +199,9 @@ class Translation:
         return self._texts[term]
 
     def _written(self, term: Term) -> Text:
-        if term.op in (Op.SUM, Op.MIN, Op.MAX):
+        if term.op is Op.SUM:
+            return self._sum(term)
+        if term.op in (Op.MIN, Op.MAX):
             general, free = fo.generalized(term), fo.free_in_order(term)
             domains = [variable.domain for variable in free]
             return self._applied(general, term.op.value, domains, term.domain, free)
@@ -244,6 +246,22 @@ class Translation:
                 return Text(f"({term.op.value} (({values[0]} {self.sort(bound.domain)})) {body})")
             case _:
                 assert_never(term.op)
+
+    def _sum(self, term: Term) -> Text:
+        """Constant members are arguments too, so `votes[c]` and `votes[x]` share a function."""
+        members = [
+            part
+            for part in leaves(term)
+            if part in term.free or (part.op is Op.APPLY and self.is_free(part.domain))
+        ]
+        named = {part: fo.variable(f"${n}", part.domain) for n, part in enumerate(members)}
+        general = fo.substituted(
+            term,
+            {part: new for part, new in named.items() if part.op is Op.VARIABLE},
+            {part.data: new for part, new in named.items() if part.op is Op.APPLY},
+        )
+        domains = tuple(part.domain for part in members)
+        return self._applied((general, domains), "sum", domains, term.domain, members)
 
     def _literal(self, term: Term) -> Text:
         match term.domain:
@@ -346,6 +364,16 @@ class Translation:
         sort, name = self.sort(domain), self._name(object(), "part")
         self.declarations.append(f"(define-fun {name} ({parameters}) {sort} {text})")
         return _call(name, *(name for name, _ in free))
+
+
+def leaves(*terms: Term) -> list[Term]:
+    """The parts without arguments, in the order in which they first occur."""
+    waiting, seen = [*reversed(terms)], dict[Term, None]()
+    while waiting:
+        if (term := waiting.pop()) not in seen:
+            seen[term] = None
+            waiting += reversed(term.arguments)
+    return [term for term in seen if not term.arguments]
 
 
 def _plain(text: str, gap: str) -> str:

@@ -132,9 +132,14 @@ class Observed:
 
 
 _SHAPES = (
-    *((rule, *shape) for rule in Rule for shape in ((1, 0), (0, 1))),
+    (Rule.NOT_NEGATIVE, 1, 0),
+    (Rule.NOT_NEGATIVE, 0, 1),
+    (Rule.AT_LEAST_EACH, 1, 0),
     (Rule.NOT_NEGATIVE, 1, 1),
     (Rule.NOT_NEGATIVE, 1, 2),
+    (Rule.AT_LEAST_EACH, 0, 1),
+    (Rule.ONE_EXCEPTION, 1, 0),
+    (Rule.ONE_EXCEPTION, 0, 1),
     (Rule.AT_LEAST_EACH, 1, 1),
     (Rule.ONE_EXCEPTION, 1, 1),
     (Rule.NOT_NEGATIVE, 2, 1),
