@@ -239,10 +239,15 @@ def test_sarif_has_the_line_of_the_property(run, tmp_path):
         (LOCK, ("--const", "limit=many"), "'many' is not of the declared type"),
         (LOCK + GREEDY.replace('"one_', '"no_'), (), "there is no property 'no-holder'"),
         (LOCK + "    seen: set[int] = set()", (), "q.Range"),
+        (
+            LOCK + "    big: set[tuple[Node, Node, Node]]",
+            ("--size", "Node=99"),
+            "spec.py:26:5: with",
+        ),
         (LOCK + "    @q.init\n    def start(self): q.require(self.limit > 1)", (), "can start"),
         ("class Empty(q.Spec):\n    on: bool = False", (), "Empty has no action"),
     ],
-    ids=range(11),
+    ids=range(12),
 )
 def test_unusable_input_is_refused_in_one_sentence(run, body, arguments, expected):
     assert expected in refused(run(body, *arguments))

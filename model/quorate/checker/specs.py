@@ -6,6 +6,7 @@ and a method `model` that returns `SpecModel(self.instance)`. `spec_claim` makes
 
 import inspect
 import itertools
+import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
@@ -97,8 +98,14 @@ class SpecModel:
             raise InputError(str(error), self._place(error.symbol)) from None
 
     def _place(self, symbol: fo.Symbol | None) -> Place:
-        owner = getattr(self.instance.spec, symbol.name.partition(".")[0], None) if symbol else None
-        return place_of(owner if inspect.isfunction(owner) else self.instance.spec)
+        """Of the attribute or the method that the symbol is named after; or else of the class."""
+        name = re.split(r"\W", symbol.name)[0] if symbol else ""
+        for base in (base for base in self.instance.spec.__mro__[:-1] if name):
+            lines, first = inspect.getsourcelines(base)
+            for number, line in enumerate(lines, first):
+                if match := re.match(rf"( +(def )?){name}\s*(?(2)\(|:)", line):
+                    return replace(place_of(base), line=number, column=len(match[1]) + 1)
+        return place_of(self.instance.spec)
 
     @property
     def system(self) -> System:
