@@ -1,0 +1,301 @@
+"""A Pacemaker cluster as immutable values, the same from every form of its configuration.
+
+Readers resolve templates, defaults, inherited meta attributes, tags, patterns, resource sets and
+rules about permanent node attributes. Times are in milliseconds. Trace lines and certificates store
+these values, so they hold no password, and of an agent's parameters only the `PARAMETERS`.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Any, Literal, TypeAlias
+
+from quorate.errors import Place
+from quorate.families.common.votequorum.cluster import Cluster, Refused
+from quorate.text import written
+
+INFINITY = 1_000_000
+MOST_NODES = 32
+"""Pacemaker's own limit for full cluster nodes."""
+
+PARAMETERS = frozenset(
+    {
+        *("device", "directory", "fstype", "datadir", "pgdata", "nfs_shared_infodir"),
+        *("drbd_resource", "volgrpname", "vgname", "activation_mode", "exclusive"),
+        *("SID", "InstanceNumber", "AUTOMATED_REGISTER", "PREFER_SITE_TAKEOVER"),
+    }
+)
+"""They tell what a resource needs of another."""
+
+Action: TypeAlias = Literal["start", "stop", "promote", "demote"]
+Role: TypeAlias = Literal["Started", "Promoted", "Unpromoted"]
+OnFail: TypeAlias = Literal["ignore", "block", "stop", "restart", "fence", "standby", "demote"]
+Policy: TypeAlias = Literal["stop", "freeze", "ignore", "demote", "suicide"]
+
+
+def _place() -> Any:
+    return field(default=None, compare=False, repr=False, kw_only=True)
+
+
+def add_scores(*scores: int) -> int:
+    """-INFINITY wins over INFINITY, and that over every number."""
+    if any(score <= -INFINITY for score in scores):
+        return -INFINITY
+    if any(score >= INFINITY for score in scores):
+        return INFINITY
+    return max(-INFINITY, min(INFINITY, sum(scores)))
+
+
+@dataclass(frozen=True)
+class Node:
+    name: str
+    standby: bool = False
+    maintenance: bool = False
+    place: Place | None = _place()
+
+
+@dataclass(frozen=True)
+class Primitive:
+    """`agent` is such as ocf:heartbeat:Filesystem, systemd:nginx or stonith:fence_ipmilan. The meta
+    attributes are those in effect; None stands for Pacemaker's default. `on_fail` is by the name of
+    the operation. `fail_counts` (by node, summed over operations), `running_on` and `promoted_on`
+    come from the status, if there is one. `promotion_scores` are the attributes master-NAME."""
+
+    name: str
+    agent: str = "ocf:heartbeat:Dummy"
+    parameters: tuple[tuple[str, str], ...] = ()
+    target_role: Literal["Started", "Stopped", "Unpromoted"] = "Started"
+    is_managed: bool = True
+    stickiness: int | None = None
+    migration_threshold: int = INFINITY
+    failure_timeout: int = 0
+    requires: Literal["nothing", "quorum", "fencing", "unfencing"] | None = None
+    allow_migrate: bool = False
+    on_fail: tuple[tuple[str, OnFail], ...] = ()
+    fail_counts: tuple[tuple[str, int], ...] = ()
+    running_on: tuple[str, ...] = ()
+    promoted_on: tuple[str, ...] = ()
+    promotion_scores: tuple[tuple[str, int], ...] = ()
+    place: Place | None = _place()
+
+    @property
+    def type(self) -> str:
+        return self.agent.rpartition(":")[2]
+
+    @property
+    def is_fence_device(self) -> bool:
+        return self.agent.startswith("stonith:")
+
+    def parameter(self, name: str) -> str:
+        return dict(self.parameters).get(name, "")
+
+
+@dataclass(frozen=True)
+class Clone:
+    """`clone_max` is None for as many as there are nodes. More than one instance on a node, and
+    clone-min, are not modelled."""
+
+    name: str
+    promotable: bool = False
+    clone_max: int | None = None
+    promoted_max: int = 1
+    interleave: bool = False
+
+
+@dataclass(frozen=True)
+class Resource:
+    """One primitive, or the members of a `group` in their order; either may be in a `clone`."""
+
+    members: tuple[Primitive, ...]
+    group: str = ""
+    clone: Clone | None = None
+    place: Place | None = _place()
+
+    @property
+    def name(self) -> str:
+        return self.clone.name if self.clone else self.group or self.members[0].name
+
+    @property
+    def is_promotable(self) -> bool:
+        return self.clone is not None and self.clone.promotable
+
+
+@dataclass(frozen=True)
+class Location:
+    """One for each node to which a constraint applies. `role` is Started for all roles. With a
+    `condition`, such as "not_defined pingd or pingd lte 0", it applies only while that holds, which
+    depends on attributes that agents set at run time."""
+
+    id: str
+    resource: str
+    node: str
+    score: int
+    role: Role = "Started"
+    condition: str = ""
+    place: Place | None = _place()
+
+
+@dataclass(frozen=True)
+class Colocation:
+    """`resource` follows `primary`. The pairs of a constraint with sets share its `id`."""
+
+    id: str
+    resource: str
+    primary: str
+    score: int = INFINITY
+    role: Role = "Started"
+    primary_role: Role = "Started"
+    place: Place | None = _place()
+
+
+@dataclass(frozen=True)
+class Order:
+    """The pairs of a constraint with sets share its `id`. require-all=false is not modelled."""
+
+    id: str
+    first: str
+    then: str
+    first_action: Action = "start"
+    then_action: Action = "start"
+    kind: Literal["Mandatory", "Optional", "Serialize"] = "Mandatory"
+    symmetrical: bool = True
+    place: Place | None = _place()
+
+
+@dataclass(frozen=True)
+class FenceDevice:
+    """What the fencer knows of the primitive `name`. `hosts` are those of pcmk_host_list and the
+    keys of pcmk_host_map as written, even if they are no nodes; None if the fencer asks the agent
+    or takes every node (pcmk_host_check). `delays` has pcmk_delay_base plus the agent's own delay,
+    for each node for which that is not 0. `random_delay` is what pcmk_delay_max may add to it."""
+
+    name: str
+    hosts: tuple[str, ...] | None = None
+    delays: tuple[tuple[str, int], ...] = ()
+    random_delay: int = 0
+    timeout: int | None = None
+    """pcmk_reboot_timeout, or pcmk_off_timeout if stonith-action is off."""
+    place: Place | None = _place()
+
+
+@dataclass(frozen=True)
+class FenceLevel:
+    """One for each node that a fencing-level is for. All its `devices` must succeed."""
+
+    node: str
+    index: int
+    devices: tuple[str, ...]
+    place: Place | None = _place()
+
+
+@dataclass(frozen=True)
+class Sbd:
+    """/etc/sysconfig/sbd. `disks` counts the devices in SBD_DEVICE. `watchdog_timeout` is
+    SBD_WATCHDOG_TIMEOUT. With disks, the times in their header count instead: they are known only
+    from the output of `sbd dump`. `has_watchdog` is false for SBD_WATCHDOG_DEV=/dev/null."""
+
+    disks: int = 0
+    watchdog_timeout: int = 5000
+    watches_pacemaker: bool = True
+    has_watchdog: bool = True
+    disk_watchdog_timeout: int | None = None
+    msgwait: int | None = None
+    place: Place | None = _place()
+
+
+@dataclass(frozen=True)
+class Unmodelled:
+    """`reason` is a sentence without its full stop that names the setting. It makes the claims
+    about the `resources` UNKNOWN, and about all that depend on them; without any, all claims of
+    Pacemaker. A bundle or a remote connection is kept as a primitive that is named here."""
+
+    reason: str
+    resources: tuple[str, ...] = ()
+    place: Place | None = _place()
+
+
+@dataclass(frozen=True)
+class Config:
+    """`nodes` have the names and the order of `corosync.nodes`. Without `has_corosync_conf`, that
+    is what pcs and crmsh set up: a vote for each node, and two_node for two. `sync_timeout` is that
+    of its QDevice. `sbd` is None without the file. `watchdog_timeout` is stonith-watchdog-timeout,
+    and may be negative. `places` has the cluster options by their names. `resources` include the
+    fence devices. Raises `Refused` for a name that is unknown or given twice."""
+
+    name: str
+    corosync: Cluster
+    nodes: tuple[Node, ...]
+    resources: tuple[Resource, ...] = ()
+    locations: tuple[Location, ...] = ()
+    colocations: tuple[Colocation, ...] = ()
+    orders: tuple[Order, ...] = ()
+    devices: tuple[FenceDevice, ...] = ()
+    levels: tuple[FenceLevel, ...] = ()
+    sbd: Sbd | None = None
+    has_corosync_conf: bool = True
+    sync_timeout: int = 30_000
+    stonith_enabled: bool = True
+    stonith_timeout: int = 60_000
+    have_watchdog: bool = False
+    watchdog_timeout: int = 0
+    priority_fencing_delay: int = 0
+    has_priorities: bool = False
+    """Some resource has a priority above 0, without which priority-fencing-delay does nothing."""
+    startup_fencing: bool = True
+    no_quorum_policy: Policy = "stop"
+    symmetric_cluster: bool = True
+    maintenance_mode: bool = False
+    stop_all_resources: bool = False
+    start_failure_is_fatal: bool = True
+    unmodelled: tuple[Unmodelled, ...] = ()
+    places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
+
+    def __post_init__(self) -> None:
+        for key, reason in self._mistakes():
+            raise Refused(key, reason)
+
+    def _mistakes(self) -> Iterator[tuple[str, str]]:
+        if self.names != self.corosync.names:
+            yield "nodes", "the CIB and corosync.conf name other nodes; give files of one cluster"
+        if len(self.nodes) > MOST_NODES:
+            yield "nodes", f"there are {len(self.nodes)} nodes; quorate checks 1 to {MOST_NODES}"
+        if not all(resource.members for resource in self.resources):
+            yield "resources", "a group has no member; remove it"
+        if len(self.resource) < sum(len([*_names(resource)]) for resource in self.resources):
+            yield "resources", "two resources have the same id; give each its own"
+        named = [
+            *((c.id, c.resource) for c in self.locations),
+            *((c.id, name) for c in self.colocations for name in (c.resource, c.primary)),
+            *((c.id, name) for c in self.orders for name in (c.first, c.then)),
+            *((device.name, device.name) for device in self.devices),
+        ]
+        for key, name in named:
+            if name not in self.resource:
+                yield key, f"{written(key)} names {written(name)}, which is no resource; correct it"
+
+    def __hash__(self) -> int:
+        """Of a few values, since every claim and cache asks for it."""
+        return hash((self.name, self.nodes, len(self.resources), len(self.locations)))
+
+    @cached_property
+    def names(self) -> tuple[str, ...]:
+        return tuple(node.name for node in self.nodes)
+
+    @cached_property
+    def resource(self) -> Mapping[str, Resource]:
+        """By its own name, and by those of the group and the primitives in it."""
+        return {name: resource for resource in self.resources for name in _names(resource)}
+
+    @cached_property
+    def primitive(self) -> Mapping[str, Primitive]:
+        return {member.name: member for resource in self.resources for member in resource.members}
+
+    def members(self, name: str) -> tuple[Primitive, ...]:
+        """The primitives that a name in a constraint stands for."""
+        return (self.primitive[name],) if name in self.primitive else self.resource[name].members
+
+
+def _names(resource: Resource) -> Iterator[str]:
+    yield from [resource.clone.name] if resource.clone else ()
+    yield from [resource.group] if resource.group else ()
+    yield from (member.name for member in resource.members)
