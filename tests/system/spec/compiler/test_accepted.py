@@ -63,6 +63,9 @@ self.last.urgent
 self.stamp < Stamp(r, self.x) or (self.x, r) >= (1, self.round)
 {u for u, v in self.pairs if v == n} == self.a
 self.has_peer(self.a, n)
+(n, self.frozen) in self.rings and len(self.rings) > self.x
+any(q.majority(ring) for v, ring in self.rings if v in ring)
+self.seen.get(frozenset(self.a)) == len({ring for _, ring in self.rings})
 """.strip().splitlines()
 
 STATEMENTS = """
@@ -217,6 +220,17 @@ for k in range(3):
     if k == self.y:
         break
     self.x = k - self.x
+
+self.rings.add((n, frozenset(chosen))); self.rings.discard((m, self.frozen))
+
+self.seen[self.frozen] = self.seen.pop(frozenset({n}), 0) + 1
+
+for v, ring in self.rings:
+    self.peers[v] |= ring
+
+self.score |= {n: 1}; self.inbox |= {m: {n}}
+
+d = {v: None if v != n else 1 for v in Node}; d[n] += 1; self.maybe = d[m]
 
 for c in Color:
     self.color = c

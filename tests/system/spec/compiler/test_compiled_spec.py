@@ -93,6 +93,7 @@ def test_an_error_in_init_sets_the_flag_at_the_start():
         ("for k in Round:\n    self.rounds.add(k)", False),
         ("for k in Round:\n    self.round = k", True),
         ("q.require(n in self.voters)", True),
+        ("self.rings.clear()", True),
     ],
 )
 def test_members_are_named_by_constants_and_unrolled_loops(body, names_members):
@@ -125,13 +126,12 @@ def test_the_spelling_of_each_symbol_has_its_value_in_python():
     names = module_of(text_of("; ".join(f"_ = self.{name}" for name in ATTRIBUTES)))
     agreement, random = Agreement(SpecInstance(names["Tested"])), Random(0)
     spec = agreement.compiled
-    for sort, members in agreement.instance.members.items():
-        names[f"all_{sort.__name__}"] = members
+    names |= {sort.__name__: members for sort, members in agreement.instance.members.items()}
 
     def python(value, domain):
         inner = domain.inner if isinstance(domain, fo.Maybe) else domain
         is_member = isinstance(inner, fo.Members) and value is not None
-        return f"all_{inner.name}[{value}]" if is_member else spec.spell(value, domain)
+        return f"{inner.name}[{value}]" if is_member else spec.spell(value, domain)
 
     for _ in range(10):
         state = random_state(agreement, random)

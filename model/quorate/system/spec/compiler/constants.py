@@ -40,6 +40,9 @@ class Constants:
             dataclasses.replace(instance, sizes={**instance.sizes, **samples})
         )
 
+    def members(self, sort: type) -> list[Value]:
+        return [self.lift(member) for member in self._sample.instance.members[sort]]
+
     def start(self, attribute: Attribute) -> Value:
         self._sample.start(attribute)
         return self._typed(attribute.start, attribute.type)
@@ -51,7 +54,10 @@ class Constants:
             case DictType(key, item) if isinstance(written, Each):
                 each = self._typed(written.value, item)
                 return Container(
-                    dict, tuple(dataclasses.replace(c, value=each) for c in layout.shapes(key))
+                    dict,
+                    tuple(
+                        dataclasses.replace(c, value=each) for c in layout.shapes(key, self.members)
+                    ),
                 )
             case DictType(key, item):
                 cases = (
@@ -71,7 +77,7 @@ class Constants:
         """One case for all members, so that a sum over them is one SUM."""
         if not collection.cases or not isinstance(key, SortType):
             return collection
-        [shape] = layout.shapes(key)
+        [shape] = layout.shapes(key, self.members)
         present, value = values.lookup(collection, shape.item)
         is_full = len(collection.cases) == self.sizes.get(key.sort.__name__)
         case = Case(shape.variables, TRUE if is_full else present, shape.item, value)

@@ -378,12 +378,13 @@ def _changed(old: Value, write: Write) -> Value:
     if write.keys:
         return _changed_dict(old, write) if isinstance(old, Container) and old.cls is dict else old
     match old, write.change, operand:
-        case Atom(term, IntType()), Change.INCREMENT, Atom(step) if logic.is_none(term) is FALSE:
+        case Atom(term, IntType()), Change.INCREMENT, Atom(step):
             variables, condition, definitions = logic.solved(variables, condition)
             step = fo.substituted(step, definitions)
             if variables:
-                return values.integer(fo.add(term, logic.total(variables, condition, step)))
-            return values.integer(fo.if_(condition, fo.add(logic.unwrapped(term), step), term))
+                condition, step = TRUE, logic.total(variables, condition, step)
+            new = values.integer(fo.add(logic.unwrapped(term), step))
+            return merge(and_(condition, not_(logic.is_none(term))), new, old)
         case Container(cls, cases), Change.ADD, Container(_, more) if cls is set:
             added = (case.substituted({}).only_if(condition) for case in more)
             return old.with_cases(

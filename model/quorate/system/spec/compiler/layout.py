@@ -48,7 +48,11 @@ Row: TypeAlias = tuple[Scalar, ...]
 Tables: TypeAlias = dict[Symbol, dict[Row, Scalar]]
 IsTotal: TypeAlias = Callable[[str], bool]
 """Whether a dict always has every key, by the name that its relation would have."""
+Literals: TypeAlias = Callable[[type], list[Value]]
+"""The members of a sort."""
 ABSENT: Any = object()
+LARGEST_INNER_SET = 8
+"""A set of sets has a cell for each subset."""
 
 
 def alternatives(type_: Type) -> list[Type]:
@@ -77,13 +81,14 @@ def fields_of(type_: RecordType | TupleType) -> tuple[type, dict[str, Type]]:
     return tuple, {str(position): item for position, item in enumerate(type_.items)}
 
 
+def is_mutable(type_: Type) -> bool:
+    return isinstance(type_, DictType) or (isinstance(type_, SetType) and not type_.frozen)
+
+
 def check_type(type_: Type) -> None:
     """Refuses types whose values the encoding cannot tell apart, or cannot keep from changing."""
     for part in types.parts(type_):
-        if isinstance(part, RecordType | TupleType) and any(
-            isinstance(p, DictType) or (isinstance(p, SetType) and not p.frozen)
-            for p in types.parts(part)
-        ):
+        if isinstance(part, RecordType | TupleType) and any(map(is_mutable, types.parts(part))):
             raise Refusal("a record or tuple cannot hold a set or a dict; use a frozenset")
         classes = [name for option in alternatives(part) for name in _classes(option)]
         if len(set(classes)) < len(classes):
@@ -104,8 +109,9 @@ def _classes(type_: Type) -> list[Any]:
     return [type_]
 
 
-def shapes(type_: Type) -> list[Case]:
-    """Disjoint cases with fresh variables, which together have every value of the type."""
+def shapes(type_: Type, members: Literals) -> list[Case]:
+    """Disjoint cases with fresh variables, which together have every value of the type. A frozenset
+    takes a Boolean variable for each member of its sort."""
     if found := scalar(type_):
         variable = fo.fresh(found[1])
         return [Case((variable,), TRUE, Atom(variable, found[0]))]
@@ -120,15 +126,18 @@ def shapes(type_: Type) -> list[Case]:
                     TRUE,
                     Product(cls, tuple(case.item for case in row)),
                 )
-                for row in itertools.product(*map(shapes, fields.values()))
+                for row in itertools.product(*(shapes(part, members) for part in fields.values()))
             ]
+        case [SetType(SortType(sort), frozen=True)] if len(members(sort)) <= LARGEST_INNER_SET:
+            flags = tuple(Case((), fo.fresh(fo.Truth()), member) for member in members(sort))
+            return [Case(tuple(f.condition for f in flags), TRUE, Container(frozenset, flags))]
         case [_]:
             raise Refusal(
-                "a set cannot be part of an item or a key; keep one item for each of its members, "
-                "or keep the sets as the values of a dict"
+                f"a set in an item or a key is a frozenset of a sort of up to {LARGEST_INNER_SET} "
+                "members; keep one item for each of its members, or keep the sets in a dict"
             )
         case options:
-            return [case for option in options for case in shapes(option)]
+            return [case for option in options for case in shapes(option, members)]
 
 
 def has_type(value: Value, type_: Type) -> Term:
@@ -179,9 +188,13 @@ def concrete(item: Value, scalars: Mapping[Term, Scalar], members: Members) -> A
     """The Python value of the item of a shape."""
     match item:
         case Atom(term, kind):
-            return _decoded(scalars[term], kind, members)
+            return _decoded(scalars.get(term, term.data), kind, members)
         case Product(cls, items):
             return _built(cls, [concrete(part, scalars, members) for part in items])
+        case Container(_, cases):
+            return frozenset(
+                concrete(c.item, scalars, members) for c in cases if scalars[c.condition]
+            )
     return None
 
 
@@ -206,6 +219,7 @@ class Position:
 
     name: str
     text: str
+    members: Literals
     arguments: tuple[fo.Domain, ...] = ()
     conditions: tuple[str, ...] = ()
 
@@ -554,7 +568,7 @@ def _unique(names: list[str]) -> list[str]:
 
 
 def _tables(key: Type, value: Type | None, at: Position, is_total: IsTotal) -> list[Table]:
-    cases, tables = shapes(key), []
+    cases, tables = shapes(key, at.members), []
     classes = [
         case.item.cls.__name__ if isinstance(case.item, Product) else "item" for case in cases
     ]
@@ -566,7 +580,7 @@ def _tables(key: Type, value: Type | None, at: Position, is_total: IsTotal) -> l
         # Nested dicts share a name, so the depth tells their relations apart.
         has = name if value is None else f"{name}.has{at.text.count('[') or ''}"
         is_full = value is not None and is_total(has)
-        inner = Position(name, f"{at.text}[{item}]", arguments, at.conditions)
+        inner = replace(at, name=name, text=f"{at.text}[{item}]", arguments=arguments)
         inner = inner if is_full else inner.only_if(f"{item} in {at.text}")
         text = at.reading(f"({item} in {at.text})", "False")
         relation = None if is_full else Symbol(has, arguments, fo.Truth())
@@ -576,6 +590,11 @@ def _tables(key: Type, value: Type | None, at: Position, is_total: IsTotal) -> l
 
 
 def _item_text(item: Value, positions: Iterator[int]) -> str:
+    if isinstance(item, Container):
+        flags = "".join(f"{{{next(positions)}}}, " for _ in item.cases)
+        member = item.cases[0].item
+        sort = member.kind.sort.__name__  # type: ignore[attr-defined]
+        return f"frozenset(m for m, has in zip({sort}, ({flags})) if has)"
     if not isinstance(item, Product):
         return "None" if item is NONE else f"{{{next(positions)}}}"
     texts = [_item_text(part, positions) for part in item.items]

@@ -136,7 +136,9 @@ class Library:
                 case Known(sort):
                     if sort not in self.constants.instance.sorts:
                         raise Refusal(f"the spec has no sort {sort.__name__}; name it in a type")
-                    return values.container(set, layout.shapes(SortType(sort)))
+                    return values.container(
+                        set, layout.shapes(SortType(sort), self.constants.members)
+                    )
             return None
 
         refusal = "this is not a collection; write a sort, a set, a dict, a tuple or a range"
@@ -178,8 +180,7 @@ class Library:
         for case in value.items.cases:
             match case.item:
                 case Atom(_, SortType(sort)) if sort in self.constants.instance.members:
-                    members = self.constants.instance.members[sort]
-                    candidates |= enumerate(map(self.constants.lift, members))
+                    candidates |= enumerate(self.constants.members(sort))
                 case Atom(term, kind) if kind == INT and _span(*logic.bounds(term)):
                     candidates |= {n: values.plain(n) for n in _span(*logic.bounds(term)) or ()}
                 case _:
@@ -244,9 +245,13 @@ class Library:
             return as_number(option) or is_a(option, tuple, dict, *SETS)
 
         refusal = "this operator is for numbers, sets, dicts and tuples; correct the operands"
-        each, second = self.execution.each, self.resolved(right)
+        each, first, second = self.execution.each, self.resolved(left), self.resolved(right)
+        if any(isinstance(part, View) for _, part in values.branches(right)) and any(
+            is_a(part, frozenset) for _, part in values.branches(first)
+        ):
+            raise Refusal("with a view, the result is no frozenset; write set(...) around it")
         return each(
-            self.resolved(left),
+            first,
             accepts,
             refusal,
             lambda a: each(second, accepts, refusal, lambda b: self._binary(operator, a, b)),
@@ -288,13 +293,15 @@ class Library:
         is_set = is_a(self.execution.peek(target), set)
         if type(operator) not in _SET_OPERATORS or not (is_set or isinstance(operator, ast.BitOr)):
             raise Refusal("use |= &= -= ^= on sets, and |= on dicts; this is not compiled")
+        if any(isinstance(part, View) for _, part in values.branches(operand)):
+            raise Refusal("with a view, Python makes a new set here; write set(...) around it")
         name = _SET_OPERATORS[type(operator)]
         method = "update" if name == "union" else f"{name}_update"
         self.execution.each(
             self.resolved(operand),
             lambda option: is_a(option, *(SETS if is_set else (dict,))),
             "both sides must be sets, or both dicts; convert the right one",
-            lambda option: self.method(target, method, [option]),
+            lambda option: self.method(target, method, [option if is_set else operand]),
         )
 
     def subscript(self, target: Value, key: Value) -> Value:

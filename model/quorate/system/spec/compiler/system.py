@@ -235,7 +235,7 @@ class _Compiler:
         for name, root in self.roots.items():
             if root.type and not root.value:
                 with _refusing(self.instance.spec, name):
-                    at = Position(prefix + name, f"self.{name}")
+                    at = Position(prefix + name, f"self.{name}", self.constants.members)
                     layouts[name] = layout.layout_of(root.type, at, is_total)
         return layouts
 
@@ -247,7 +247,7 @@ class _Compiler:
         for name, type_ in method.parameters:
             with _refusing(method.function, name):
                 self._check(type_)
-                at = Position(f"{method.name}.{name}", name)
+                at = Position(f"{method.name}.{name}", name, self.constants.members)
                 layouts[name] = layout.layout_of(type_, at, lambda _: False)
         return layouts
 
@@ -421,14 +421,14 @@ class _Compiler:
         """That a property is true for all its parameters, or for some; and that it can fail."""
         with _refusing(method.function, method.name):
             every = TupleType(tuple(type_ for _, type_ in method.parameters))
-            if any(isinstance(p, types.SetType | types.DictType) for p in types.parts(every)):
+            if any(layout.is_mutable(part) for part in types.parts(every)):
                 raise Refusal(
                     "a property cannot range over sets or dicts; "
                     "declare the parameter as a q.Const attribute without a value"
                 )
             for type_ in every.items:
                 self._check(type_)
-            shapes = layout.shapes(every)
+            shapes = layout.shapes(every, self.constants.members)
         is_existential = method.role is Role.SOMETIMES
         formulas, errors = [], []
         for shape in shapes:

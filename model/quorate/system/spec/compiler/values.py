@@ -5,7 +5,7 @@ value for each item; of two cases with the same key, the later one counts.
 """
 
 import enum
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, TypeAlias
 
@@ -434,9 +434,7 @@ def _less_options(left: Value, right: Value, or_equal: bool) -> tuple[Term, Term
             return (TRUE if first < second or (or_equal and first == second) else FALSE), FALSE
         case Container(), Container() if left.cls in SETS and right.cls in SETS:
             return and_(subset(left, right), TRUE if or_equal else not_(subset(right, left))), FALSE
-        case Product(cls), Product() if cls is right.cls and hasattr(cls.__lt__, "__code__"):  # type: ignore[operator]
-            return _lexicographic(left.items, right.items, or_equal)
-        case Product(cls), Product() if cls is right.cls is tuple:
+        case Product(cls), Product() if cls is right.cls and "__lt__" in vars(cls):
             return _lexicographic(left.items, right.items, or_equal)
     if is_a(left, list) or is_a(right, list):
         raise Refusal("lists cannot be compared; write tuples")
@@ -501,6 +499,17 @@ def matched(case: Case, item: Value) -> Case:
             case Atom(term, kind) if term in case.variables and term not in definitions:
                 fits, definitions[term] = convert(value, kind, term.domain)
                 conditions.append(fits)
+            case Container(_, flags) if _is_flags(
+                pattern, set(case.variables) - definitions.keys()
+            ):
+                sets = [(c, part) for c, part in branches(value) if is_a(part, *SETS)]
+                merged = container(
+                    set,
+                    (k.only_if(c) for c, s in sets if isinstance(s, Container) for k in s.cases),
+                )
+                definitions.update((flag.condition, contains(merged, flag.item)) for flag in flags)
+                conditions.append(or_(*(condition for condition, _ in sets)))
+                conditions.append(subset(merged, listing(set, (flag.item for flag in flags))))
             case Product(cls, items):
                 for condition, part in branches(value):
                     if isinstance(part, Product) and (part.cls, len(part.items)) == (
@@ -522,6 +531,16 @@ def matched(case: Case, item: Value) -> Case:
     rest = replace(case, item=patterns).substituted(definitions)
     same = equal(rest.item, Product(tuple, tuple(value for _, value in unmatched)))
     return replace(rest, item=item, condition=and_(*conditions, same, rest.condition))
+
+
+def _is_flags(value: Value, variables: Collection[Term]) -> bool:
+    """Whether it is a set with one of the variables for each member that it can have."""
+    if not isinstance(value, Container) or value.cls is not frozenset:
+        return False
+    flags = {case.condition for case in value.cases if case.condition in variables}
+    items = {case.item.term for case in value.cases if isinstance(case.item, Atom)}
+    literals = [term for term in items if term.op is Op.LITERAL]
+    return len(flags) == len(literals) == len(value.cases) > 0
 
 
 def contains(collection: Container, item: Value) -> Term:
@@ -576,6 +595,9 @@ def determined(case: Case) -> Case:
             return item
         if isinstance(item, Product):
             return Product(item.cls, tuple(map(visit, item.items)))
+        if isinstance(item, Container) and _is_flags(item, case.variables):
+            own.update(dict.fromkeys(flag.condition for flag in item.cases))
+            return item
         if not isinstance(item, Atom):
             raise Refusal("these items differ in type or hold sets; collect each kind on its own")
         variable = item.term
