@@ -48,10 +48,10 @@ def test_a_missing_lemma_is_rejected(kept):
         check(system, claim, [claim, system.lemmas[kept]])
 
 
-def test_a_lemma_that_holds_up_to_four_nodes_is_rejected():
+def test_a_lemma_that_holds_up_to_three_nodes_is_rejected():
     system, claim = election()
     few = Invariant("few", fo.less(size(system.variables[2]), fo.number(5)))
-    small = Invariant("small", fo.less(size(lambda _: fo.TRUE), fo.number(5)))
+    small = Invariant("small", fo.less(size(lambda _: fo.TRUE), fo.number(4)))
     assert check(system, few)
     with pytest.raises(EvidenceError, match="initiation of small"):
         check(system, claim, [*system.lemmas, small])

@@ -71,6 +71,9 @@ class VmtScenario:
     def _sizes_in_words(self) -> str:
         return sizes_in_words(dict(self.sizes)).replace("any number", "any finite number", 1)
 
+    def question(self, name: str) -> str:
+        return f"Does {name} hold{f' for {self._sizes_in_words}' if self.sizes else ''}?"
+
     def sentences(self) -> Iterator[str]:
         yield from [f"there are {self._sizes_in_words}"] if self.sizes else []
 
@@ -97,10 +100,15 @@ def vmt_claims(path: Path, settings: Settings) -> list[Claim]:
             first,
             PropertyOf(claim.name),
             None,
+            topic=first.question(claim.name),
         )
         for claim in problem.properties
     ]
-    later = (replace(c, scenario=other, unless_refuted=c) for other in others for c in claims)
+    later = (
+        replace(c, scenario=other, unless_refuted=c, topic=other.question(c.name))
+        for other in others
+        for c in claims
+    )
     return [*claims, *later]
 
 

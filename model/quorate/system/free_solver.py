@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from itertools import islice, product
+from itertools import combinations_with_replacement, islice, product
 from typing import Any
 
 import z3
@@ -29,6 +29,7 @@ ATTEMPTS = 12
 
 _SMALL = (2, 3, 4)
 _FEW = f"{RESERVED}member"
+_FEW_SUMS = 8
 _MOST_ROUNDS = 200
 _LAWS_AT_ONCE = 8
 _COMMON = 5
@@ -186,7 +187,8 @@ class Solver:
         for attempt in range(attempts):
             answer = self._attempt(formulas, laws, attempt, deadline)
             if answer is None and sums and attempt + 1 < attempts:
-                answer = self._among_few(formulas, laws, attempt + 1, deadline)
+                answer = self._with_usual_laws(formulas, attempt, deadline)
+                answer = answer or self._among_few(formulas, laws, attempt + 1, deadline)
             if isinstance(answer, Undecided):
                 return next(filter(None, small), answer)
             if answer := answer or (next(small, None) if attempt else None):
@@ -195,20 +197,38 @@ class Solver:
                 return Undecided("the time ran out")
         return Undecided("z3 reached its resource limit")
 
+    def _with_usual_laws(
+        self, formulas: Sequence[Term], attempt: int, deadline: float
+    ) -> Unsatisfiable | None:
+        """Without waiting for a model: subsets are no larger, and disjoint sets fit into all."""
+        sums = self.translation.needs(formulas)[1]
+        laws = list[Law]()
+        for left, right in combinations_with_replacement(sums if len(sums) <= _FEW_SUMS else (), 2):
+            member, summand = left.arguments
+            if member.domain == right.arguments[0].domain and summand.op is Op.IF:
+                everybody = fo.bind(Op.SUM, member, summand.arguments[1])
+                shapes = [[(1, left), (-1, right)], [(1, right), (-1, left)]] * (left is not right)
+                shapes += [[(1, everybody), (-1, left), (-1, right)]] * (everybody in sums)
+                laws += (
+                    _law(Rule.NOT_NEGATIVE, parts) for parts in shapes if right is not everybody
+                )
+        answer = self._attempt(formulas, laws, attempt, deadline) if laws else None
+        return answer if isinstance(answer, Unsatisfiable) else None
+
     def _among_few(
         self, formulas: Sequence[Term], laws: list[Law], attempt: int, deadline: float
     ) -> Unsatisfiable | Model | None:
         """With laws, z3 often finds no model, and so no further laws. It does if each sort has only
-        a few members. Laws with variables are kept only if they help to rule out such models."""
+        a few members. Laws are kept only if they help to rule out such models."""
         bound = fo.TRUE
         for sort in filter(self.translation.is_free, self.sorts):
-            x, most = fo.fresh(sort), min(attempt + 1, _SMALL[-1])
+            x, most = fo.fresh(sort), min(attempt + 2, _SMALL[-1])
             few = (Symbol(f"{_FEW} {n}", (), sort)() for n in range(most))
             bound = fo.and_(bound, fo.closed(fo.or_(*(fo.equal(x, member) for member in few))))
         answer = self._attempt([*formulas, bound], laws, attempt | 1, deadline)
         if not isinstance(answer, Unsatisfiable):
             return answer if isinstance(answer, Model) else None
-        laws[:] = (law for law in laws if law in answer.laws or law.summand.free == {law.member})
+        laws[:] = answer.laws
         return None if len(formulas) in answer.core else answer
 
     def _small_model(self, formulas: Sequence[Term], size: int, deadline: float) -> Model | None:
