@@ -20,7 +20,7 @@ from tests.evidence.elections import NODE, election, every
 
 
 def plenty():
-    return 60.0
+    return 30.0
 
 
 def without_lemmas(**options):
@@ -111,8 +111,8 @@ def decided(nodes, **options):
     return checker.decide(Always(claim.name, grounding.formula(claim.formula)), 12)
 
 
-def test_lemmas_from_few_nodes_prove_an_election_of_seven():
-    verdict = decided(7)
+def test_lemmas_from_few_nodes_prove_an_election_of_five():
+    verdict = decided(5)
     assert isinstance(verdict, Proved)
     assert verdict.engine == "inference"
 

@@ -3,24 +3,36 @@
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import cached_property
+from itertools import islice
 from typing import Any, TypeAlias
 
 from quorate.checker.portfolio import Engines
 from quorate.engines import induction
 from quorate.engines.contract import Remaining
-from quorate.engines.inference.atoms import constants, formulas
+from quorate.engines.inference.atoms import constants, formulas, subterms
 from quorate.engines.inference.search import ENGINE, Inference
 from quorate.engines.inference.sets import reading_everything
 from quorate.system import Always, EachStep, Lemma, Property, Proved, System, Unknown
-from quorate.system.first_order import FirstOrderSystem, Invariant, Members, Sizes, StepInvariant
+from quorate.system.first_order import (
+    FirstOrderSystem,
+    Invariant,
+    Numbers,
+    Op,
+    Sizes,
+    StepInvariant,
+)
 from quorate.system.grounding import Grounding, TooLarge
 from quorate.system.spec.compiler import CompiledSpec
+from quorate.system.spec.language import Role
 from quorate.system.spec.printing import lemma_source
 
 Safety: TypeAlias = Invariant | StepInvariant
 
 _SMALL = 4
 """A sort with more members is studied with fewer."""
+_LARGEST = 9
+"""If that is not possible, the most members that are studied."""
 
 _REMEMBERED = 2
 _INFERENCES: dict[tuple[Any, ...], Inference] = {}
@@ -88,24 +100,37 @@ class OneSize:
 
     def engines(self, default: Engines) -> Engines:
         """In a small instance, IC3 comes first. In a large one it is often slow, or fails."""
+        sizes = self.grounding.sizes
+        largest = max((size for sort, size in sizes.items() if sort not in self._free), default=0)
+        spec = self.finder.spec
+        has_lemmas = spec is not None and spec.instance.with_role(Role.LEMMA)
+        if largest > (_SMALL if has_lemmas and not self._free else _LARGEST):
+            return default
         if self._free:
             return replace(default, provers=(*default.provers, self._prove))
         unbounded = default.unbounded and replace(default.unbounded, guessers=(self._guess,))
         return replace(default, unbounded=unbounded)
 
-    @property
+    @cached_property
     def _free(self) -> set[str]:
-        """The sorts that are made smaller."""
-        system = self.finder.system
-        domains = {term.domain for term in constants([system.initial, *formulas(system)])}
-        named = {domain.name for domain in domains if isinstance(domain, Members)}
-        return {name for name, size in self.grounding.sizes.items() if size > _SMALL} - named
+        """The sorts that are made smaller. That is not possible if the system names a member, or
+        compares a count with a number, such as a quorum, that is meant for this size."""
+        terms = [self.finder.system.initial, *formulas(self.finder.system)]
+        tied = {term.domain for term in constants(terms)}
+        for term in subterms(terms):
+            if term.op in (Op.LESS, Op.EQUAL) and term.height:
+                numbers = (x.data for x in constants([term]) if isinstance(x.domain, Numbers))
+                if any(abs(number) > 2 for number in numbers):
+                    tied.update(t.arguments[0].domain for t in subterms([term]) if t.op is Op.SUM)
+        sorts = (sort.name for sort in self.finder.system.sorts if sort not in tied)
+        return {name for name in sorts if self.grounding.sizes[name] > _SMALL}
 
     def _prove(
         self, system: System, claim: Always, known: Sequence[Lemma], remaining_seconds: Remaining
     ) -> Proved | Unknown:
         kept = remaining_seconds() / 3
-        for lemmas in self._candidates(claim.name, known, lambda: remaining_seconds() - kept):
+        candidates = self._candidates(claim.name, known, lambda: remaining_seconds() - kept)
+        for lemmas in islice(candidates, 3):
             offered = replace(system, lemmas=(*system.lemmas, *lemmas))
             proof = induction.prove(offered, claim, known, lambda: remaining_seconds() - kept)
             if isinstance(proof, Proved):
@@ -132,7 +157,7 @@ class OneSize:
         claim = self.finder.properties[name]
         with suppress(TooLarge):
             for lemmas in self.finder.proposals(
-                claim, fixed, remaining_seconds, smallest=3, turns=2
+                claim, fixed, remaining_seconds, smallest=3, turns=2 if free else 1
             ):
                 grounded = (
                     InferredLemma(

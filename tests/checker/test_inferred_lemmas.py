@@ -1,0 +1,129 @@
+"""Specs are proved without lemmas, and the lemmas that are printed can be pasted back."""
+
+import json
+import re
+from textwrap import indent
+
+import pytest
+
+import quorate as q
+from quorate.checker.claim_files import load_specs
+from quorate.checker.inferred import LemmaFinder
+from quorate.checker.portfolio import Engines
+from quorate.checker.specs import SpecModel
+from quorate.engines.inference.atoms import Cube, Literal, Vocabulary
+from quorate.evidence.first_order import AnySizeChecker
+from quorate.system import first_order as fo
+from quorate.system.first_order import Invariant
+from quorate.system.free_solver import Solver, Unsatisfiable
+from quorate.system.spec.compiler import compile_spec
+from quorate.system.spec.instance import SpecInstance
+from quorate.system.spec.printing import lemma_source
+from tests.cli.running import quorate
+from tests.spec_examples import FOLDER
+
+ELECTION = """\
+import quorate as q
+
+
+class Node(q.Sort):
+    sizes = (2, 5, q.ANY)
+
+
+class Election(q.Spec):
+    choice: dict[Node, Node] = {}
+    votes: dict[Node, set[Node]] = q.each(set())
+    leaders: set[Node] = set()
+
+    @q.action
+    def vote(self, voter: Node, candidate: Node) -> None:
+        q.require(voter not in self.choice)
+        self.choice[voter] = candidate
+        self.votes[candidate].add(voter)
+
+    @q.action
+    def lead(self, node: Node) -> None:
+        q.require(q.majority(self.votes[node]))
+        self.leaders.add(node)
+
+    @q.always
+    def one_leader(self, a: Node, b: Node) -> bool:
+        return a == b or not (a in self.leaders and b in self.leaders)
+
+"""
+
+
+def check(tmp_path, text, *options):
+    path = tmp_path / "election.py"
+    path.write_text(text, encoding="utf-8")
+    result = quorate("check", path, "--claim", "one-leader", "--jobs", "1", *options)
+    assert result.returncode == 0
+    return result.stdout
+
+
+def test_the_lemmas_that_check_prints_prove_the_claim_without_inference(tmp_path):
+    printed = check(tmp_path, ELECTION, "-v")
+    assert "one-leader  PROVED for any number of Node" in printed
+    assert "node not in self.leaders or len(Node) < 2 * len(self.votes[node])" in printed
+    [methods] = re.findall(r"to paste into Election:\n\n((?:    .*\n|\n)+)", printed)
+    results = json.loads(check(tmp_path, ELECTION + methods, "--json"))
+    assert [result["engine"] for result in results] == ["induction"] * 3
+    assert not any("inferred_lemmas" in result for result in results)
+
+
+def test_json_has_the_inferred_lemmas_of_five_nodes_and_of_any_number(tmp_path):
+    _, *results = json.loads(check(tmp_path, ELECTION, "--json"))
+    assert [result["engine"] for result in results] == ["inference"] * 2
+    for result in results:
+        methods = "\n".join(result["inferred_lemmas"])
+        assert methods.count("@q.lemma\n") >= 2
+        compile(ELECTION + indent(methods, "    "), "election.py", "exec")
+
+
+@pytest.mark.parametrize(
+    "name", ["alternating_bit", "chain", "fencing_tokens", "lock_server", "ring_election"]
+)
+def test_the_printed_lemmas_of_an_example_compile_to_a_proof_for_any_size(name):
+    spec = compile_spec(SpecInstance(load_specs(FOLDER / f"{name}.py")[0]))
+    [claim] = (p for p in spec.properties.values() if isinstance(p, Invariant))
+    finder = LemmaFinder(spec.system, {claim.name: claim}, spec)
+    lemmas = next(finder.proposals(claim, {}, lambda: 60.0))
+    pasted = [spec.compile_lemma(lemma.source) for lemma in lemmas if lemma.source]
+    assert pasted
+    invariant = [claim, *spec.system.lemmas, *pasted]
+    assert AnySizeChecker(spec.system).check(claim, invariant, lambda: 60.0)
+
+
+@pytest.mark.parametrize("name", ["alternating_bit", "fencing_tokens", "raft_election"])
+def test_every_atom_of_an_example_means_the_same_when_it_is_printed(name):
+    spec = compile_spec(SpecInstance(load_specs(FOLDER / f"{name}.py")[0]))
+    solver = Solver(spec.system.sorts, {sort.name: 2 for sort in spec.system.sorts})
+    encodings = [lemma.formula for lemma in spec.system.lemmas]
+    for atom in Vocabulary(spec.system, []).level(1):
+        for positive in (False, True):
+            variables = tuple(range(len(atom.parameters)))
+            formula = Cube((Literal(atom, variables, positive),)).lemma
+            source = lemma_source(spec, formula)[1]
+            differ = fo.not_(fo.equal(formula, spec.compile_lemma(source).formula))
+            assert isinstance(solver.check([differ, *encodings], 60.0), Unsatisfiable), source
+
+
+class Node(q.Sort):
+    sizes = (12,)
+
+
+class FixedQuorum(q.Spec):
+    quorum: q.Const[int] = 7
+    ready: set[Node] = set()
+    started: bool = False
+
+    @q.action
+    def start(self, node: Node) -> None:
+        self.ready.add(node)
+        self.started = len(self.ready) >= self.quorum
+
+
+def test_a_spec_with_a_quorum_of_seven_is_not_studied_with_fewer_nodes():
+    default = Engines()
+    assert SpecModel(SpecInstance(FixedQuorum)).engines(default) == default
+    assert SpecModel(SpecInstance(FixedQuorum, constants={"quorum": 1})).engines(default) != default
