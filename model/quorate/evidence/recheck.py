@@ -28,11 +28,12 @@ sets and everything else, and obligations about 64 nodes take seconds. With the 
 minutes."""
 
 _CVC5_QUANTIFIER_OPTIONS: Sequence[Mapping[str, str]] = (
-    {"finite-model-find": "true"},
+    {"finite-model-find": "true", "pre-skolem-quant": "agg", "ite-lift-quant": "all"},
     {"enum-inst": "true"},
     {"mbqi": "true"},
 )
-"""The same for first-order obligations. The first decides EPR."""
+"""The same for first-order obligations. The first decides EPR. Unless it skolemizes first, it
+does not finish on quantifiers that are nested in conditions."""
 
 
 def solvers() -> tuple[str, ...]:

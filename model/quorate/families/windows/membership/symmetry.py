@@ -21,7 +21,7 @@ class MembershipClass:
     cluster: Cluster
     assumptions: Assumptions
     make_property: Callable[[Any], Any]
-    make_cover: Callable[[Any], Any]
+    make_cover: Callable[[Any], Any] | None
     path: tuple[str, ...]
     shown_along: tuple[str, ...]
     expectation: Expectation
