@@ -61,18 +61,23 @@ def check(tmp_path, text, *options):
     return result.stdout
 
 
+def results_of(tmp_path, text):
+    [checked] = json.loads(check(tmp_path, text, "--json"))
+    return checked["findings"]
+
+
 def test_the_lemmas_that_check_prints_prove_the_claim_without_inference(tmp_path):
     printed = check(tmp_path, ELECTION, "-v")
     assert "one-leader  PROVED for any number of Node" in printed
     assert "node not in self.leaders or len(Node) < 2 * len(self.votes[node])" in printed
     [methods] = re.findall(r"to paste into Election:\n\n((?:    .*\n|\n)+)", printed)
-    results = json.loads(check(tmp_path, ELECTION + methods, "--json"))
+    results = results_of(tmp_path, ELECTION + methods)
     assert [result["engine"] for result in results] == ["induction"] * 3
     assert not any("inferred_lemmas" in result for result in results)
 
 
 def test_json_has_the_inferred_lemmas_of_five_nodes_and_of_any_number(tmp_path):
-    _, *results = json.loads(check(tmp_path, ELECTION, "--json"))
+    _, *results = results_of(tmp_path, ELECTION)
     assert [result["engine"] for result in results] == ["inference"] * 2
     for result in results:
         methods = "\n".join(result["inferred_lemmas"])
