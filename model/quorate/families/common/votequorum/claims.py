@@ -119,13 +119,16 @@ def _instance(scenario: QuorumScenario) -> SpecInstance:
     if scenario.faults:
         sizes, constants = model.survival_constants(cluster, scenario.faults, scenario.risk)
         constants["different"] = scenario.different
-        return model.instance_of(cluster, proof.SurvivalLemmas, sizes=sizes, constants=constants)
+        rules = proof.SurvivalWithDevice if cluster.device else proof.SurvivalLemmas
+        return model.instance_of(cluster, rules, sizes=sizes, constants=constants)
     if scenario.steps:
         steps = read_steps(scenario.steps, cluster)
         is_forced = cluster.has_provider and any(step.kind == "force" for step in steps)
         own = [spec.Scripted, *[spec.Operator] * is_forced]
         return model.instance_of(cluster, *own, constants=model.script_constants(steps))
-    return model.instance_of(cluster, proof.MembershipLemmas, *[spec.Operator] * scenario.is_forced)
+    if scenario.is_forced:
+        return model.instance_of(cluster, spec.Operator)
+    return model.instance_of(cluster, *proof.membership_with_lemmas(cluster))
 
 
 def _mutant(scenario: QuorumScenario, name: str, sentence: str, rule: type) -> SpecMutant:
@@ -209,6 +212,7 @@ def _if_forced(cluster: Cluster) -> Claim:
         scenario=QuorumScenario(cluster, is_forced=True),
         assuming="an operator lowers expected votes",
         expectation=Expectation.REFUTED,
+        shown_along=("form", "form", "set_expected", "set_expected"),
         mutants=(),
         is_generic=True,
     )

@@ -413,11 +413,18 @@ class LastManDevice(QDevice):
         return set()
 
     def count(self, members: set[Node], order: Order) -> None:
-        is_new = len(members) == 1 and not members <= self.answered
-        if not (is_new and self.clients(self.voted - members)):
-            self.voted = (self.voted - self.clients(members)) | self.winners(members)
-            self.answered = self.answered | self.clients(members)
+        asking = self.clients(members)
+        # A newcomer is refused while another ring has the vote, and stays a newcomer.
+        heard = asking & self.answered if self.clients(self.voted - members) else asking
+        self.voted = (self.voted - asking) | (heard & self.winners(members))
+        self.answered = self.answered | heard
         super().count(members, order)
+
+    def regroup(self, members: set[Node]) -> None:
+        """A client is told to wait for the others of its new ring, which counts as an answer."""
+        super().regroup(members)
+        if len(self.clients(members)) > 1:
+            self.answered = self.answered | self.clients(members)
 
     def disconnect(self, nodes: set[Node]) -> None:
         """With wait_for_all, a quorate node keeps the vote until its ring changes."""
@@ -465,7 +472,7 @@ class Membership(Votequorum):
     @q.action
     def form(self, members: set[Node], order: Order) -> None:
         q.require(members and members <= self.running)
-        q.require(self.is_calm() or members & self.gathering)
+        q.require(not self.gathering or members & self.gathering)
         self.happens("form", members)
         self.leave(members)
         self.install(members, order)
@@ -516,11 +523,14 @@ class MembershipWithDevice(Membership, QDevice):
     """D2: a ring decides once corosync-qnetd has answered, which knows all rings by then."""
 
     polling: set[Node] = set()
+    answering: bool = False
+    """Some rings have their answer, and the others get theirs before anything else happens."""
 
     def undecided(self) -> set[Node]:
         return self.gathering | self.polling
 
     def install(self, members: set[Node], order: Order) -> None:
+        q.require(not self.answering)
         self.regroup(members)
         self.polling = self.polling | members
 
@@ -535,19 +545,20 @@ class MembershipWithDevice(Membership, QDevice):
         q.require(not self.gathering and (not self.polling or members & self.polling))
         self.happens("poll", members)
         self.polling = self.polling - members
+        self.answering = bool(self.polling)
         self.count(members, order)
 
     @q.fault
     def lose_device(self, nodes: set[Node]) -> None:
         """It may come with a membership change."""
-        q.require(nodes and not nodes & self.lost)
+        q.require(nodes and not nodes & self.lost and not self.answering)
         self.happens("lose_device", nodes)
         self.polling = self.polling | {n for n in Node if self.ring[n] & nodes}
         self.disconnect(nodes)
 
     @q.action
     def reach_device(self, nodes: set[Node]) -> None:
-        q.require(nodes and nodes <= self.lost and self.host <= self.running)
+        q.require(nodes and nodes <= self.lost and self.host <= self.running and self.is_calm())
         self.happens("reach_device", nodes)
         self.polling = self.polling | {n for n in Node if self.ring[n] & nodes}
         self.lost = self.lost - nodes
