@@ -4,7 +4,7 @@ import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from typing import Any
 
 from quorate.checker.claim import Acceptance, Claim, Expectation
@@ -22,8 +22,8 @@ from quorate.families.common.votequorum.cluster import (
     from_json,
 )
 from quorate.families.common.votequorum.explanation import QuorumExplanation
-from quorate.families.common.votequorum.steps import read_steps
-from quorate.system import Trace
+from quorate.families.common.votequorum.steps import read_steps, why_open
+from quorate.system import System, Trace
 from quorate.system.spec.instance import SpecInstance
 from quorate.text import enumerated, escaped, written
 
@@ -46,6 +46,12 @@ _FAULTS: Mapping[str, tuple[str, str]] = {
 @dataclass(frozen=True, eq=False)
 class QuorumModel(SpecModel):
     cluster: Cluster | None = None
+
+    @cached_property
+    def system(self) -> System:
+        system = self.grounding.system
+        counts_faults = issubclass(self.instance.spec, spec.Survival)
+        return proof.with_start_as_lemma(system) if counts_faults else system
 
     def explanation(self, trace: Trace, context: Context) -> QuorumExplanation:
         assert self.cluster is not None
@@ -119,8 +125,7 @@ def _instance(scenario: QuorumScenario) -> SpecInstance:
     if scenario.faults:
         sizes, constants = model.survival_constants(cluster, scenario.faults, scenario.risk)
         constants["different"] = scenario.different
-        rules = proof.SurvivalWithDevice if cluster.device else proof.SurvivalLemmas
-        return model.instance_of(cluster, rules, sizes=sizes, constants=constants)
+        return model.instance_of(cluster, spec.Survival, sizes=sizes, constants=constants)
     if scenario.steps:
         steps = read_steps(scenario.steps, cluster)
         is_forced = cluster.has_provider and any(step.kind == "force" for step in steps)
@@ -199,6 +204,7 @@ def _no_split_brain(cluster: Cluster) -> Claim:
         sentence="two rings are never quorate at once",
         why="both would start the same services and write to the same data",
         violation="two rings are quorate at once",
+        shown_along=proof.likely_split(cluster),
         mutants=(stays,) if has_several else (),
         sources=("docs/corosync.md",),
         topic=SPLIT_BRAIN,
@@ -288,6 +294,8 @@ def why_unknown(cluster: Cluster, claim: Claim) -> str | None:
     for setting in cluster.unmodelled:
         if not (setting.only_with_repairs and scenario and scenario.faults):
             return setting.reason
+    if scenario and scenario.steps:
+        return why_open(cluster, read_steps(scenario.steps, cluster))
     for risk in cluster.risks:
         if (
             scenario

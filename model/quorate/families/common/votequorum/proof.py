@@ -1,56 +1,79 @@
 """Lemmas that make the usual proofs quick, and rules that are broken on purpose."""
 
+from dataclasses import replace
+
 import quorate as q
 from quorate.families.common.votequorum import spec
 from quorate.families.common.votequorum.cluster import Cluster
 from quorate.families.common.votequorum.model import has_own_counts
 from quorate.families.common.votequorum.spec import Node
+from quorate.system import Lemma, System
+from quorate.system.connectives import And, Or
 
 
 class Majority(spec.Membership):
-    """Remembers the ring that was last found quorate, so that a proof counts the votes of two sets
-    and not of every node's ring."""
+    """Watches for the first moment with two quorate rings. A proof then counts the votes of two
+    sets, and does not read the ring of every node."""
 
     primary: set[Node] = set()
+    """The quorate ring; empty once it has lost a member or its quorum."""
+    has_split: bool = False
+
+    def regroup(self, members: set[Node]) -> None:
+        self.dissolve(members)
+        super().regroup(members)
+
+    def halt(self, nodes: set[Node]) -> None:
+        self.dissolve(nodes)
+        super().halt(nodes)
 
     def decide(self, members: set[Node], excused: set[Node]) -> None:
+        self.dissolve(members)
         super().decide(members, excused)
         if members & self.quorate:
+            self.has_split = self.has_split or bool(self.primary)
             self.primary = set(members)
+
+    def dissolve(self, nodes: set[Node]) -> None:
+        if nodes & self.primary:
+            self.primary = set()
+
+    def no_split_brain(self) -> bool:
+        return not self.has_split
+
+    def deciding(self) -> set[Node]:
+        """The nodes that may decide again without counting first."""
+        return set(self.primary)
 
     def wins_tie(self) -> bool:
         return False
 
     @q.lemma
-    def quorate_nodes_run(self) -> bool:
-        return self.quorate | self.primary_nodes() <= self.running
-
-    def primary_nodes(self) -> set[Node]:
-        return set(self.primary) if self.active() else set()
-
-    @q.lemma
-    def only_the_primary_ring_is_quorate(self) -> bool:
-        return (
-            self.active() <= self.primary
-            and not self.primary_nodes() & self.undecided()
-            and all(self.ring[n] == self.primary for n in self.primary_nodes())
-        )
-
-    @q.lemma
     def the_primary_ring_has_a_majority(self) -> bool:
         twice, every = 2 * self.votes_of(self.primary), self.votes_of(set(Node))
-        return not self.active() or twice > every or (twice == every and self.wins_tie())
+        has_majority = twice > every or (twice == every and self.wins_tie())
+        return not self.has_split and (has_majority or not self.primary)
 
 
 class MajorityWithCounts(Majority, spec.Counts):
     @q.lemma
-    def expected_votes_never_fall(self, node: Node) -> bool:
-        return self.expected_votes(node) >= self.configured_votes
+    def counts_never_fall(self) -> bool:
+        least = spec.more_than_half(self.configured_votes)
+        return all(self.expected_votes(n) >= self.configured_votes for n in Node) and all(
+            self.needed[n] >= least for n in self.deciding()
+        )
 
 
 class MajorityWithDevice(Majority, spec.MembershipWithDevice, spec.FiftyFifty):
     def wins_tie(self) -> bool:
-        return True
+        return self.primary == self.holder
+
+    def deciding(self) -> set[Node]:
+        return self.primary | self.holder
+
+    @q.lemma
+    def the_holder_has_half_of_the_nodes(self) -> bool:
+        return not self.holder or 2 * len(self.holder) >= len(Node)
 
 
 class MajorityWithList(Majority, spec.ListBreaksTie):
@@ -76,17 +99,21 @@ def membership_with_lemmas(cluster: Cluster) -> list[type[spec.Membership]]:
     return [*(lemmas for lemmas, applies in extras.items() if applies), Majority]
 
 
-class SurvivalLemmas(spec.Survival):
-    @q.lemma
-    def all_run_at_first(self) -> bool:
-        everybody = self.main == self.running == self.quorate == self.steady == set(Node)
-        return self.turn > 0 or (everybody and all(self.ring[n] == set(Node) for n in Node))
+def with_start_as_lemma(system: System) -> System:
+    """For `spec.Survival`: nothing changes before the first fault."""
+    turn = system.variable["turn"]
+    is_start = Or(turn.term != turn.sort.literal(0), And(*system.initial))
+    return replace(system, lemmas=(*system.lemmas, Lemma("nothing changes at first", is_start)))
 
 
-class SurvivalWithDevice(SurvivalLemmas, spec.QDevice):
-    @q.lemma
-    def all_reach_the_device_at_first(self) -> bool:
-        return self.turn > 0 or (not self.lost and self.voted == self.paths)
+def likely_split(cluster: Cluster) -> tuple[str, ...]:
+    """The actions of a run that splits most clusters with these options. It is tried first."""
+    if cluster.stands_last:
+        return ("form", "form", "window_ends", "form", "form")
+    if cluster.device and cluster.device.algorithm == "lms" and not cluster.waits_for_all:
+        three_left = ("crash",) if len(cluster.nodes) > 3 else ()
+        return (*three_left, *["form"] * 3, *["poll"] * 3, "form", "poll")
+    return ()
 
 
 class StaysQuorate(spec.Votequorum):

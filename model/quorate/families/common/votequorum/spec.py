@@ -363,6 +363,19 @@ class FiftyFifty(QDevice):
     keeps_active: q.Const[bool] = True
 
     chosen: set[Node] = set()
+    """The ring that got the vote last."""
+    holder: set[Node] = set()
+    """The same, as long as it exists and has the vote."""
+
+    def regroup(self, members: set[Node]) -> None:
+        super().regroup(members)
+        if members & self.holder:
+            self.holder = set()
+
+    def halt(self, nodes: set[Node]) -> None:
+        super().halt(nodes)
+        if nodes & self.holder:
+            self.holder = set()
 
     def beats(self, half: set[Node], other: set[Node]) -> bool:
         ours, theirs = self.clients(half), self.clients(other)
@@ -381,10 +394,12 @@ class FiftyFifty(QDevice):
         )
         # The others are refused before the vote is given.
         self.voted = self.clients(members) if wins else self.voted - members
+        if members & self.holder:
+            self.holder = set()
         if wins:
+            self.decide(self.holder, self.quorate)
             self.chosen = set(members)
-            if is_tie:
-                self.decide(rest, self.quorate)
+            self.holder = set(members)
         super().count(members, order)
 
 

@@ -71,6 +71,16 @@ def read_steps(texts: Sequence[str], cluster: Cluster) -> tuple[Step, ...]:
     return tuple(steps)
 
 
+def why_open(cluster: Cluster, steps: Sequence[Step]) -> str | None:
+    """Why the events of these steps are only one of the ways in which they can go."""
+    for step in steps:
+        rings, is_lms = step.after.rings, cluster.device and cluster.device.algorithm == "lms"
+        rivals = [ring for ring in rings if is_lms or 2 * len(ring) == len(cluster.nodes)]
+        if len(rivals) > 1 and any(action == "reach_device" for action, _ in step.events):
+            return "which ring gets the vote depends on who reaches the QDevice first"
+    return None
+
+
 def _step(text: str, cluster: Cluster, before: Situation) -> Step:
     if len(text) > MOST_CHARACTERS:
         raise StepError(f"it is longer than {MOST_CHARACTERS} characters; write one step")

@@ -19,7 +19,7 @@ from quorate.families.common.votequorum.explanation import (
     quorate_rings,
 )
 from quorate.families.common.votequorum.model import Simulation, TooManyStates, standings
-from quorate.families.common.votequorum.steps import Step, events_between, read_steps
+from quorate.families.common.votequorum.steps import Step, events_between, read_steps, why_open
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.system.spec.interpreter import SpecState, SpecStep
 from quorate.text import written
@@ -40,6 +40,8 @@ def what_if(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], *, now:
         raise InputError(str(error)) from None
     if cluster.unmodelled:
         return WhatIf(loaded, texts, reason=cluster.unmodelled[0].reason)
+    if reason_open := why_open(cluster, steps):
+        return WhatIf(loaded, texts, reason=reason_open)
     if not cluster.has_provider and any(step.kind == "force" for step in steps):
         raise InputError("without a quorum provider there is nothing to force; leave the step out")
     try:
