@@ -73,6 +73,8 @@ class SpecModel:
     instance: SpecInstance
     errors: bool = False
     without: tuple[Requirement, ...] = ()
+    adders: bool = False
+    """As for `ground`."""
 
     @cached_property
     def compiled(self) -> CompiledSpec:
@@ -93,7 +95,9 @@ class SpecModel:
         members = self.instance.members.items()
         names = {sort.__name__: [member.name for member in every] for sort, every in members}
         try:
-            return ground(source, names, terms, symmetric=not spec.names_members)
+            return ground(
+                source, names, terms, symmetric=not spec.names_members, adders=self.adders
+            )
         except TooLarge as error:
             raise InputError(str(error), self._place(error.symbol)) from None
 

@@ -123,7 +123,9 @@ class Grounding:
         properties: Iterable[fo.Term] = (),
         *,
         symmetric: bool = False,
+        adders: bool = False,
     ) -> None:
+        self._adders = adders
         self.source = source
         self.members = {name: tuple(names) for name, names in members.items()}
         self.sizes = {name: len(names) for name, names in members.items()}
@@ -559,7 +561,7 @@ class Grounding:
             is_counted = otherwise is fo.number(0)
             condition = fo.and_(condition, test if is_counted else fo.not_(test))
             weight = then if is_counted else otherwise
-        if isinstance(bound.domain, fo.Members) and condition.symbols:
+        if isinstance(bound.domain, fo.Members) and condition.symbols and not self._adders:
             weights = tuple(self._each(bound, weight, bindings))
             if all(isinstance(w, int) and w >= 0 for w in weights):
                 members = self._set(condition, bound, bindings)
@@ -644,11 +646,15 @@ def ground(
     properties: Iterable[fo.Term] = (),
     *,
     symmetric: bool = False,
+    adders: bool = False,
 ) -> Grounding:
     """`members` has the names of the members of each sort. The system defines the counting
     functions of `properties` too; in other formulas, those that it lacks are written out. A sort
-    with a literal has no symmetries, unless `symmetric` says that no such value matters."""
-    return Grounding(system, members, properties, symmetric=symmetric)
+    with a literal has no symmetries, unless `symmetric` says that no such value matters.
+
+    With `adders`, sums are added in bit-vectors. Searches are much faster where sums are stored in
+    the state, but no proof can use the laws of counting."""
+    return Grounding(system, members, properties, symmetric=symmetric, adders=adders)
 
 
 def _either(condition: Condition, then: Term, otherwise: Term) -> Term:

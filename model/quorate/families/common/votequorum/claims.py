@@ -30,6 +30,9 @@ from quorate.text import enumerated, escaped, written
 SPLIT_BRAIN = "Is split brain ruled out, unless somebody lowers expected votes?"
 _NODE = "Does the cluster survive a node that crashes or is cut off?"
 
+_MOST_FOR_ADDERS = 10
+"""With more nodes, a proof about all splits needs the laws of counting."""
+
 _FAULTS: Mapping[str, tuple[str, str]] = {
     "crash": ("a node crash", "{} node crashes"),
     "reboot": ("a reboot", ""),
@@ -103,7 +106,11 @@ class QuorumScenario:
         return len(self.subject.nodes) * (len(self.faults) or 10)
 
     def model(self) -> QuorumModel:
-        return QuorumModel(self.instance, cluster=self.subject)
+        instance, cluster = self.instance, self.subject
+        is_by_laws = issubclass(instance.spec, proof.Majority) or (
+            bool(self.faults) and len(cluster.nodes) > _MOST_FOR_ADDERS
+        )
+        return QuorumModel(instance, adders=not is_by_laws, cluster=cluster)
 
     def to_json(self) -> dict[str, Any]:
         return {

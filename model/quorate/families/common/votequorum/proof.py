@@ -85,7 +85,9 @@ def membership_with_lemmas(cluster: Cluster) -> list[type[spec.Membership]]:
     """With the lemmas about majorities if they can hold. Where they cannot, finding that out would
     only delay the search for a counterexample."""
     device, listed = cluster.device, cluster.tie_breaker
-    has_one_listed = sum(node.id in listed for node in cluster.nodes if isinstance(listed, tuple)) <= 1
+    has_one_listed = (
+        sum(node.id in listed for node in cluster.nodes if isinstance(listed, tuple)) <= 1
+    )
     if (
         cluster.is_two_node
         or cluster.stands_last
@@ -95,7 +97,11 @@ def membership_with_lemmas(cluster: Cluster) -> list[type[spec.Membership]]:
         or (listed and (isinstance(listed, str) or not has_one_listed or cluster.all_votes % 2))
     ):
         return [spec.Membership]
-    extras = {MajorityWithCounts: has_own_counts(cluster), MajorityWithDevice: device, MajorityWithList: listed}
+    extras = {
+        MajorityWithCounts: has_own_counts(cluster),
+        MajorityWithDevice: device,
+        MajorityWithList: listed,
+    }
     return [*(lemmas for lemmas, applies in extras.items() if applies), Majority]
 
 

@@ -178,8 +178,11 @@ class Counts(Votequorum):
             for n in members
             if n not in learners or (n in order.keep_quorum and not members - teachers <= {n})
         }
+        top = {n for n in teachers if self.expected[n] == highest}
+        second = max(self.expected[n] if n in teachers - top else 0 for n in Node)
         for n in members:
-            needed = more_than_half(max(expected[n], highest))
+            # V1 takes the highest expected votes of the other quorate members, and its own.
+            needed = more_than_half(max(expected[n], second if top == {n} else highest))
             least = self.needed[n] if n in kept else 0
             self.needed[n] = self.unless_two_node(max(needed, least), members)
             self.expected[n] = expected[n]
@@ -342,10 +345,6 @@ class QDevice(Votequorum):
     def total_votes(self, node: Node, members: set[Node]) -> int:
         return self.votes_of(members) + (self.device_votes if node in self.voted else 0)  # D1
 
-    def regroup(self, members: set[Node]) -> None:
-        super().regroup(members)
-        self.voted = self.voted - (members & self.lost)
-
     def disconnect(self, nodes: set[Node]) -> None:
         self.lost = self.lost | nodes
         self.voted = self.voted - nodes
@@ -438,6 +437,7 @@ class LastManDevice(QDevice):
     def regroup(self, members: set[Node]) -> None:
         """A client is told to wait for the others of its new ring, which counts as an answer."""
         super().regroup(members)
+        self.voted = self.voted - members
         if len(self.clients(members)) > 1:
             self.answered = self.answered | self.clients(members)
 
