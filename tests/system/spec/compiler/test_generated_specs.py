@@ -94,6 +94,14 @@ GRAMMAR = {
         "q.require(<any>); assert <any>",
         "",
     ),
+    "loop": (
+        "for @ in <set>:<block+>; for @ in Node:\n    if <any+>:\n        <simple+>\n    <simple+>;"
+        "for @ in <new>:\n    if <any+>:\n        <simple+>\n    else:\n        <simple+>;"
+        "for @, _ in self.pairs:\n    <simple+>; for @ in <dict>:\n    <simple+>;"
+        "for @ in self.vote.values():\n    <simple+>;"
+        "for p in self.net:\n    @ = p.src\n    <simple+>",
+        "",
+    ),
     "statement": (
         "<simple>",
         "<simple>; <simple>; if <any>:<block>; if <any>:<block>\nelse:<block>;"
@@ -127,34 +135,35 @@ def generated(random, kind, depth, nodes=()):
     return re.sub(r"<([a-z?]+)(\+?)>", expanded, form.replace("@", variable))
 
 
-def spec_text(random):
-    steps = [generated(random, "statement", 2) for _ in range(random.randint(1, 3))]
+def spec_text(random, is_one_loop):
+    kinds = ["loop"] if is_one_loop else ["statement"] * random.randint(1, 3)
+    steps = [generated(random, kind, 2 - is_one_loop) for kind in kinds]
     body = "\n".join(steps)
     if re.search(r"\bi\b", body):
         body = f"i = 1\n{body}\nself.x = clamp(i)"
     if re.search(r"\bs\b", body):
         body = f"s = {random.choice(('self.a', 'self.peers[n]', '{m}'))}\n{body}"
         body += random.choice(("", "\nself.frozen = frozenset(s)"))
-    result = re.sub(r"\bi\b", "1", generated(random, "bool", 3))
+    result = re.sub(r"\bi\b", "1", generated(random, "bool", 0 if is_one_loop else 3))
     return text_of(body, re.sub(r"\bs\b", "self.b", result).replace("setdefault", "get"))
 
 
-def check(text, random):
+def check(text, random, nodes):
     can_stop_early = re.search(
         r"\b(all|any)\(|has_peer\(self|^ +for ", text.split("@q.always")[1], re.M
     )
-    agreement = Agreement(instance_of(text), exact=not can_stop_early)
+    agreement = Agreement(instance_of(text, sizes={"Node": nodes}), exact=not can_stop_early)
     for _ in range(6):
         agreement.check(random_state(agreement, random))
 
 
 @examples(25)
-@given(st.integers(0, 2**32))
-def test_compiled_steps_errors_and_properties_equal_the_interpreted_ones(seed):
+@given(st.integers(0, 2**32), st.booleans())
+def test_compiled_steps_errors_and_properties_equal_the_interpreted_ones(seed, is_one_loop):
     random = Random(seed)
-    text = spec_text(random)
+    text = spec_text(random, is_one_loop)
     note(text)
     try:
-        check(text, random)
+        check(text, random, 3 if is_one_loop else 2)
     except InputError:
         reject()

@@ -102,6 +102,11 @@ def test_a_loop_that_needs_the_order_of_a_sort_is_refused_for_any_size():
     assert_refused(text, "order of the loop", sizes={"Round": ANY})
 
 
+def test_a_set_within_an_item_is_refused_for_any_size():
+    with pytest.raises(InputError, match="needs a fixed size of Node"):
+        compile_spec(instance_of(text_of("self.rings.clear()"), sizes={"Node": ANY}))
+
+
 def test_a_misspelt_tag_of_a_record_is_refused():
     text = text_of('q.require(any(»p.kind == "pnig" for p in self.net))')
     text = text.replace("urgent: bool = False", 'kind: Literal["ping"] = "ping"')

@@ -41,7 +41,12 @@ class Constants:
         )
 
     def members(self, sort: type) -> list[Value]:
-        return [self.lift(member) for member in self._sample.instance.members[sort]]
+        if sort not in self.instance.members:
+            raise Refusal(
+                f"a set within an item or a key needs a fixed size of {sort.__name__}; "
+                "remove q.ANY, or keep the sets as the values of a dict"
+            )
+        return [self.lift(member) for member in self.instance.members[sort]]
 
     def start(self, attribute: Attribute) -> Value:
         self._sample.start(attribute)
