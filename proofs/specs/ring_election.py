@@ -9,11 +9,11 @@ import quorate as q
 class Node(q.OrderedSort):
     """In the order of the ring."""
 
-    sizes = (3, 4)
+    sizes = (3, 4, q.ANY)
 
 
 class Id(q.OrderedSort):
-    sizes = (3, 4)
+    sizes = (3, 4, q.ANY)
 
 
 @dataclass(frozen=True)
