@@ -186,7 +186,7 @@ class Solver:
         small = (self._small_model(formulas, size, deadline) for size in _SMALL)
         for attempt in range(attempts):
             answer = self._attempt(formulas, laws, attempt, deadline)
-            if answer is None and sums and attempt + 1 < attempts:
+            if answer is None and any(total.free for total in sums) and attempt + 1 < attempts:
                 answer = self._with_usual_laws(formulas, attempt, deadline)
                 answer = answer or self._among_few(formulas, laws, attempt + 1, deadline)
             if isinstance(answer, Undecided):
