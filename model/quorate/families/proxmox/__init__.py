@@ -1,0 +1,1 @@
+"""Proxmox VE clusters: corosync, the HA manager, storage and Ceph."""

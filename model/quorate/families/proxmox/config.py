@@ -1,0 +1,171 @@
+"""A Proxmox VE cluster as immutable values. The rules that comments cite are listed in
+docs/proxmox.md."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Literal, TypeAlias
+
+from quorate.errors import Place
+from quorate.families.common.votequorum.cluster import Cluster, Refused
+
+MOST_GUESTS = 5000
+
+State: TypeAlias = Literal["started", "stopped", "disabled", "ignored"]
+ShutdownPolicy: TypeAlias = Literal["conditional", "freeze", "failover", "migrate"]
+
+
+@dataclass(frozen=True)
+class Guest:
+    """`id` is vm:100 or ct:101, and `name` its name or hostname, if it has one. `state` is the
+    requested one, and None outside HA. `storages` hold its disks, with any ISO image that it needs
+    to start. `tied_by` names what exists only on its node, such as hostpci0 or a bind mount.
+    `failback` is false also if its group has nofailback."""
+
+    id: str
+    node: str
+    name: str = ""
+    state: State | None = "started"
+    storages: tuple[str, ...] = ()
+    tied_by: tuple[str, ...] = ()
+    max_restart: int = 1
+    max_relocate: int = 1
+    failback: bool = True
+
+
+@dataclass(frozen=True)
+class NodeRule:
+    """A node affinity rule, or an HA group. `nodes` has the priority of each; a name that is no
+    node of the cluster may be among them. `dropped` says why the manager runs without the rule
+    (R5), as a clause that can follow "because". Disabled rules are left out."""
+
+    name: str
+    guests: tuple[str, ...]
+    nodes: tuple[tuple[str, int], ...]
+    strict: bool = False
+    is_group: bool = False
+    dropped: str = ""
+
+
+@dataclass(frozen=True)
+class ResourceRule:
+    """A resource affinity rule as it is written, not merged with others (R4). It is positive if
+    `together`."""
+
+    name: str
+    guests: tuple[str, ...]
+    together: bool = False
+    dropped: str = ""
+
+
+@dataclass(frozen=True)
+class Pool:
+    """The defaults are Ceph's. Copies are on different hosts."""
+
+    size: int = 3
+    min_size: int = 2
+
+
+@dataclass(frozen=True)
+class Storage:
+    """`shared` is what is in effect (S1). `nodes` have the storage: None for all, and empty if it
+    is disabled. `pool` is set only for a pool of the cluster's own Ceph."""
+
+    name: str
+    type: str
+    shared: bool = False
+    nodes: tuple[str, ...] | None = None
+    pool: Pool | None = None
+
+
+@dataclass(frozen=True)
+class Replication:
+    """An enabled job. `guest` is an id such as vm:100."""
+
+    guest: str
+    target: str
+    schedule: str = "*/15"
+
+
+@dataclass(frozen=True)
+class Ceph:
+    """`monitors` are nodes, and `other_monitors` counts those that run elsewhere. `osd_hosts` is
+    None if the files do not say which nodes have OSDs; then all are assumed to."""
+
+    monitors: tuple[str, ...]
+    other_monitors: int = 0
+    osd_hosts: tuple[str, ...] | None = None
+
+
+@dataclass(frozen=True)
+class Unmodelled:
+    """`reason` is a sentence without its full stop. The setting affects the claims about these
+    `guests`, or about all guests and watchdogs if it names none. With `only_recovery`, it affects
+    only whether they come back. Settings that affect quorum are in `Cluster.unmodelled`."""
+
+    reason: str
+    guests: tuple[str, ...] = ()
+    only_recovery: bool = False
+
+
+@dataclass(frozen=True)
+class Config:
+    """`cluster` has the name, the nodes, and what a supplement adds. `maintenance` has the nodes in
+    maintenance mode, and `disarmed` is the effect of disarm-ha (W6).
+
+    `places` has the line of each guest by its id (in ha/resources.cfg, or else its own file), and
+    of "rule.NAME", "group.NAME", "storage.NAME", "replication.ID", "ceph" and "shutdown_policy".
+    Raises `Refused`, with such a key, if a name refers to nothing."""
+
+    cluster: Cluster
+    guests: tuple[Guest, ...] = ()
+    node_rules: tuple[NodeRule, ...] = ()
+    resource_rules: tuple[ResourceRule, ...] = ()
+    storages: tuple[Storage, ...] = ()
+    replications: tuple[Replication, ...] = ()
+    ceph: Ceph | None = None
+    shutdown_policy: ShutdownPolicy = "conditional"
+    maintenance: tuple[str, ...] = ()
+    disarmed: bool = False
+    unmodelled: tuple[Unmodelled, ...] = ()
+    places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
+
+    def __post_init__(self) -> None:
+        for key, reason in self._mistakes():
+            raise Refused(key, reason)
+
+    def _mistakes(self) -> Iterator[tuple[str, str]]:
+        nodes = set(self.cluster.names)
+        if len(self.guests) > MOST_GUESTS:
+            yield "guests", f"there are {len(self.guests)} guests; quorate checks {MOST_GUESTS}"
+        if len(self.guest) < len(self.guests):
+            yield "guests", "two guests have the same id; give each its own"
+        for guest in self.guests:
+            if guest.node not in nodes:
+                yield guest.id, "the node of this guest is not in corosync.conf; move the guest"
+            if not set(guest.storages) <= self.storage.keys():
+                yield guest.id, "a storage of this guest is not in storage.cfg; add it"
+        for rule in (*self.node_rules, *self.resource_rules):
+            if not set(rule.guests) <= self.guest.keys():
+                yield f"rule.{rule.name}", "this rule names a guest that does not exist; remove it"
+        pools = [storage.pool for storage in self.storages if storage.pool]
+        if pools and not (self.ceph and (self.ceph.monitors or self.ceph.other_monitors)):
+            yield "ceph", "a storage is on Ceph, which has no monitors; add ceph.conf"
+        if not all(1 <= pool.min_size <= pool.size for pool in pools):
+            yield "ceph", "min_size must be between 1 and size; correct it"
+        if self.ceph and not {*self.ceph.monitors, *(self.ceph.osd_hosts or ())} <= nodes:
+            yield "ceph", "a host of Ceph is not in corosync.conf; correct its name"
+        if not set(self.maintenance) <= nodes:
+            yield "maintenance", "a node in maintenance is not in corosync.conf; correct its name"
+
+    @property
+    def name(self) -> str:
+        return self.cluster.name
+
+    @cached_property
+    def guest(self) -> Mapping[str, Guest]:
+        return {guest.id: guest for guest in self.guests}
+
+    @cached_property
+    def storage(self) -> Mapping[str, Storage]:
+        return {storage.name: storage for storage in self.storages}
