@@ -25,6 +25,7 @@ from quorate.families.common.votequorum.cluster import Cluster, Device, Node, Re
 from quorate.families.common.votequorum.conf_file import conf_text
 from quorate.families.common.votequorum.model import Simulation, standings
 from quorate.families.common.votequorum.steps import Situation, events_between
+from quorate.system.spec.interpreter import key
 
 PROGRAMS = ("corosync-vqsim", "cc")
 
@@ -240,22 +241,30 @@ def follow(rng, cluster, simulation, real):
         previous, seen = seen, real.observe(now.rings, wait)
         has_lost_quorum |= {n for n in seen if previous.get(n, (False,))[0] and not seen[n][0]}
         has_lost_quorum &= now.running
-        outcomes = [*predictions(simulation, states, events)]
+        outcomes = [*predictions(simulation, states, events, previous)]
         states = [state for state, shown in outcomes if shown == seen]
         if not states:
             predicted = [shown for _, shown in outcomes][:3]
-            return number, f"{cluster}\n{commands}\nvqsim: {seen}\nmodel: {predicted}"
+            return number, f"{conf_text(cluster).partition('quorum {')[2].split()} {cluster.description}\n{commands}\nvqsim: {seen}\nmodel: {predicted}"
     return len(commands) + 1, None
 
 
-def predictions(simulation, states, events):
-    """A node logs its counts before the end of a window lowers them."""
+def predictions(simulation, states, events, previous):
+    """A node logs its counts when it calculates, and before the end of a window lowers them."""
+    calculating = frozenset().union(*(nodes for action, nodes in events if action != "crash"))
+    for event in events:
+        steps = (step for state in states for step in simulation.steps(state, event))
+        states = {key(step.state): step.state for step in steps}.values()
     for state in states:
-        for run in simulation.runs([(simulation.at(state),)], events):
-            counted = [step for step in run if step.action != "window_ends"][-1]
-            counts = standings(simulation.instance, counted.state)
-            quorate = {node.name for node in run[-1].state["quorate"]}
-            yield run[-1].state, {n: (n in quorate, s.total, s.expected) for n, s in counts.items()}
+        (settled,) = simulation.after([state], [])
+        quorate = {node.name for node in settled["quorate"]}
+        shown = {
+            name: (name in quorate, now.total, now.expected)
+            if name in calculating or not previous
+            else (name in quorate, *previous[name][1:])
+            for name, now in standings(simulation.instance, state).items()
+        }
+        yield settled, shown
 
 
 def compare_all(seeds, preload, workers=12, simulation_of=Simulation.of):
