@@ -242,11 +242,16 @@ def follow(rng, cluster, simulation, real):
         has_lost_quorum |= {n for n in seen if previous.get(n, (False,))[0] and not seen[n][0]}
         has_lost_quorum &= now.running
         outcomes = [*predictions(simulation, states, events, previous)]
-        states = [state for state, shown in outcomes if shown == seen]
-        if not states:
+        # A node may learn expected votes after its last calculation, so these rule out no state.
+        states = [state for state, shown in outcomes if verdicts(shown) == verdicts(seen)]
+        if seen not in (shown for _, shown in outcomes):
             predicted = [shown for _, shown in outcomes][:3]
             return number, f"{conf_text(cluster).partition('quorum {')[2].split()} {cluster.description}\n{commands}\nvqsim: {seen}\nmodel: {predicted}"
     return len(commands) + 1, None
+
+
+def verdicts(shown):
+    return {name: is_quorate for name, (is_quorate, *_) in shown.items()}
 
 
 def predictions(simulation, states, events, previous):

@@ -83,6 +83,8 @@ class QuorumScenario:
             yield "the cluster settles after each fault, and nothing else fails or is repaired"
         else:
             yield "nodes crash and start, and the network divides and joins them, in any way"
+            if _has_lowest_counts(cluster) and not self.is_forced:
+                yield "no node raises its quorum or waits for all, so that more rings are quorate"
         yield (
             "a node that has lost its ring does nothing until it has a new one; really it stays "
             "quorate for some seconds"
@@ -132,7 +134,7 @@ def _instance(scenario: QuorumScenario) -> SpecInstance:
     if scenario.faults:
         sizes, constants = model.survival_constants(cluster, scenario.faults, scenario.risk)
         constants["different"] = scenario.different
-        return model.instance_of(cluster, spec.Survival, sizes=sizes, constants=constants)
+        return model.instance_of(cluster, spec.Survival, sizes=sizes, constants=constants, counts=False)
     if scenario.steps:
         steps = read_steps(scenario.steps, cluster)
         is_forced = cluster.has_provider and any(step.kind == "force" for step in steps)
@@ -140,7 +142,17 @@ def _instance(scenario: QuorumScenario) -> SpecInstance:
         return model.instance_of(cluster, *own, constants=model.script_constants(steps))
     if scenario.is_forced:
         return model.instance_of(cluster, spec.Operator)
+    if _has_lowest_counts(cluster):
+        lowest = {"most_votes": cluster.starting_votes, "wait_for_all": False}
+        own = [part for part in proof.membership_with_lemmas(cluster) if part is not proof.MajorityWithCounts]
+        return model.instance_of(cluster, *own, constants=lowest, counts=False)
     return model.instance_of(cluster, *proof.membership_with_lemmas(cluster))
+
+
+def _has_lowest_counts(cluster: Cluster) -> bool:
+    """Whether no-split-brain is proved for the lowest counts, because the real ones take too long."""
+    is_large = len(cluster.nodes) > _MOST_FOR_ADDERS and not cluster.tie_breaker
+    return is_large and proof.MajorityWithCounts in proof.membership_with_lemmas(cluster)
 
 
 def _mutant(scenario: QuorumScenario, name: str, sentence: str, rule: type) -> SpecMutant:

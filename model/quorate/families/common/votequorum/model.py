@@ -30,12 +30,12 @@ def has_plain_votes(cluster: Cluster) -> bool:
     return cluster.has_provider and not (any(options) or has_own_counts(cluster))
 
 
-def _options(cluster: Cluster, own: Sequence[type]) -> Iterator[type]:
+def _options(cluster: Cluster, own: Sequence[type], *, counts: bool) -> Iterator[type]:
     def is_own(base: type) -> bool:
         return any(issubclass(part, base) for part in own)
 
     tie_breaker = cluster.tie_breaker
-    has_counts = has_own_counts(cluster) or is_own(spec.Counts)
+    has_counts = (counts and has_own_counts(cluster)) or is_own(spec.Counts)
     if cluster.device:
         yield from [spec.MembershipWithDevice] * is_own(spec.Membership)
         yield spec.LastManDevice if cluster.device.algorithm == "lms" else spec.FiftyFifty
@@ -62,9 +62,11 @@ def instance_of(
     *own: type[spec.Votequorum],
     sizes: Mapping[str, Any] | None = None,
     constants: Mapping[str, Any] | None = None,
+    counts: bool = True,
 ) -> SpecInstance:
     """The classes `own` with those of the cluster's options. `sizes` and `constants` are for
-    `own`. Nothing is cached."""
+    `own`. Where no node starts or joins, only last_man_standing changes `counts`, so the state for
+    them can be left out. Nothing is cached."""
     names, device = cluster.names, cluster.device
     values: dict[str, Any] = {
         "votes": {node.name: node.votes for node in cluster.nodes},
@@ -91,7 +93,7 @@ def instance_of(
             "keeps_active": device.keeps_active,
             "only_preferred": device.tie_breaker not in {"lowest", "highest"},
         }
-    whole = combined(*own, *_options(cluster, own))
+    whole = combined(*own, *_options(cluster, own, counts=counts))
     declared = {name for base in whole.__mro__ for name in vars(base).get("__annotations__", ())}
     values = {name: value for name, value in values.items() if name in declared}
     return SpecInstance(whole, {"Node": names, **(sizes or {})}, {**values, **(constants or {})})
