@@ -16,7 +16,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help verify recheck recheck-sample test types-windows sweep test-spawn diagrams wheel lowest bench mutants clean
+.PHONY: help verify recheck recheck-sample test types-windows sweep oracles test-spawn diagrams wheel lowest bench mutants clean
 
 help:
 	@echo 'make verify    decide every claim in proofs/ and draw the gallery in diagrams/;'
@@ -26,6 +26,7 @@ help:
 	@echo 'make test      lint, format, types, tests'
 	@echo 'make types-windows  check the types as on Windows'
 	@echo 'make sweep     new random examples, all rows of long tables, and more tests under spawn'
+	@echo 'make oracles   compare the models with the real programs that are installed'
 	@echo 'make test-spawn  the tests marked spawn, with processes started as on Windows'
 	@echo 'make diagrams  the same as make verify'
 	@echo 'make wheel     build the packages, and try the wheel in a fresh environment'
@@ -56,6 +57,10 @@ types-windows: $(READY)
 sweep: $(READY)
 	QUORATE_SWEEP=10 $(PYTEST) -m 'swept or drawn or hypothesis'
 	QUORATE_START_METHOD=spawn $(PYTEST) tests/checker tests/cli tests/families
+
+# docs/conformance.md has the long runs.
+oracles: $(READY)
+	$(VENV)/bin/python -m pytest tests/oracles
 
 # Windows and macOS start processes differently, which can be tried on any system.
 test-spawn: $(READY)

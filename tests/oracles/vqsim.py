@@ -246,7 +246,7 @@ def follow(rng, cluster, simulation, real):
         states = [state for state, shown in outcomes if verdicts(shown) == verdicts(seen)]
         if seen not in (shown for _, shown in outcomes):
             predicted = [shown for _, shown in outcomes][:3]
-            return number, f"{conf_text(cluster).partition('quorum {')[2].split()} {cluster.description}\n{commands}\nvqsim: {seen}\nmodel: {predicted}"
+            return number, f"{conf_text(cluster)}{commands}\nvqsim: {seen}\nmodel: {predicted}"
     return len(commands) + 1, None
 
 

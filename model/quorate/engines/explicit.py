@@ -9,6 +9,7 @@ from quorate.engines.graph import MOST_TRIED, Graph, Packed, is_of_few
 from quorate.system import (
     Action,
     Always,
+    Bits,
     HoldsTo,
     Lemma,
     Proved,
@@ -26,6 +27,7 @@ ENGINE = "explicit"
 
 _MOST_CHOICES = 1 << 16
 
+_MOST_SETS = 3
 _MOST_STEPS = 300
 
 
@@ -102,6 +104,8 @@ class Paths:
         actions = [self.system.action[name] for name in path]
         if any(map(is_of_few, (v for action in actions for v in action.inputs))):
             return Unknown("an action of the path chooses a set", ENGINE)
+        if any(sum(isinstance(v.sort, Bits) for v in a.inputs) > _MOST_SETS for a in actions):
+            return Unknown("an action of the path chooses too many sets", ENGINE)
         holds = evaluator([claim.formula], self.system.definitions)
         for same in (True, False):
             walk = _Walk(self._graph, actions, lambda state: not holds(state)[0], same)

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from quorate.checker.claim import Acceptance, Claim
-from quorate.checker.family import ConfigFile, Edit, Example, Family, Loaded, head_of
+from quorate.checker.family import Chapter, ConfigFile, Edit, Example, Family, Loaded, head_of
 from quorate.checker.files import shown
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
@@ -19,8 +19,18 @@ if TYPE_CHECKING:
     from quorate.families.common.votequorum.cluster import Cluster
 
 
+_PICTURES = ("no quorum", "two_node", "last_man_standing", "auto_tie_breaker", "lms", "operator")
+
+
 class Corosync(Family["Cluster"]):
     name = "corosync"
+    chapters = (
+        Chapter(
+            "corosync",
+            "Each node counts votes for itself, and some options let two rings be quorate at once.",
+            tuple(f"corosync: {kind}" for kind in _PICTURES),
+        ),
+    )
 
     def recognises(self, path: Path, head: bytes) -> bool:
         return is_conf(path, head) or is_status(head) or (path / "corosync.conf").is_file()

@@ -18,7 +18,7 @@ from quorate.report.reports import Written
 from quorate.report.text.results import Folded
 from quorate.text import escaped, number_of
 
-MOST = 64
+MOST = 70
 """Nobody looks through more pictures than this."""
 
 REAL = Chapter(

@@ -134,7 +134,9 @@ def _instance(scenario: QuorumScenario) -> SpecInstance:
     if scenario.faults:
         sizes, constants = model.survival_constants(cluster, scenario.faults, scenario.risk)
         constants["different"] = scenario.different
-        return model.instance_of(cluster, spec.Survival, sizes=sizes, constants=constants, counts=False)
+        return model.instance_of(
+            cluster, spec.Survival, sizes=sizes, constants=constants, counts=False
+        )
     if scenario.steps:
         steps = read_steps(scenario.steps, cluster)
         is_forced = cluster.has_provider and any(step.kind == "force" for step in steps)
@@ -144,13 +146,17 @@ def _instance(scenario: QuorumScenario) -> SpecInstance:
         return model.instance_of(cluster, spec.Operator)
     if _has_lowest_counts(cluster):
         lowest = {"most_votes": cluster.starting_votes, "wait_for_all": False}
-        own = [part for part in proof.membership_with_lemmas(cluster) if part is not proof.MajorityWithCounts]
+        own = [
+            part
+            for part in proof.membership_with_lemmas(cluster)
+            if part is not proof.MajorityWithCounts
+        ]
         return model.instance_of(cluster, *own, constants=lowest, counts=False)
     return model.instance_of(cluster, *proof.membership_with_lemmas(cluster))
 
 
 def _has_lowest_counts(cluster: Cluster) -> bool:
-    """Whether no-split-brain is proved for the lowest counts, because the real ones take too long."""
+    """Whether no-split-brain is proved for the lowest counts, since the real ones are too slow."""
     is_large = len(cluster.nodes) > _MOST_FOR_ADDERS and not cluster.tie_breaker
     return is_large and proof.MajorityWithCounts in proof.membership_with_lemmas(cluster)
 
@@ -223,11 +229,23 @@ def _no_split_brain(cluster: Cluster) -> Claim:
         sentence="two rings are never quorate at once",
         why="both would start the same services and write to the same data",
         violation="two rings are quorate at once",
+        shown=f"corosync: {_first_option(cluster)}",
         shown_along=proof.likely_split(cluster),
         mutants=(stays,) if has_several else (),
         sources=("docs/corosync.md",),
         topic=SPLIT_BRAIN,
     )
+
+
+def _first_option(cluster: Cluster) -> str:
+    """The gallery has a picture of a split for each."""
+    options = {
+        "two_node": cluster.is_two_node,
+        "last_man_standing": cluster.stands_last,
+        "auto_tie_breaker": cluster.tie_breaker,
+        "lms": cluster.device and cluster.device.algorithm == "lms",
+    }
+    return next((option for option, is_on in options.items() if is_on), "votes")
 
 
 def _if_forced(cluster: Cluster) -> Claim:
@@ -239,6 +257,7 @@ def _if_forced(cluster: Cluster) -> Claim:
         expectation=Expectation.REFUTED,
         shown_along=("form", "form", "set_expected", "set_expected"),
         mutants=(),
+        shown="corosync: operator",
         is_generic=True,
     )
 
@@ -287,6 +306,7 @@ def _survival(scenario: QuorumScenario, name: str, what: str) -> Claim:
         sources=("docs/corosync.md",),
         depth_bound=max(12, 3 * count),
         topic=f"Does the cluster survive {what}?",
+        shown="corosync: no quorum",
         topic_rank=10,
     )
 
@@ -303,6 +323,7 @@ def _survives_steps(cluster: Cluster, name: str, steps: tuple[str, ...]) -> Clai
         violation="no ring is quorate, or two are",
         depth_bound=scenario.instance.constants["length"] + 2 * len(steps),
         topic=f'Does the cluster run after the steps "{name}"?',
+        shown="corosync: no quorum",
         topic_rank=11,
     )
 

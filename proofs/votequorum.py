@@ -1,0 +1,32 @@
+"""Which corosync clusters in corosync/ can be split, and which faults they survive."""
+
+from dataclasses import replace
+from pathlib import Path
+
+from quorate.checker.claim import Expectation
+from quorate.families.corosync.family import Corosync
+
+HERE = Path(__file__).parent / "corosync"
+FAMILY = Corosync()
+CLUSTERS = [
+    FAMILY.read(file.path, file.supplement).config
+    for file in FAMILY.find(HERE, sorted(HERE.iterdir()))
+]
+
+REFUTED = {
+    "pair-plain": {"survives-crash(1)", "survives-isolation(1)"},
+    "pair-two-node": {"no-split-brain"},
+    "four-lowest-tie-breaker": {"no-split-brain"},
+    "five-last-man-standing": {"no-split-brain"},
+    "three-qdevice-lms": {"no-split-brain"},
+}
+
+CLAIMS = tuple(
+    replace(claim, expectation=Expectation.REFUTED, mutants=())
+    if claim.name in REFUTED.get(cluster.name, ())
+    else claim
+    for cluster in CLUSTERS
+    for claim in FAMILY.claims(cluster)
+    # An operator splits every cluster in the same way.
+    if not claim.is_generic or cluster.name == "pair-plain"
+)

@@ -1,0 +1,34 @@
+"""The spec of votequorum agrees with corosync's own code."""
+
+import pytest
+
+from quorate.families.common.votequorum import spec
+from quorate.families.common.votequorum.model import Simulation, instance_of
+from tests.oracles import vqsim
+
+pytestmark = pytest.mark.skipif(bool(vqsim.missing()), reason=vqsim.missing())
+
+
+@pytest.fixture(scope="module")
+def preload(tmp_path_factory):
+    return vqsim.build_preload(tmp_path_factory.mktemp("vqsim"))
+
+
+def test_seeded_sequences_end_in_states_of_the_spec(preload):
+    totals, differences = vqsim.compare_all(range(150), preload)
+    assert not differences
+    assert totals["states"] > 700
+    assert totals["refused"] > 10
+
+
+class HalfIsEnough(spec.Operator):
+    def suffices(self, node, members):
+        return 2 * self.total_votes(node, members) >= self.expected_votes(node)
+
+
+def test_a_wrong_rule_is_noticed(preload):
+    def simulation_of(cluster):
+        return Simulation(instance_of(cluster, HalfIsEnough))
+
+    _, differences = vqsim.compare_all(range(12), preload, simulation_of=simulation_of)
+    assert any("model:" in difference for difference in differences.values())
