@@ -6,17 +6,19 @@ import pytest
 
 from quorate.checker.decide import Checker
 from quorate.checker.inferred import LemmaFinder, OneSize
-from quorate.checker.portfolio import Engines
+from quorate.checker.portfolio import Engines, Unbounded
 from quorate.engines.inference.instance import Instance
 from quorate.engines.inference.samples import Simulator
 from quorate.engines.inference.search import Inference
 from quorate.evidence.first_order import AnySizeChecker
+from quorate.families.windows.config import WindowsVersion
 from quorate.system import Always, Proved, Refuted
 from quorate.system import first_order as fo
 from quorate.system.first_order import FirstOrderSystem, Invariant, Symbol, Transition
 from quorate.system.first_order_evaluation import rows, successor
 from quorate.system.grounding import ground
 from tests.evidence.elections import NODE, election, every
+from tests.evidence.test_laws_in_bits import without_instances
 
 
 def plenty():
@@ -119,3 +121,14 @@ def test_lemmas_from_few_nodes_prove_an_election_of_five():
 
 def test_an_election_of_six_in_which_half_suffices_is_still_refuted():
     assert isinstance(decided(6, or_half=True), Refuted)
+
+
+def test_lemmas_about_sets_exclude_split_brain_of_five_windows_nodes():
+    system, claim = without_instances(5, WindowsVersion.WINDOWS_2022)
+    system = replace(system, lemmas=())
+    [guess] = Unbounded().guessers
+    lemmas = guess(system, claim, Checker(system, plenty).known, plenty)
+    only_induction = Engines(searchers=(), unbounded=None)
+    assert not isinstance(Checker(system, plenty, only_induction).decide(claim, 0), Proved)
+    offered = replace(system, lemmas=tuple(lemmas))
+    assert isinstance(Checker(offered, plenty, only_induction).decide(claim, 0), Proved)

@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cached_property
 from itertools import islice
 from typing import Any, TypeAlias
 
@@ -65,11 +64,15 @@ class LemmaFinder:
     spec: CompiledSpec | None = None
 
     def proposals(
-        self, claim: Safety, fixed: Sizes, remaining_seconds: Remaining, **limits: int
+        self, claim: Safety, fixed: Sizes, remaining_seconds: Remaining, turns: int | None = None
     ) -> Iterator[list[InferredInvariant]]:
         """See `Inference.proposals`."""
         offered = {lemma.formula: lemma.name for lemma in self.system.lemmas}
-        for lemmas in self._inference.proposals(claim, fixed, remaining_seconds, **limits):
+        reduced = self.reducible(fixed)
+        kept = {sort: size for sort, size in fixed.items() if sort not in reduced}
+        # A claim about many members may well be false of one or two.
+        smallest = 3 if reduced else 1
+        for lemmas in self._inference.proposals(claim, kept, remaining_seconds, smallest, turns):
             proposal = []
             for number, formula in enumerate(lemmas, 1):
                 name, source = offered.get(formula, f"lemma {number} for {claim.name}"), ""
@@ -78,6 +81,19 @@ class LemmaFinder:
                         name, source = lemma_source(self.spec, formula)
                 proposal.append(InferredInvariant(name, formula, source))
             yield proposal
+
+    def reducible(self, sizes: Sizes) -> set[str]:
+        """The sorts that are studied with fewer members. That is not possible if the system names
+        a member, or compares a count with a number, such as a quorum, that suits one size."""
+        terms = [self.system.initial, *formulas(self.system)]
+        tied = {term.domain for term in constants(terms)}
+        for term in subterms(terms):
+            if term.op in (Op.LESS, Op.EQUAL) and term.height:
+                numbers = (x.data for x in constants([term]) if isinstance(x.domain, Numbers))
+                if any(abs(number) > 2 for number in numbers):
+                    tied.update(t.arguments[0].domain for t in subterms([term]) if t.op is Op.SUM)
+        sorts = (sort.name for sort in self.system.sorts if sort not in tied)
+        return {name for name in sorts if sizes.get(name, 0) > _SMALL}
 
     @property
     def _inference(self) -> Inference:
@@ -101,29 +117,16 @@ class OneSize:
     def engines(self, default: Engines) -> Engines:
         """In a small instance, IC3 comes first. In a large one it is often slow, or fails."""
         sizes = self.grounding.sizes
-        largest = max((size for sort, size in sizes.items() if sort not in self._free), default=0)
+        free = self.finder.reducible(sizes)
+        largest = max((size for sort, size in sizes.items() if sort not in free), default=0)
         spec = self.finder.spec
         has_lemmas = spec is not None and spec.instance.with_role(Role.LEMMA)
-        if largest > (_SMALL if has_lemmas and not self._free else _LARGEST):
+        if largest > (_SMALL if has_lemmas and not free else _LARGEST):
             return default
-        if self._free:
+        if free:
             return replace(default, provers=(*default.provers, self._prove))
         unbounded = default.unbounded and replace(default.unbounded, guessers=(self._guess,))
         return replace(default, unbounded=unbounded)
-
-    @cached_property
-    def _free(self) -> set[str]:
-        """The sorts that are made smaller. That is not possible if the system names a member, or
-        compares a count with a number, such as a quorum, that is meant for this size."""
-        terms = [self.finder.system.initial, *formulas(self.finder.system)]
-        tied = {term.domain for term in constants(terms)}
-        for term in subterms(terms):
-            if term.op in (Op.LESS, Op.EQUAL) and term.height:
-                numbers = (x.data for x in constants([term]) if isinstance(x.domain, Numbers))
-                if any(abs(number) > 2 for number in numbers):
-                    tied.update(t.arguments[0].domain for t in subterms([term]) if t.op is Op.SUM)
-        sorts = (sort.name for sort in self.finder.system.sorts if sort not in tied)
-        return {name for name in sorts if self.grounding.sizes[name] > _SMALL}
 
     def _prove(
         self, system: System, claim: Always, known: Sequence[Lemma], remaining_seconds: Remaining
@@ -151,14 +154,12 @@ class OneSize:
         """In one stage after those of `known`."""
         if name not in self.finder.properties:
             return
-        system, free = self.grounding.system, self._free
-        fixed = {sort: size for sort, size in self.grounding.sizes.items() if sort not in free}
+        system, fixed = self.grounding.system, self.grounding.sizes
+        turns = 2 if self.finder.reducible(fixed) else 1
         everything, taken = reading_everything(system, known), {lemma.name for lemma in known}
         claim = self.finder.properties[name]
         with suppress(TooLarge):
-            for lemmas in self.finder.proposals(
-                claim, fixed, remaining_seconds, smallest=3, turns=2 if free else 1
-            ):
+            for lemmas in self.finder.proposals(claim, fixed, remaining_seconds, turns):
                 grounded = (
                     InferredLemma(
                         f"{lemma.name} (inferred)",

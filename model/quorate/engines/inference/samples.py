@@ -119,11 +119,18 @@ class _Action:
         """Sets the inputs, and returns the lanes of `wanted` in which the guard then holds."""
         everywhere = values[TRUE]
         redrawn = [everywhere] * len(self._groups)
-        for _ in range(self._tries):
-            for group, lanes in zip(self._groups, redrawn, strict=True):
+        # Sets that are drawn evenly are hardly ever small or large.
+        width = everywhere.bit_length()
+        skewed, large = random.getrandbits(width), random.getrandbits(width)
+        for attempt in range(self._tries):
+            for place, (group, lanes) in enumerate(zip(self._groups, redrawn, strict=True)):
                 if lanes:
                     kept = everywhere ^ lanes
                     parts = _split(lanes, len(group), random)
+                    if not attempt and len(group) == 2 and place < len(self.step.entries):
+                        biased = skewed & (random.getrandbits(width) | random.getrandbits(width))
+                        member = parts[1] & ~biased | biased & large
+                        parts = [everywhere ^ member, member]
                     new = [values.get(x, 0) & kept | p for x, p in zip(group, parts, strict=True)]
                     for signal, true in zip(group, new, strict=True):
                         values[signal], values[signal ^ 1] = true, everywhere ^ true
