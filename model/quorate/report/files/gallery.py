@@ -18,7 +18,7 @@ from quorate.report.reports import Written
 from quorate.report.text.results import Folded
 from quorate.text import escaped, number_of
 
-MOST = 70
+MOST = 73
 """Nobody looks through more pictures than this."""
 
 REAL = Chapter(

@@ -113,7 +113,8 @@ def _event(
             without = f" without {listed(cluster, gone)}" if gone else ""
             if old == {frozenset(members)}:
                 return f"{they(members, 'forms its', 'form their')} ring anew."
-            return f"{they(members, 'forms a ring of its own', 'form a ring')}{without}."
+            alone = "forms a ring" if gone else "forms a ring of its own"
+            return f"{they(members, alone, 'form a ring')}{without}."
         case "crash":
             return f"{they(given.get('nodes', [node]), 'crashes', 'crash')}."
         case "reboot" | "planned-stop":
@@ -172,16 +173,22 @@ class QuorumExplanation:
         if len(rings) > 1 and "steady" not in last:
             first, second = (listed(cluster, ring) for ring in rings[:2])
             return (f"Two rings are quorate at once: {first} | {second}.", *self._why_split())
-        if rings:
-            quorate = listed(cluster, (name for ring in rings for name in ring))
-            return (f"The main ring has lost quorum; only {quorate} may go on, apart from it.",)
         if not now:
             return ("No node runs any more.",)
-        best, names = max(alike(now).items(), key=lambda pair: pair[0].total)
-        have = f"{listed(cluster, names)} {agreeing(names, 'has', 'have')}"
-        faults = [m.event for m in self.moments[1:] if "window" not in m.event]
-        when = "Even while all nodes run, none is quorate" if not faults else "No node is quorate"
-        return (f"{when}: {have} {arithmetic(cluster, best)}.",)
+        blocked = alike(now, (name for name in now if not now[name].is_quorate))
+        if not blocked:
+            return (
+                f"Only {listed(cluster, now)} can go on, apart from the ring that was quorate.",
+            )
+        best, names = max(blocked.items(), key=lambda pair: pair[0].total)
+        votes = (
+            f"{listed(cluster, names)} {agreeing(names, 'has', 'have')} {arithmetic(cluster, best)}"
+        )
+        if quorate := [name for ring in rings for name in ring]:
+            only = f"Only {listed(cluster, quorate)} {agreeing(quorate, 'is', 'are')} quorate"
+            return (f"{only}, cut off from the rest: {votes}.",)
+        when = "No node is quorate" if self.run.steps else "Even while all run, no node is quorate"
+        return (f"{when}: {votes}.",)
 
     def _why_split(self) -> Iterator[str]:
         cluster, actions = self.cluster, {step.action for step in self.run.steps}
@@ -192,7 +199,7 @@ class QuorumExplanation:
         elif cluster.is_two_node:
             yield "two_node means this to happen; only fencing can stop one side (rule V6)."
         elif "window_ends" in actions:
-            yield "The nodes that had left never learn that fewer votes are expected (rule V8)."
+            yield "Quorum was lowered, although the nodes that had left may still run (rule V8)."
         elif cluster.tie_breaker:
             yield "Each node breaks a tie by the rings that it was in itself (rule V9)."
         elif cluster.device and cluster.device.algorithm == "lms":
@@ -309,6 +316,8 @@ def _cell_lines(
     if not standing.is_decided:
         return ("undecided",)
     verdict = "quorate" if standing.is_quorate else "blocked"
+    if standing.is_quorate and standing.total < standing.quorum and cluster.tie_breaker:
+        verdict = "wins the tie"
     votes = f"{standing.total} of {standing.expected}, needs {standing.quorum}"
     notes = ["with QDevice"] if standing.device_votes else []
     if is_torn:

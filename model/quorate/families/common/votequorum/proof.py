@@ -119,7 +119,7 @@ def likely_split(cluster: Cluster) -> tuple[str, ...]:
     if cluster.device and cluster.device.algorithm == "lms" and not cluster.waits_for_all:
         three_left = ("crash",) if len(cluster.nodes) > 3 else ()
         return (*three_left, *["form"] * 3, *["poll"] * 3, "form", "poll")
-    return ()
+    return ("form",) * 4 if isinstance(cluster.tie_breaker, str) else ()
 
 
 class StaysQuorate(spec.Votequorum):

@@ -462,6 +462,8 @@ class Membership(Votequorum):
 
     gathering: set[Node] = set()
     """Their ring has lost a member, and they have no new one yet."""
+    regrouped: set[Node] = set()
+    """They have their new ring while others are still gathering."""
 
     def undecided(self) -> set[Node]:
         return self.gathering
@@ -488,8 +490,10 @@ class Membership(Votequorum):
     def form(self, members: set[Node], order: Order) -> None:
         q.require(members and members <= self.running)
         q.require(not self.gathering or members & self.gathering)
+        q.require(not members & self.regrouped)
         self.happens("form", members)
         self.leave(members)
+        self.regrouped = self.regrouped | members if self.gathering else set()
         self.install(members, order)
 
     @q.fault

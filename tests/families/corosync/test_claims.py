@@ -1,0 +1,218 @@
+"""The verdicts about quorum, and the commands that build on them."""
+
+import json
+import random
+import re
+from dataclasses import replace
+
+import pytest
+
+import quorate
+from quorate.checker.decide import Checker
+from quorate.checker.specs import NO_ERRORS, SpecModel
+from quorate.errors import InputError
+from quorate.families.common.votequorum import proof, spec
+from quorate.families.common.votequorum.claims import QuorumScenario, promising, quorum_claims
+from quorate.families.common.votequorum.cluster import Device, Link, Promises, Risk, Site
+from quorate.families.common.votequorum.edits import quorum_edits
+from quorate.families.common.votequorum.explanation import quorate_rings
+from quorate.families.common.votequorum.model import Simulation, instance_of, outage_of, standings
+from quorate.families.common.votequorum.steps import read_steps
+from quorate.families.corosync.family import Corosync
+from quorate.system import Proved, Refuted
+from tests.cli import running
+from tests.families.corosync.clusters import FFSPLIT, LMS, cluster, status, write
+
+TIE, STANDING = {"auto_tie_breaker": True}, {"last_man_standing": True}
+
+
+def holds(config, name):
+    config = config if name in {c.name for c in quorum_claims(config)} else promising(config, name)
+    (claim,) = (claim for claim in quorum_claims(config) if claim.name == name)
+    model = claim.scenario.model()
+    asked = claim.make_property(model)
+    verdict = Checker(model.system, lambda: 120).decide(asked, claim.depth_bound, claim.shown_along)
+    assert isinstance(verdict, Proved | Refuted)
+    if isinstance(verdict, Refuted):
+        model.confirm(verdict.trace, asked)
+        assert model.explanation(verdict.trace, claim.frame(None)).picture()
+    return isinstance(verdict, Proved)
+
+
+def rooms(device_site, **more):
+    plain = cluster(4)
+    nodes = tuple(replace(n, site="East" if n.id < 3 else "West") for n in plain.nodes)
+    sites = tuple(map(Site, ("East", "West", "Office")))
+    return replace(plain, nodes=nodes, sites=sites, device=Device(site=device_site), **more)
+
+
+@pytest.mark.parametrize(
+    ("config", "is_safe"),
+    [
+        (cluster([2, 1]), True),
+        (cluster(3, device=FFSPLIT), True),
+        (cluster(2, device=LMS), True),
+        (cluster(2, **TIE), True),
+        (cluster(3, **STANDING), True),
+        (cluster(2, has_provider=False), False),
+        (cluster(4, expected_votes=2), False),
+        (cluster(4, **STANDING), False),
+        (cluster(3, wait_for_all=True, **TIE), False),
+        (cluster(4, auto_tie_breaker_node="1 2", **TIE), False),
+    ],
+    ids=lambda value: getattr(value, "description", value),
+)
+def test_options_that_can_split_a_cluster_are_found_and_the_others_proved(config, is_safe):
+    assert holds(config, "no-split-brain") == is_safe
+
+
+@pytest.mark.parametrize(
+    ("config", "name", "expected"),
+    [
+        (cluster([2, 1]), "survives-crash(1)", False),
+        (cluster([2, 1]), "survives-partition(1)", True),
+        (cluster(4), "survives-crash(2)", False),
+        (cluster(4, **STANDING), "survives-crash(2)", True),
+        (cluster(3, expected_votes=7), "survives-crash(1)", False),
+        (cluster(2, device=Device(on_node="a")), "survives-crash(1)", False),
+        (cluster(2, device=Device(votes=None)), "survives-crash(1)", False),
+        (cluster(2, device=FFSPLIT), "survives-witness-then-reboot", False),
+        (cluster(3, device=LMS), "survives-crash(2)", True),
+        (rooms("East"), "survives-site(1)", False),
+        (
+            cluster(3, promises=Promises(what_if=(("x", ("crash a", "crash b")),))),
+            "survives-steps(x)",
+            False,
+        ),
+    ],
+    ids=lambda value: getattr(value, "description", value),
+)
+def test_faults_are_survived_as_the_votes_say(config, name, expected):
+    assert holds(config, name) == expected
+
+
+def test_no_method_of_the_spec_raises():
+    model = SpecModel(instance_of(cluster(2, **TIE, **STANDING), spec.Operator), True, adders=True)
+    verdict = Checker(model.system, lambda: 120).decide(model.property_of(NO_ERRORS), 12)
+    assert isinstance(verdict, Proved)
+
+
+def test_the_watch_for_two_quorate_rings_agrees_with_the_rings():
+    rng, splits = random.Random(1), 0
+    simulation = Simulation(instance_of(cluster(3, two_node=True), proof.Majority))
+    for _ in range(30):
+        state = simulation.initial()
+        for _ in range(15):
+            nodes = frozenset(rng.sample("abc", rng.randint(1, 3)))
+            steps = simulation.steps(state, (rng.choice(["form"] * 4 + ["crash", "start"]), nodes))
+            state = rng.choice(steps).state if steps else state
+            assert state["has_split"] == (
+                len(quorate_rings(standings(simulation.instance, state))) > 1
+            )
+            if state["has_split"]:
+                splits += 1
+                break
+    assert splits > 5
+
+
+def test_a_lost_link_divides_two_sites_and_hides_the_device_from_one():
+    config = rooms("East", links=(Link("Fibre", ("East", "West")),))
+    outage = outage_of(config, Risk("Digger", links=("Fibre",)))
+    assert (outage.cuts_off, outage.hides_device) == ({"a", "b"}, {"c", "d"})
+
+
+def test_a_scenario_survives_json_and_other_data_is_refused():
+    scenario = QuorumScenario(rooms("Office", promises=Promises((("crash", 2),))), (("site",),))
+    data = json.loads(json.dumps(Corosync().encode(scenario)))
+    assert Corosync().decode(data) == scenario
+    data["corosync"]["subject"]["two_node"] = True
+    with pytest.raises(ValueError, match="two_node and a QDevice"):
+        Corosync().decode(data)
+
+
+@pytest.mark.parametrize(
+    ("options", "steps", "outcomes"),
+    [
+        ({"votes": 3}, ["crash a,b", "force c", "split a,b", "start a,b"], [[["a", "b"], ["c"]]]),
+        ({"votes": 3, "wait_for_all": True}, ["crash a,b", "start a"], [[]]),
+        ({"votes": 2, "two_node": True}, ["crash a,b", "start a"], [[]]),
+        ({"votes": 2, "device": FFSPLIT}, ["isolate a"], [[["b"]]]),
+        ({"votes": 2, "device": FFSPLIT}, ["crash a", "lose-witness", "force b"], [[]]),
+        ({"votes": 2, "device": FFSPLIT}, ["isolate a", "heal", "crash b"], [[["a"]]]),
+        ({"votes": 4, **STANDING, **TIE}, ["crash d", "crash c", "crash b"], [[["a"]]]),
+    ],
+)
+def test_what_if_gives_the_quorate_rings(tmp_path, options, steps, outcomes):
+    answer = quorate.what_if(write(tmp_path, **options), *steps)
+    assert [outcome.running for outcome in answer.outcomes] == outcomes
+    assert answer.outcomes[0].picture()
+
+
+def test_every_sequence_of_steps_that_is_accepted_has_an_outcome():
+    rng, followed = random.Random(2), 0
+    texts = [f"{kind} {node}" for kind in ("crash", "start", "isolate", "force") for node in "abcd"]
+    texts += [
+        "split East West",
+        "split a,c",
+        "lose-site East",
+        "lose-witness",
+        "repair-witness",
+        "heal",
+    ] * 2
+    on_node = replace(rooms(None), device=Device("lms", None, on_node="a"))
+    for config in [rooms("East"), on_node] * 12:
+        chosen = []
+        for text in rng.choices(texts, k=12):
+            try:
+                steps = read_steps([*chosen, text], config)
+            except ValueError:
+                continue
+            chosen.append(text)
+        simulation = Simulation.of(config)
+        events = [event for step in steps for event in step.events]
+        (state, *_) = simulation.after([simulation.initial()], events) or pytest.fail(str(chosen))
+        now = standings(simulation.instance, state).values()
+        assert {s.ring for s in now if s.is_decided} == set(steps[-1].after.rings), chosen
+        followed += len(chosen)
+    assert followed > 100
+
+
+def test_who_reconnects_first_is_not_guessed(tmp_path):
+    path = write(tmp_path, 2, device=FFSPLIT)
+    assert "first" in quorate.what_if(path, "lose-witness", "split a b", "repair-witness").reason
+    with pytest.raises(InputError, match=r"step 1.*did you mean 'crash'"):
+        quorate.what_if(path, "crahs a")
+
+
+def test_names_in_commands_are_quoted_and_every_edit_can_be_undone():
+    plain = cluster(2)
+    config = replace(plain, nodes=(replace(plain.nodes[0], name="a; b"), plain.nodes[1]))
+    edits = [*quorum_edits(config, "pvecm")]
+    assert "pvecm add 'a; b'" in [step.text for edit in edits for step in edit.commands.make]
+    assert all(edit.commands.undo for edit in edits)
+
+
+def test_check_tells_the_votes_and_its_trace_line_and_certificates_are_confirmed(tmp_path):
+    conf = write(tmp_path, [2, 1])
+    (tmp_path / "s.txt").write_text(status((2, 1)), encoding="utf-8")
+    claims = ["--claim", "survives-crash(1)", "--claim", "no-split-brain", "--jobs", 1]
+    run = running.quorate("check", conf, tmp_path / "s.txt", *claims, "-o", tmp_path / "out")
+    sentence = "a crashes. b has 1 of 3 expected votes, quorum is 2: activity blocked."
+    assert (run.returncode, run.stdout.count("lab: corosync")) == (1, 1)
+    assert sentence in run.stdout
+    report = quorate.check(conf, claims="survives-crash(1)")
+    line = re.search(r"quorate1:[^\s\"]+", json.dumps(report.to_json()))[0]
+    assert sentence in running.quorate("show", line).stdout
+    recheck = running.quorate("recheck", tmp_path / "out", "--against", conf, "--jobs", 1)
+    assert recheck.returncode == 0, recheck.stdout
+
+
+def test_an_audit_mixes_families_and_reads_a_conf_with_its_status_once(tmp_path):
+    fleet = tmp_path / "fleet"
+    write(fleet, 1)
+    (fleet / "s.txt").write_text(status((1,), 1), encoding="utf-8")
+    (fleet / "corosync.with.toml").write_text("[survives]\ncrash = 0\n", encoding="utf-8")
+    (fleet / "w.toml").write_text("[quorum]\nmode = 7\n", encoding="utf-8")
+    run = running.quorate("audit", fleet, "-o", tmp_path / "out", "--jobs", 1, "--json")
+    files = sorted(entry["file"] for entry in json.loads(run.stdout))
+    assert files == ["corosync.conf", "w.toml"]

@@ -1,0 +1,225 @@
+"""corosync.conf, saved statuses and supplements are read as corosync would, or refused."""
+
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+import quorate
+from quorate.analysis.check import load_all
+from quorate.checker.notes import NoteKind
+from quorate.errors import InputError
+from quorate.families.common.toml_mistakes import ARRAYS_OF_TABLES
+from quorate.families.corosync.family import Corosync
+from quorate.families.windows.importers.key import Shape
+from quorate.families.windows.importers.keys import KEYS
+from tests.cli.running import posix_only
+from tests.families.corosync.clusters import FFSPLIT, LMS, cluster, status, text, write
+
+DEVICE = ("device {", "model: net", "net {", "host: 127.0.0.9", "}", "}")
+
+
+def load(tmp_path, content, supplement=None, name="corosync.conf"):
+    (tmp_path / name).write_text(content, encoding="utf-8")
+    (tmp_path / "with.toml").write_text(supplement or "", encoding="utf-8")
+    return quorate.load(tmp_path / name, supplement and tmp_path / "with.toml")
+
+
+def notes(loaded):
+    return " | ".join(note.text for note in loaded.notes)
+
+
+def unknown(loaded):
+    family, config = loaded.family, loaded.config
+    return {claim.name for claim in family.claims(config) if family.why_unknown(config, claim)}
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {},
+        {"two_node": True, "wait_for_all": False},
+        {"auto_tie_breaker": True, "auto_tie_breaker_node": "3 1", "last_man_standing": True},
+        {"device": LMS},
+        {"device": FFSPLIT, "expected_votes": 5},
+        {"has_provider": False},
+    ],
+)
+def test_a_written_cluster_is_read_back(tmp_path, options):
+    assert load(tmp_path, text(4, **options)).config == cluster(4, **options)
+
+
+def test_the_last_value_counts_and_sections_may_repeat_or_have_a_colon(tmp_path):
+    content = text(2, "two_node: 0") + "  # two_node: 0\r\nquorum: {\r\n\ttwo_node :  +1 \r\n}"
+    assert load(tmp_path, content).config.is_two_node
+
+
+@pytest.mark.parametrize(
+    ("lines", "blamed", "reason"),
+    [
+        (["two_node: yes"], "two_node", "write a number"),
+        (["two_node: 1 # pair"], "two_node", "no comment"),
+        (["two_node: 256"], "two_node", "0 to 255"),
+        (["two_node = 1"], "two_node", "cannot read"),
+        (["device { model: net }"], "device", "line of its own"),
+        (["device.model: net"], "device", "a dot"),
+        (["x: " + "y" * 600], "x:", "over 510 bytes"),
+        (["provider: majority"], "majority", "this provider"),
+        (["two_node: 1", *DEVICE], "two_node", "two_node and a QDevice"),
+        (["last_man_standing: 1", *DEVICE], "last_man", "last_man_standing and a QDevice"),
+        (["allow_downscale: 1", *DEVICE], "allow", "allow_downscale and a QDevice"),
+        (["expected_votes: 5", *DEVICE], "device", "without votes"),
+        (["auto_tie_breaker: 1", "last_man_standing: 1"], "auto_tie", "add wait_for_all"),
+        (["expected_votes: 600"], "expected", "1 to 509"),
+    ],
+)
+def test_what_corosync_refuses_is_refused_at_its_line(tmp_path, lines, blamed, reason):
+    content = text(3, *lines)
+    with pytest.raises(InputError, match=reason) as refused:
+        load(tmp_path, content)
+    assert blamed in content.split("\n")[refused.value.place.line - 1]
+
+
+@pytest.mark.parametrize(
+    ("content", "reason"),
+    [
+        (text(3)[:-2], "never closed"),
+        (text(3) + "}\n", "closes nothing"),
+        (text(3).replace("nodeid: 2", "nodeid: 1"), "same name or nodeid"),
+        (text(3) + "nodelist {\n}\n", "second nodelist"),
+        ("quorum {\nexpected_votes: 3\n}\n", "lists no node"),
+        ("nodelist {\n" + "node {\n}\n" * 65, "at most 64"),
+        ("a {\n" * 1000, "too long"),
+    ],
+    ids=range(7),
+)
+def test_a_broken_or_oversized_file_is_refused(tmp_path, content, reason):
+    with pytest.raises(InputError, match=reason):
+        load(tmp_path, content)
+
+
+@pytest.mark.parametrize(
+    ("votes", "lines", "note", "description"),
+    [
+        (2, ["two_node: 1", "auto_tie_breaker: 1"], "two_node off", "wait_for_all, auto_tie_b"),
+        (3, ["auto_tie_breaker: 1"], "auto_tie_breaker off", "3 nodes; quorum"),
+        (4, ["auto_tie_breaker: 1", "auto_tie_breaker_node: a"], "is not lowest", "4 nodes; q"),
+        ([2, 1, 1], ["last_man_standing: 1"], "last_man_standing off", "3 nodes; quorum"),
+        (2, DEVICE, "never votes", "2 of 3 votes"),
+        (2, ["two_nodes: 1"], "did you mean quorum.two_node", "2 of 2 votes"),
+    ],
+)
+def test_what_corosync_switches_off_is_said(tmp_path, votes, lines, note, description):
+    loaded = load(tmp_path, text(votes, *lines))
+    assert note in notes(loaded)
+    assert description in loaded.config.description
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        ["allow_downscale: 1"],
+        ["expected_votes_tracking: 1"],
+        ["provider: corosync_ykd"],
+        [*DEVICE[:-1], "heuristics {", "mode: on", "}", "}"],
+        [*DEVICE[:3], "algorithm: 2nodelms", *DEVICE[3:]],
+        [*DEVICE[:3], "tie_breaker: 9", *DEVICE[3:]],
+    ],
+)
+def test_an_unmodelled_setting_makes_every_claim_unknown(tmp_path, lines):
+    loaded = load(tmp_path, text(2, *lines))
+    assert unknown(loaded) == {claim.name for claim in loaded.family.claims(loaded.config)}
+
+
+def test_a_tie_between_nodes_without_ids_is_unknown_unless_they_have_addresses(tmp_path):
+    content = text(2, "auto_tie_breaker: 1").replace("nodeid", "#")
+    assert not unknown(load(tmp_path, content))
+    assert "no-split-brain" in unknown(load(tmp_path, content.replace("127.0.0.", "host")))
+
+
+@pytest.mark.parametrize(
+    ("content", "is_known"),
+    [
+        (status(), True),
+        (status((2, 1)), True),
+        (status((1, 1), 2, "2Node Quorate WaitForAll"), True),
+        (status((1, 1), 3, "Quorate Qdevice", "1   Qdevice"), True),
+        (status((1, 1), 3, "Quorate Qdevice", "0   Qdevice (votes 1)"), True),
+        (status((1, 1, 1), 5, "Quorate Qdevice", "2   Qdevice"), True),
+        (status((1, 1)), False),
+        (status((1,), 2, "Quorate Qdevice", "1   Qdevice"), False),
+        (status(flags="Quorate LastManStanding"), False),
+        (status(flags="Quorate WaitForAll AutoTieBreaker"), False),
+        (status(flags="Quorate AllowDownscale"), False),
+    ],
+    ids=range(11),
+)
+def test_a_status_is_decided_only_if_it_hides_nothing(tmp_path, content, is_known):
+    assert ("no-split-brain" not in unknown(load(tmp_path, content, name="s.txt"))) == is_known
+
+
+def test_a_status_that_was_cut_is_refused(tmp_path):
+    with pytest.raises(InputError, match="members are missing"):
+        load(tmp_path, status().rpartition("0x00000003")[0], name="s.txt")
+
+
+def test_a_conf_and_its_status_are_one_cluster_and_differences_are_warned_of(tmp_path):
+    conf, saved, other = write(tmp_path, 3), tmp_path / "s.txt", tmp_path / "other.txt"
+    saved.write_text(status((1, 1), 2), encoding="utf-8")
+    other.write_text(status().replace("lab", "shop"), encoding="utf-8")
+    lab, shop = load_all([saved, other, conf])
+    assert (lab.config, shop.config.name) == (cluster(3), "shop")
+    assert lab.arguments == f'"{conf}" "{saved}"'
+    kinds = {note.kind: note.text for note in lab.notes}
+    assert kinds[NoteKind.NOW] == "the ring lacks c"
+    assert "2 votes are expected now, not 3" in kinds[NoteKind.WARNING]
+    assert len(load_all([conf, write(tmp_path / "b", 3)])) == 2
+
+
+@pytest.mark.parametrize(
+    ("supplement", "reason"),
+    [
+        ('nodes = [{ name = "x" }]', "none of the nodes"),
+        ('sites = ["East"]\nnodes = [{ name = "a", site = "Eest" }]', "did you mean 'East'"),
+        ('nodes = [{ name = "a", votes = 2 }]', "no key 'votes'"),
+        ('witness.on_node = "a"', "no QDevice"),
+        ("[survives]\ncrash = true", "whole number"),
+        ("[survives]\ncrash = 65", "0 to 64"),
+        ('[survives]\nwhat_if = [{ name = "x", steps = ["start a"] }]', "up already"),
+        ('sites = ["A", "a"]', "given twice"),
+    ],
+)
+def test_a_wrong_supplement_is_refused_at_its_line(tmp_path, supplement, reason):
+    with pytest.raises(InputError, match=reason) as refused:
+        load(tmp_path, text(3), supplement)
+    assert refused.value.place.line == supplement.count("\n") + 1
+
+
+def test_mistakes_in_toml_know_every_array_of_tables():
+    assert {k.path.replace("[]", "") for k in KEYS if k.shape is Shape.TABLES} == ARRAYS_OF_TABLES
+
+
+def test_a_windows_file_loads_nothing_of_corosync_but_its_recognition(tmp_path):
+    path = tmp_path / "c.toml"
+    path.write_text('nodes = ["A"]\n[quorum]\nmode = "node-majority"\n', encoding="utf-8")
+    program = "import quorate, sys; quorate.load(sys.argv[1]); print(*sys.modules)"
+    modules = subprocess.check_output([sys.executable, "-c", program, path], text=True)
+    assert "votequorum." not in modules
+
+
+@posix_only
+@pytest.mark.skipif(not shutil.which("awk"), reason="the script needs awk")
+def test_the_export_has_the_same_cluster_and_no_secret(tmp_path):
+    heuristics = ("heuristics {", "mode: on", "exec_ping: curl -u me:SECRET {x}", "}", "}")
+    content = text(2, *DEVICE[:-1], *heuristics).replace("version: 2", "key: SECRET\n# SECRET")
+    conf, tool = tmp_path / "original.conf", tmp_path / "corosync-quorumtool"
+    conf.write_text(f"{content}other {{\npassword: SECRET\n}}\n", encoding="utf-8")
+    tool.write_text(f"#!/bin/sh\ncat <<E\n{status((1,), flags='')}E\nexit 2\n", encoding="utf-8")
+    tool.chmod(0o700)
+    script = f'PATH="$PWD:$PATH"\n{Corosync().export_script()}'
+    subprocess.run(["sh", "-c", script, "export", "out", conf], cwd=tmp_path, check=True)
+    assert "SECRET" not in "".join(file.read_text() for file in (tmp_path / "out").iterdir())
+    exported = quorate.load(tmp_path / "out")
+    assert exported.config == load(tmp_path, content.replace("{x}", "")).config
+    assert "this node is not quorate" in notes(exported)
