@@ -99,6 +99,7 @@ def find_configs(root: Path, without: Path) -> tuple[list[tuple[Family[Any], Con
             own = list(family.find(here, paths))
             configs += [(family, file) for file in own]
             paths = _unused(paths, own)
+            folders[:] = [n for n in folders if not any(here / n in f.subfolders for f in own)]
     configs.sort(key=lambda pair: pair[1].path)
     return configs, len(_unused(seen, [file for _, file in configs]))
 
@@ -137,11 +138,12 @@ class AuditStore:
 
     def key(self, file: ConfigFile) -> Key:
         """Raises `OSError` if the files cannot be read."""
-        inside = sorted(path for path in file.path.glob("*") if path.is_file())
+        inside = file.inside or sorted(path for path in file.path.glob("*") if path.is_file())
         digest = hashlib.sha256()
         for path in filter(None, (*(inside or [file.path]), *file.others, file.supplement)):
             content = path.read_bytes()
-            digest.update(f"{path.name!r} {len(content)} ".encode("utf-8", "backslashreplace"))
+            name = path.relative_to(file.path).as_posix() if file.path in path.parents else path.name
+            digest.update(f"{name!r} {len(content)} ".encode("utf-8", "backslashreplace"))
             digest.update(content)
         return {"content": digest.hexdigest(), "quorate": self._code, "seconds": self.seconds}
 

@@ -121,11 +121,14 @@ class Chapter:
 @dataclass(frozen=True)
 class ConfigFile:
     """A file, or a folder whose files describe one cluster together, its supplement, and `others`
-    that are read with it."""
+    that are read with it. Of a folder, the files `inside` are read (by default those at its top),
+    and its `subfolders` are not searched for more configurations."""
 
     path: Path
     supplement: Path | None = None
     others: tuple[Path, ...] = ()
+    inside: tuple[Path, ...] = ()
+    subfolders: tuple[Path, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -37,7 +37,8 @@ class Guest:
 class NodeRule:
     """A node affinity rule, or an HA group. `nodes` has the priority of each; a name that is no
     node of the cluster may be among them. `dropped` says why the manager runs without the rule
-    (R5), as a clause that can follow "because". Disabled rules are left out."""
+    (R5), as a clause that can follow "because". `absent` are the ids that it names beside
+    `guests`, and that no guest has. Disabled rules are left out."""
 
     name: str
     guests: tuple[str, ...]
@@ -45,6 +46,7 @@ class NodeRule:
     strict: bool = False
     is_group: bool = False
     dropped: str = ""
+    absent: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -56,6 +58,7 @@ class ResourceRule:
     guests: tuple[str, ...]
     together: bool = False
     dropped: str = ""
+    absent: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

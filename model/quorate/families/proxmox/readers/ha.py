@@ -1,0 +1,243 @@
+"""Reads the settings of the HA manager: resources, groups, rules, datacenter.cfg and its status."""
+
+import json
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
+from typing import Any, cast, get_args
+
+from quorate.checker.notes import NoteKind
+from quorate.errors import InputError, Place
+from quorate.families.proxmox.config import (
+    Config,
+    Guest,
+    NodeRule,
+    ResourceRule,
+    ShutdownPolicy,
+    State,
+)
+from quorate.families.proxmox.readers.syntax import (
+    NODE,
+    SWITCH,
+    File,
+    Key,
+    Report,
+    Section,
+    choice,
+    is_true,
+    items,
+    list_of,
+    matching,
+    properties,
+    sections,
+)
+from quorate.families.proxmox.rules import Rule, members, merged, title
+from quorate.text import enumerated, written
+
+MOST_RULES = 1000
+
+_NAME = matching(
+    r"[a-zA-Z][\w-]+", "a name has two or more letters, digits, - or _, and begins with a letter"
+)
+_COUNT = matching(r"\+?0*[0-9]{1,9}|-0", "write a number from 0")
+_NODES = list_of(rf"{NODE}(:[0-9]{{1,18}})?", "ash:2,birch", required=True)
+_RESOURCE = {
+    "state": choice(*get_args(State), "enabled"),
+    "group": _NAME,
+    "comment": Key(),
+    "failback": SWITCH,
+    "max_restart": _COUNT,
+    "max_relocate": _COUNT,
+    "auto-rebalance": SWITCH,
+}
+_RULE = {
+    "resources": list_of(r"[a-z]+:\S+", "vm:100,ct:101", required=True),
+    "disable": SWITCH,
+    "comment": Key(),
+}
+_RULES = {
+    "node-affinity": {**_RULE, "nodes": _NODES, "strict": SWITCH},
+    "resource-affinity": {**_RULE, "affinity": choice("positive", "negative", required=True)},
+}
+_GROUPS = {"group": {"nodes": _NODES, "restricted": SWITCH, "nofailback": SWITCH, "comment": Key()}}
+_LATER = "quorate does not know this {}, which a later version of Proxmox VE may read"
+
+
+def read_resources(file: File, report: Report) -> dict[str, Section]:
+    """By the id of the guest."""
+    resources, number = {}, matching(r"[1-9][0-9]+", "a guest's id is a number from 100")
+    for section in sections(file, report, {"vm": _RESOURCE, "ct": _RESOURCE}, number):
+        if section.type not in {"vm", "ct"}:
+            report.skipped(section.place, "this section", "its type is neither vm nor ct")
+            continue
+        guest = f"{section.type}:{section.name}"
+        resources[guest], report.places[guest] = section, section.place
+        for place in section.strange:
+            report.unknown(place, _LATER.format("key of a resource"), guest)
+    return resources
+
+
+def read_groups(file: File, report: Report) -> dict[str, Section]:
+    groups = {}
+    for section in sections(file, report, _GROUPS, _NAME, MOST_RULES):
+        if section.type != "group":
+            report.skipped(section.place, "this section", "its type is not group")
+            continue
+        groups[section.name] = section
+        for place in section.strange:
+            report.skipped(place, "this line", "a group has no such key")
+    return groups
+
+
+def managed(guest: Guest, resource: Section | None, groups: Mapping[str, Section]) -> Guest:
+    """The guest with its entry of ha/resources.cfg. A group overrides its failback."""
+    if resource is None:
+        return replace(guest, state=None)
+    values, failback = resource.values, resource.is_on("failback", default=True)
+    if name := values.get("group"):
+        failback = not (name in groups and groups[name].is_on("nofailback"))
+    return replace(
+        guest,
+        state=cast("State", values.get("state", "started").replace("enabled", "started")),
+        max_restart=int(values.get("max_restart", "1")[-9:]),
+        max_relocate=int(values.get("max_relocate", "1")[-9:]),
+        failback=failback,
+    )
+
+
+def read_rules(
+    file: File, resources: Mapping[str, Section], groups: Mapping[str, Section], report: Report
+) -> Iterator[Rule]:
+    """The enabled rules, and the groups that have guests. All guests are still in `guests`."""
+    grouped = defaultdict[str, list[str]](list)
+    for guest, resource in resources.items():
+        if name := resource.values.get("group"):
+            grouped[name].append(guest)
+    for section in sections(file, report, _RULES, _NAME, MOST_RULES):
+        name, values = section.name, section.values
+        if section.type not in _RULES:
+            report.unknown(section.place, _LATER.format("type of rule"))
+            continue
+        if "disable" in values:
+            if values["disable"] == "0":
+                why = "the manager takes disable 0 for disable 1; remove that line"
+                report.skipped(section.place, f"the rule {name}", why)
+            continue
+        # The manager's own rule for a group replaces the one that an unfinished conversion left.
+        if name.startswith("ha-group-") and name.removeprefix("ha-group-") in grouped:
+            continue
+        guests = tuple(dict.fromkeys(items(values["resources"])))
+        report.places[f"rule.{name}"] = section.place
+        for place in section.strange:
+            report.unknown(place, _LATER.format("key of a rule"))
+        if section.type == "node-affinity":
+            yield NodeRule(name, guests, _priorities(section, report), section.is_on("strict"))
+        else:
+            yield ResourceRule(name, guests, values["affinity"] == "positive")
+    for name, listed in grouped.items():
+        group = groups.get(name)
+        place = report.places[f"group.{name}"] = (group or resources[listed[0]]).place
+        if group:
+            nodes, strict = _priorities(group, report), group.is_on("restricted")
+            yield NodeRule(name, tuple(listed), nodes, strict, is_group=True)
+        else:
+            # The manager makes a rule without nodes of it, which can conflict with other rules.
+            what = f"the group {written(name)} is not in ha/groups.cfg"
+            report.note(NoteKind.WARNING, place, f"{what}, so it keeps its guests to no nodes")
+            yield NodeRule(name, tuple(listed), (), is_group=True)
+
+
+def _priorities(section: Section, report: Report) -> tuple[tuple[str, int], ...]:
+    parts = (entry.partition(":") for entry in items(section.values["nodes"]))
+    entries = [(node, int(priority or 0)) for node, _, priority in parts]
+    if section.type == "group" and len(set(entries)) > len(dict(entries)):
+        report.unknown(section.place, "a group gives a node two priorities; keep one")
+    return tuple(dict(entries).items())
+
+
+def report_rules(config: Config, report: Report) -> None:
+    """Says which rules have no effect, or not the one that they seem to have."""
+    rules: list[Rule] = [*config.node_rules, *config.resource_rules]
+    uses = Counter(guest for rule in rules if not rule.dropped for guest in members(rule))
+    outside = {guest.id for guest in config.guests if guest.state is None}
+    for rule in rules:
+        place, name = report.places[title(rule).replace(" ", ".")], title(rule)
+        if rule.dropped:
+            text = f"the HA manager drops {name} and runs without it, because {rule.dropped}"
+            report.note(NoteKind.WARNING, place, f"{text} (rule R5)")
+            continue
+        if unmanaged := [*rule.absent, *(guest for guest in rule.guests if guest in outside)]:
+            text = f"{name} has no effect on {_some(unmanaged)}, which HA does not manage"
+            report.note(NoteKind.DOUBTFUL, place, text)
+        if isinstance(rule, NodeRule):
+            if strangers := [node for node, _ in rule.nodes if node not in config.cluster.names]:
+                text = f"{name} names {_some(strangers)}, which corosync.conf does not list"
+                report.note(NoteKind.WARNING, place, text)
+        elif rule.together and any(uses[guest] > 1 for guest in unmanaged):
+            what = "rules that are connected through a guest outside HA"
+            report.unknown(place, f"quorate does not model {what}; take it out of {name}")
+    seen = set[str]()
+    for positive, guests in merged(rule for rule in config.resource_rules if not rule.dropped):
+        if seen & guests:
+            what = f"the HA manager merges {title(positive[0])} with only some of the rules"
+            reason = f"{what} that share its guests; write them as one rule"
+            report.unknown(report.places[f"rule.{positive[0].name}"], reason)
+        seen |= guests
+
+
+def _some(names: list[str]) -> str:
+    more = [f"{len(names) - 4} more"] if len(names) > 4 else []
+    return enumerated([*map(written, names[:4]), *more])
+
+
+def read_datacenter(file: File, report: Report) -> ShutdownPolicy:
+    settings = {}
+    for place, line in file.lines():
+        key, colon, value = line.strip().partition(":")
+        if colon and len(key.split()) == 1 and not key[-1].isspace():
+            settings[key] = value.strip(), replace(place, key=key)
+        elif key:
+            report.skipped(place, "this line", "write key: value")
+    if "fencing" in settings and settings["fencing"][0] != "watchdog":
+        report.unknown(settings["fencing"][1], "quorate models only fencing by the watchdog")
+    if "crs" in settings and is_true(properties(settings["crs"][0]).get("ha-auto-rebalance", "")):
+        reason = "quorate does not model ha-auto-rebalance, which moves guests by their load"
+        report.unknown(settings["crs"][1], reason)
+    if "ha" not in settings:
+        return "conditional"
+    options, place = properties(settings["ha"][0]), settings["ha"][1]
+    policies = get_args(ShutdownPolicy)
+    if options.get("shutdown_policy") not in policies:
+        report.skipped(place, "this line", f"write shutdown_policy={enumerated(policies, 'or')}")
+        return "conditional"
+    if len(options) > 1:
+        report.unknown(place, _LATER.format("option of ha"))
+    report.places["shutdown_policy"] = place
+    return cast("ShutdownPolicy", options["shutdown_policy"])
+
+
+def read_status(
+    file: File, nodes: Collection[str], guests: Collection[str], report: Report
+) -> tuple[tuple[str, ...], bool]:
+    """From ha/manager_status: the nodes in maintenance mode, and whether HA is disarmed."""
+    place = Place(file.source)
+    try:
+        status: Any = json.loads(file.text if file.text.strip() else "{}")
+        requests = status.get("node_request") or {}
+        maintenance = tuple(node for node in nodes if requests.get(node, {}).get("maintenance"))
+        services = status.get("service_status") or {}
+        states = {guest: services[guest]["state"] for guest in guests if guest in services}
+    except (ValueError, AttributeError, KeyError, TypeError, RecursionError) as error:
+        place = replace(place, line=getattr(error, "lineno", 1))
+        reason = "this is not the JSON that the HA manager writes; copy it again, or leave it out"
+        raise InputError(reason, place) from None
+    for guest, state in states.items():
+        if state in ("error", "freeze") and not status.get("disarm"):
+            reason = f"a guest is now in the state {state}, in which it is not recovered (rule R1)"
+            report.unknown(place, f"{reason}; export again when that is over", guest)
+    if maintenance:
+        report.note(NoteKind.NOW, place, f"maintenance mode is on for {enumerated(maintenance)}")
+    if status.get("disarm"):
+        text = "HA is disarmed, so no guest is recovered until ha-manager crm-command arm-ha"
+        report.note(NoteKind.WARNING, place, f"{text} (rule W6)")
+    return maintenance, bool(status.get("disarm"))

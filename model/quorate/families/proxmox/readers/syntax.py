@@ -1,0 +1,216 @@
+"""The syntax that the files of Proxmox VE share, and what the readers report about them.
+
+Any line may hold a password. So messages quote only names that have the form of one, and never a
+line that was not understood.
+"""
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from difflib import get_close_matches
+from pathlib import Path
+from typing import TypeAlias
+
+from quorate.checker.files import decoded, first_bytes, shown
+from quorate.checker.notes import Note, NoteKind
+from quorate.errors import InputError, Place
+from quorate.families.proxmox.config import MOST_GUESTS, Unmodelled
+from quorate.text import enumerated
+
+MOST_BYTES = 1024 * 1024
+"""The cluster file system holds no longer file."""
+MOST_NOTES = 20
+"""Of one kind, about one file or about the files of all guests."""
+
+NODE = r"[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?"
+STORAGE = r"[a-zA-Z][\w.-]{0,200}[a-zA-Z0-9]"
+
+
+@dataclass(frozen=True)
+class File:
+    source: str = ""
+    text: str = ""
+
+    @classmethod
+    def read(cls, path: Path) -> "File":
+        content, source = first_bytes(path, MOST_BYTES + 1), shown(path)
+        if len(content) > MOST_BYTES:
+            place = Place(source, content.count(b"\n", 0, MOST_BYTES) + 1)
+            raise InputError("no file of /etc/pve is longer than 1 MiB; copy it again", place)
+        return cls(source, decoded(content, source).removeprefix("\ufeff"))
+
+    def lines(self) -> Iterator[tuple[Place, str]]:
+        """Without comments. Other line ends than those of Linux come from copying the file."""
+        for number, line in enumerate(re.split(r"\r*+\n|\r++", self.text), 1):
+            if not line.lstrip().startswith("#"):
+                yield Place(self.source, number), line
+
+
+@dataclass
+class Report:
+    """Collects notes, unmodelled settings and the `places` of a configuration."""
+
+    places: dict[str, Place] = field(default_factory=dict)
+    notes: list[Note] = field(default_factory=list)
+    _counts: Counter[tuple[NoteKind, str]] = field(default_factory=Counter)
+    _unmodelled: dict[tuple[str, bool], list[str]] = field(default_factory=dict)
+
+    def note(self, kind: NoteKind, place: Place, text: str, *, is_reason: bool = False) -> None:
+        topic = kind, re.sub(r".*[0-9]\.conf$", "guests", place.source)
+        self._counts[topic] += 1
+        if self._counts[topic] <= MOST_NOTES:
+            self.notes.append(Note(kind, place, text, is_reason=is_reason))
+        elif self._counts[topic] == MOST_NOTES + 1:
+            self.notes.append(Note(kind, place, "more notes of this kind are left out from here"))
+
+    def skipped(self, place: Place, what: str, why: str) -> None:
+        self.note(NoteKind.WARNING, place, f"Proxmox VE skips {what}: {why}")
+
+    def unknown(self, place: Place, reason: str, *guests: str, recovery: bool = False) -> None:
+        """See `Unmodelled`. Guests with the same reason share a note."""
+        if (reason, recovery) not in self._unmodelled:
+            self.note(NoteKind.UNSUPPORTED, place, reason, is_reason=True)
+        self._unmodelled.setdefault((reason, recovery), []).extend(guests)
+
+    @property
+    def unmodelled(self) -> tuple[Unmodelled, ...]:
+        return tuple(
+            Unmodelled(reason, tuple(dict.fromkeys(guests)), recovery)
+            for (reason, recovery), guests in self._unmodelled.items()
+        )
+
+
+@dataclass(frozen=True)
+class Key:
+    """`remedy` says how a value looks that Proxmox VE `accepts`."""
+
+    accepts: Callable[[str], object] = bool
+    remedy: str = "it has no value"
+    required: bool = False
+
+
+def items(text: str) -> list[str]:
+    return text.replace(",", " ").replace(";", " ").split()
+
+
+def matching(pattern: str, remedy: str, *, required: bool = False) -> Key:
+    return Key(re.compile(pattern, re.ASCII).fullmatch, remedy, required)
+
+
+def list_of(pattern: str, example: str, *, required: bool = False) -> Key:
+    fits = re.compile(pattern, re.ASCII).fullmatch
+    remedy = f"write a list such as {example}"
+    return Key(lambda text: text and all(map(fits, items(text))), remedy, required)
+
+
+def choice(*words: str, required: bool = False) -> Key:
+    return Key(words.__contains__, f"write {enumerated(words, 'or')}", required)
+
+
+SWITCH = choice("0", "1")
+Schema: TypeAlias = Mapping[str, Mapping[str, Key]]
+
+
+@dataclass
+class Section:
+    """`strange` has the lines whose key is neither known nor like a known one. Proxmox VE skips
+    them, unless it is a later version or has a plugin."""
+
+    type: str
+    name: str
+    place: Place
+    values: dict[str, str] = field(default_factory=dict)
+    strange: list[Place] = field(default_factory=list)
+
+    def is_on(self, key: str, *, default: bool = False) -> bool:
+        return self.values[key] == "1" if key in self.values else default
+
+
+def sections(
+    file: File, report: Report, schema: Schema, name: Key, most: int = MOST_GUESTS
+) -> list[Section]:
+    """The sections that Proxmox VE keeps, and those of types that are not in the schema, which are
+    read with its entry "*" if it has one. Reports what is skipped."""
+    kept = dict[str, Section]()
+    for count, (section, body) in enumerate(_blocks(file, report)):
+        place, keys = section.place, schema.get(section.type)
+        if count == most:
+            raise InputError(f"quorate reads {most} sections of this file; remove some", place)
+        if keys is None and "*" not in schema and (near := _meant(section.type, schema)):
+            report.skipped(place, "this section", f"its type is unknown; did you mean {near}?")
+            continue
+        if not name.accepts(section.name):
+            report.skipped(place, "this section", name.remedy)
+            continue
+        is_by_name = "*" in schema or (keys and section.type not in {"vm", "ct"})
+        identity = section.name if is_by_name else f"{section.type}:{section.name}"
+        if earlier := kept.pop(identity, None):
+            why = f"line {place.line} has the same name"
+            report.skipped(earlier.place, f"the section {section.name}", why)
+        keys = keys or schema.get("*", {})
+        for line_place, line in body if keys else ():
+            _add(section, keys, line, line_place, report)
+        if missing := [k for k, key in keys.items() if key.required and k not in section.values]:
+            why = f"it has no valid line {missing[0]}; add one"
+            report.skipped(place, f"the section {section.name}", why)
+        else:
+            kept[identity] = section
+    return [*kept.values()]
+
+
+def _meant(word: str, known: Iterable[str]) -> str:
+    """The word that is misspelt. It must be very close, or a new key would pass for a mistake."""
+    return "".join(get_close_matches(word[:40].lower(), known, n=1, cutoff=0.8))
+
+
+def _blocks(file: File, report: Report) -> Iterator[tuple[Section, list[tuple[Place, str]]]]:
+    lines = file.lines()
+    for place, line in lines:
+        words = line.replace(":", " ", 1).split()
+        if ":" not in line or len(words) != 2 or not line.startswith(f"{words[0]}:"):
+            if line.strip():
+                report.skipped(place, "this line", "it is in no section; begin one with type: name")
+            continue
+        body = []
+        for entry in lines:
+            if not entry[1]:
+                break
+            body.append(entry)
+        yield Section(words[0].lower(), words[1], place), body
+
+
+def _add(
+    section: Section, keys: Mapping[str, Key], line: str, place: Place, report: Report
+) -> None:
+    if not line.strip():
+        return
+    if not line[0].isspace():
+        why = "indent a setting, and put a line without even a blank before a new section"
+        report.skipped(place, "this line", why)
+        return
+    key, value = [*line.strip().split(None, 1), ""][:2]
+    if key not in keys:
+        if near := _meant(key, keys):
+            report.skipped(place, "this line", f"its key is unknown; did you mean {near}?")
+        else:
+            section.strange.append(place)
+        return
+    value = value or ("1" if keys[key] is SWITCH else "")
+    if key in section.values:
+        report.skipped(replace(place, key=key), "this line", "the first of this key counts")
+    elif keys[key].accepts(value):
+        section.values[key] = value
+    else:
+        report.skipped(replace(place, key=key), "this line", keys[key].remedy)
+
+
+def properties(text: str) -> dict[str, str]:
+    """The parts of a value such as tank:vm-100-disk-0,size=8G. The one without a key has "" as
+    its key."""
+    pairs = (part.strip().partition("=") for part in text.split(",") if part.strip())
+    return {(key if sign else ""): (value if sign else key) for key, sign, value in pairs}
+
+
+def is_true(text: str) -> bool:
+    return text.lower() in {"1", "on", "yes", "true"}
