@@ -142,7 +142,7 @@ class AuditStore:
         digest = hashlib.sha256()
         for path in filter(None, (*(inside or [file.path]), *file.others, file.supplement)):
             content = path.read_bytes()
-            name = path.relative_to(file.path).as_posix() if file.path in path.parents else path.name
+            name = str(path.relative_to(file.path)) if file.path in path.parents else path.name
             digest.update(f"{name!r} {len(content)} ".encode("utf-8", "backslashreplace"))
             digest.update(content)
         return {"content": digest.hexdigest(), "quorate": self._code, "seconds": self.seconds}

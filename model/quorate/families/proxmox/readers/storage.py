@@ -21,18 +21,7 @@ from quorate.families.proxmox.readers.syntax import (
     sections,
 )
 
-_SHARED = [
-    "iscsi",
-    "iscsidirect",
-    "nfs",
-    "cifs",
-    "rbd",
-    "cephfs",
-    "zfs",
-    "drbd",
-    "pbs",
-    "glusterfs",
-]
+_SHARED = "iscsi", "iscsidirect", "nfs", "cifs", "rbd", "cephfs", "zfs", "drbd", "pbs", "glusterfs"
 _NEVER_SHARED = "zfspool", "lvmthin"
 _MODELLED = {*_SHARED, *_NEVER_SHARED, "dir", "lvm", "btrfs"} - {"drbd"}
 _SERVERS = "server", "server2", "portal", "monhost"
