@@ -76,6 +76,21 @@ def test_the_lemmas_that_check_prints_prove_the_claim_without_inference(tmp_path
     assert not any("inferred_lemmas" in result for result in results)
 
 
+@pytest.mark.parametrize("options", [["--lemmas"], ["--lemmas", "-q"], []])
+def test_a_check_of_all_properties_prints_lemmas_only_if_asked(tmp_path, options):
+    path = tmp_path / "election.py"
+    path.write_text(ELECTION, encoding="utf-8")
+    printed = quorate("check", path, "--size", "Node=any", "--jobs", "1", *options).stdout
+    assert ("to paste into Election:\n\n    @q.lemma\n" in printed) == bool(options)
+    assert "--claims" not in printed
+
+
+def test_lemmas_of_a_cluster_file_are_refused():
+    result = quorate("check", "cluster.toml", "--lemmas")
+    assert result.returncode == 2
+    assert "--lemmas is for specs" in result.stderr
+
+
 def test_json_has_the_inferred_lemmas_of_five_nodes_and_of_any_number(tmp_path):
     _, *results = results_of(tmp_path, ELECTION)
     assert [result["engine"] for result in results] == ["inference"] * 2

@@ -184,6 +184,7 @@ def _publishing_errors(formats: Formats) -> Iterator[None]:
 @supplement_option
 @with_settings
 @click.option("--mutants", is_flag=True, help="Name the guards of a spec that no property needs.")
+@click.option("--lemmas", is_flag=True, help="Print the lemmas that were inferred for a spec.")
 @with_limits
 @scheduler_option
 @with_formats
@@ -199,6 +200,7 @@ def check(
     supplement: Path | None,
     settings: Settings,
     mutants: bool,
+    lemmas: bool,
     limits: Limits,
     formats: Formats,
     as_json: bool,
@@ -215,6 +217,8 @@ def check(
         raise click.UsageError("--watch prints what changed; use --json without it")
     if watched and Path("-") in inputs:
         raise click.UsageError("--watch cannot read the standard input again; name a file")
+    if lemmas and any(file.suffix != ".py" for file in files):
+        raise click.UsageError("--lemmas is for specs; name only Python files, or leave it out")
     is_published = formats.wanted or _is_annotated()
     detailed = verbose or bool(claims)
     plain = not (detailed or as_json or is_published or output)
@@ -226,7 +230,7 @@ def check(
         is_spec = spec_text.are_of_specs(checked.results)
         if is_spec:
             yield from spec_text.lines(
-                checked.results, checked.notes, quiet=quiet, every_run=detailed
+                checked.results, checked.notes, quiet=quiet, every_run=detailed, lemmas=lemmas
             )
         elif before is None:
             yield from (check_text.lines if detailed else questions.lines)(checked, quiet=quiet)

@@ -46,12 +46,17 @@ def lines(
     *,
     quiet: bool = False,
     every_run: bool = False,
+    lemmas: bool = False,
 ) -> Iterator[str]:
     """With `every_run`, also the runs of variants that are broken on purpose, how to replay,
-    and inferred lemmas."""
+    and inferred lemmas. With `lemmas`, only the last of these, even if `quiet`."""
     for spec, own in _grouped(results, lambda result: _scenario(result).instance.spec).items():
         shown = [p for p in _properties(own) if not (quiet and all(r.as_expected for r in p))]
+        inferred = [*_inferred(spec.__name__, own)] if lemmas or every_run else []
+        if lemmas and not inferred and not spec.__violates__:
+            inferred = [escaped(f"No lemmas were inferred for {spec.__name__}."), ""]
         if quiet and not shown:
+            yield from inferred if lemmas else ()
             continue
         constants = ", ".join(f"{n} = {value}" for n, value in _scenario(own[0]).constants.items())
         broken = f", broken on purpose{summary(spec) and ': '}{summary(spec)}"
@@ -61,7 +66,7 @@ def lines(
         yield from (escaped(f"  {p[0].claim.name:{width}}  {_answer(p)}") for p in shown)
         yield from (flowing(escaped(f"  {remark}")) for remark in _remarks(own))
         yield ""
-        yield from _inferred(spec.__name__, own) if every_run else ()
+        yield from inferred
     for sizes in _properties(results):
         for result in [r for r in sizes if r.run and (every_run or not r.as_expected)][:1]:
             yield from _run(result, with_line=every_run)
