@@ -33,12 +33,14 @@ _HOUDINI_ATTEMPTS = 5
 @dataclass(frozen=True, eq=False)
 class AnySizeModel:
     """The `properties` of a system, by name. The sorts in `fixed` have that size. Inferred lemmas
-    are printed in the words of the `spec` that the system was compiled from."""
+    are printed in the words of the `spec` that the system was compiled from. If the system
+    `has_all_lemmas`, they get all the time, and no others are looked for."""
 
     first_order: FirstOrderSystem
     properties: Mapping[str, Safety]
     fixed: Sizes = field(default_factory=dict)
     spec: CompiledSpec | None = None
+    has_all_lemmas: bool = False
 
     @property
     def system(self) -> NoReturn:
@@ -88,6 +90,9 @@ class AnySizeProver:
     def _proposals(
         self, claim: Safety
     ) -> Iterator[tuple[Sequence[Invariant], str, Callable[[], float]]]:
+        if self.model.has_all_lemmas:
+            yield self.model.first_order.lemmas, INDUCTION, self.remaining_seconds
+            return
         yield self.model.first_order.lemmas, INDUCTION, self._half_the_time()
         if self._known is None:
             others = (p for p in self.model.properties.values() if isinstance(p, Invariant))

@@ -85,30 +85,33 @@ def test_the_start_and_every_step_of_a_cluster_are_those_of_the_model_of_any_siz
         return replaced(expanded(grounded.definitions, term), [*pairs, *inputs])
 
     assert is_valid(system.full_initial, meaning(z3.And(*grounded.full_initial)))
-    transitions = {transition.name: transition for transition in abstract.actions}
-    for action in system.actions:
-        given, name = {variable.name: variable.term for variable in action.inputs}, action.name
-        if action.about:
-            (site,) = (site for site in state.constants.sites if site.name == action.about)
-            name = f"site failure: {'with' if site.has_witness else 'without'} the witness"
-            given["side"] = site.nodes
+
+    def is_taken(transition, given, action):
+        """The transition has a step with these inputs and the effect of the action."""
         inputs, further = [], []
-        for parameter in transitions[name].parameters:
+        for parameter in transition.parameters:
             (variable,) = grounding.variables(parameter)
             if parameter.name in given:
                 inputs.append((variable.term, given[parameter.name]))
             else:
                 further.append(variable.term)
-        step = grounded.action[name]
+        step = grounded.action[transition.name]
         after = [(system.variable[key].term, value) for key, value in action.updates.items()]
         effects = [
             meaning(step.updates.get(variable.name, variable.term), inputs)
             == expanded(system.definitions, replaced(term, after))
             for variable, term in same.items()
         ]
-        goal = z3.And(meaning(z3.And(*step.full_guard), inputs), *effects)
-        domains = [v.domain for v in system.variables if v.domain is not None]
-        goal = z3.Exists(further, goal) if further else goal
+        taken = z3.And(meaning(z3.And(*step.full_guard), inputs), *effects)
+        return z3.Exists(further, taken) if further else taken
+
+    domains = [v.domain for v in system.variables if v.domain is not None]
+    for action in system.actions:
+        given = {variable.name: variable.term for variable in action.inputs}
+        for site in (site for site in state.constants.sites if site.name == action.about):
+            given["side"] = site.nodes
+        cases = [t for t in abstract.actions if t.name.partition(":")[0] == action.label.value]
+        goal = z3.Or(*(is_taken(case, given, action) for case in cases))
         assert is_valid([*domains, *action.full_guard], goal), action.name
 
 

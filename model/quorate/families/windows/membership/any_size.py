@@ -4,16 +4,19 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
 
+import z3
+
 from quorate.families.windows.config import Cluster, DynamicVotes
 from quorate.families.windows.membership.assumptions import Assumptions
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.model import Membership
 from quorate.families.windows.membership.proof import running_lemmas, version_lemmas
 from quorate.families.windows.membership.rules import spec
+from quorate.families.windows.membership.rules.dynamic_quorum import Leaving
 from quorate.families.windows.membership.rules.quorum import Quorum
 from quorate.families.windows.membership.state import Constants, SiteNodes, SpecState
-from quorate.system import Formula, Lemma, System, Term, Variable
-from quorate.system.connectives import And, Not
+from quorate.system import Action, Formula, Lemma, System, Term, Variable, action_name
+from quorate.system.connectives import And, Not, replaced
 from quorate.system.counting.abstract_sets import AbstractSets, size
 from quorate.system.counting.sets import Members, at_most_one, some
 
@@ -120,6 +123,30 @@ class AnySizeMembership(Membership):
     @cached_property
     def quorum(self) -> Quorum:
         return replace(self.rule(self.cluster), electorate=_OneVoteEach(self.state))
+
+    @cached_property
+    def system(self) -> System:
+        system = self.rewriting(self._rules)
+        return replace(
+            system, actions=tuple(case for a in system.actions for case in self._cases(a))
+        )
+
+    def _cases(self, action: Action) -> Iterator[Action]:
+        """A planned stop changes the votes or not. As two actions, it is proved in a third of the
+        time."""
+        changes = Leaving(self.state, self.quorum).all_store
+        if action.label is not ActionLabel.PLANNED_STOP or changes is None:
+            yield action
+            return
+        for about, holds in (("new votes", True), ("same votes", False)):
+            known = [(changes, z3.BoolVal(holds))]
+            yield replace(
+                action,
+                name=action_name(action.label, about),
+                about=about,
+                guard=(changes == holds, *(replaced(part, known) for part in action.guard)),
+                updates={name: replaced(term, known) for name, term in action.updates.items()},
+            )
 
     @cached_property
     def _rules(self) -> System:

@@ -127,7 +127,8 @@ def in_first_order(model: AnySizeMembership) -> AnySizeModel:
     """The system of the model, which may be a mutant, with the property `no-split-brain`."""
     claimed = no_split_brain(model)
     formula = Meaning(model.system.variables).of(claimed.formula)
-    return AnySizeModel(first_order(model.system), {claimed.name: Invariant(claimed.name, formula)})
+    properties = {claimed.name: Invariant(claimed.name, formula)}
+    return AnySizeModel(first_order(model.system), properties, has_all_lemmas=True)
 
 
 def split_brain_of_any_size(example: Cluster) -> Claim:
