@@ -1,0 +1,304 @@
+"""Evaluates a CIB as Pacemaker does: references, sets of attributes, rules, scores and times."""
+
+import math
+import operator
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TypeVar
+
+from quorate.checker.notes import Note, NoteKind
+from quorate.errors import InputError, Place
+from quorate.families.common.names import nearest
+from quorate.families.pacemaker.config import INFINITY, Unmodelled
+from quorate.families.pacemaker.readers.elements import MOST_DEPTH, Element
+from quorate.text import written
+
+T = TypeVar("T")
+
+MOST_STEPS = 1_500_000
+"""References, sets and patterns multiply, so a short file can stand for an endless one."""
+_LONGEST_NAME = 255
+_MOST_SPELLING_CHECKS = 200
+
+TRUTH = dict.fromkeys(("true", "on", "yes", "y", "1"), True) | dict.fromkeys(
+    ("false", "off", "no", "n", "0"), False
+)
+_UNITS = {"ms": 1, "us": 0.001, "s": 1000, "m": 60_000, "h": 3_600_000, "": 1000}
+_COMPARISONS = {"lt": operator.lt, "lte": operator.le, "gt": operator.gt, "gte": operator.ge}
+
+
+def score_of(text: str) -> int | None:
+    text = text.strip().upper()
+    if re.fullmatch(r"[+-]?INFINITY", text):
+        return -INFINITY if text[0] == "-" else INFINITY
+    if re.fullmatch(r"[+-]?[0-9]{1,18}(?:\.[0-9]*)?", text):
+        return max(-INFINITY, min(INFINITY, int(text.partition(".")[0])))
+    return None
+
+
+def milliseconds(text: str) -> int | None:
+    """Of 90, 90s, 2min or PT1M30S."""
+    number = "([0-9]{1,12})"
+    if match := re.fullmatch(rf"(-?){number}(?:\.[0-9]*)?\s*(?:(ms|us|s|m|h)[a-z]*)?", text, re.I):
+        return int(int(match[1] + match[2]) * _UNITS[(match[3] or "").lower()])
+    iso = rf"P(?:{number}D)?(?:T(?:{number}H)?(?:{number}M)?(?:{number}S)?)?"
+    if match := re.fullmatch(iso, text):
+        parts = zip(match.groups("0"), (86_400, 3600, 60, 1), strict=True)
+        return 1000 * sum(int(count) * seconds for count, seconds in parts)
+    return None
+
+
+@dataclass(frozen=True)
+class Context:
+    """What a rule is evaluated for. `attributes` are those of a node that do not change by
+    themselves, with None for one that it lacks. `agent` is class, provider and type."""
+
+    attributes: Mapping[str, str | None] | None = None
+    agent: Sequence[str] = ()
+    operation: Element | None = None
+
+
+@dataclass(frozen=True)
+class Setting:
+    """`doubt` says why the value may be another."""
+
+    value: str
+    element: Element
+    doubt: str = ""
+
+
+class Cib:
+    """One CIB, and the notes and unmodelled settings that reading it has brought up so far."""
+
+    def __init__(self, root: Element, source: str) -> None:
+        if root.tag == "configuration":
+            root = Element("cib", children=[root])
+        if root.tag != "cib" or len(root.all("configuration")) != 1:
+            reason = "this is not a whole CIB; save the output of cibadmin --query"
+            raise InputError(reason, Place(source, root.line))
+        self.root, self.source = root, source
+        self.configuration = root.all("configuration")[0]
+        self.notes: dict[Note, None] = {}
+        self.unmodelled: dict[Unmodelled, None] = {}
+        self._steps = 0
+        self._spelling: dict[str, str | None] = {}
+        self._by_id = {(e.tag, e.id): e for e in self.configuration.walk() if "id" in e.attributes}
+
+    def place(self, element: Element) -> Place:
+        return Place(self.source, element.line)
+
+    def error(self, reason: str, element: Element) -> InputError:
+        return InputError(reason, self.place(element))
+
+    def note(self, kind: NoteKind, element: Element, text: str) -> None:
+        self.notes[Note(kind, self.place(element), text)] = None
+
+    def leave_out(self, what: str, element: Element, resources: Iterable[str] = ()) -> None:
+        names = tuple(sorted(set(resources)))
+        self.spend(len(names) + 10)
+        reason = f"quorate does not model {what}"
+        self.unmodelled[Unmodelled(reason, names, place=self.place(element))] = None
+
+    def spend(self, steps: int) -> None:
+        self._steps += steps
+        if self._steps > MOST_STEPS:
+            raise InputError(
+                "this configuration is too large once its references, sets and patterns are "
+                "expanded; check a part of it",
+                self.source,
+            )
+
+    def name(self, element: Element, attribute: str = "id") -> str:
+        name = element.get(attribute)
+        if not 0 < len(name) <= _LONGEST_NAME:
+            what = f"{written(element.tag)} needs {attribute}, of 1 to {_LONGEST_NAME} characters"
+            raise self.error(f"this {what}; correct it", element)
+        return name
+
+    def find(self, tag: str, name: str, user: Element) -> Element:
+        if (tag, name) not in self._by_id:
+            reason = f"there is no {tag} with the id {written(name)}; give the whole configuration"
+            raise self.error(reason, user)
+        return self._by_id[tag, name]
+
+    def resolved(self, element: Element) -> Element:
+        reference = element.get("id-ref")
+        target = self.find(element.tag, reference, element) if reference else element
+        self.spend(1 + len(target.children))
+        return target
+
+    def children(self, parent: Element, tag: str) -> list[Element]:
+        self.spend(len(parent.children) // 8)
+        return [self.resolved(child) for child in parent.all(tag)]
+
+    def settings(
+        self, owners: Iterable[Element], tag: str, context: Context = Context()
+    ) -> dict[str, Setting]:
+        """The values in the sets with this tag. An earlier owner wins, then the higher score."""
+        settings: dict[str, Setting] = {}
+        for owner in reversed([*owners]):
+            ranks: dict[str, float] = {}
+            for block in sorted(self.children(owner, tag), key=_rank):
+                rules = [self.holds(rule, context) for rule in self.children(block, "rule")]
+                if rules and all(holds is False for holds in rules):
+                    continue
+                doubt = "depends on a rule" if rules and True not in rules else ""
+                for name, setting in self._pairs(block, doubt).items():
+                    earlier = settings.get(name)
+                    settings[name] = setting
+                    # Which of two sets with equal scores wins depends on the version.
+                    if earlier and ranks.get(name) == _rank(block) and not doubt:
+                        is_tie = earlier.value != setting.value
+                        why = "is set twice" if is_tie else earlier.doubt
+                        settings[name] = replace(setting, doubt=why)
+                    ranks[name] = _rank(block)
+        return settings
+
+    def _pairs(self, block: Element, doubt: str) -> dict[str, Setting]:
+        pairs: dict[str, Setting] = {}
+        for pair in (*block.all("nvpair"), *block.all("attributes", "nvpair")):
+            attributes = self.resolved(pair).attributes | pair.attributes
+            name, value = attributes.get("name", ""), attributes.get("value", "#default")
+            self.spend(len(value) // 100)
+            if value.lower() == "#default":
+                continue
+            if name in pairs and pairs[name].value != value:
+                pairs[name] = replace(pairs[name], doubt="is set twice")
+            pairs.setdefault(name, Setting(value, pair, doubt))
+        return pairs
+
+    def holds(self, rule: Element, context: Context, depth: int = 0) -> bool | None:
+        """None if that depends on the date, or on what the context does not say."""
+        if depth > MOST_DEPTH:
+            raise self.error("this rule contains itself, or is nested too deeply; correct it", rule)
+        match rule.tag:
+            case "rule":
+                parts = [self.holds(self.resolved(c), context, depth + 1) for c in rule.children]
+                decisive = rule.get("boolean-op").lower() == "or"
+                return decisive if decisive in parts else None if None in parts else not decisive
+            case "expression" if rule.get("attribute") in (context.attributes or ()):
+                return _compare((context.attributes or {})[rule.get("attribute")], rule)
+            case "rsc_expression" if context.agent:
+                wanted = zip(("class", "provider", "type"), context.agent, strict=True)
+                return all(rule.get(key, value) == value for key, value in wanted)
+            case "op_expression" if operation := context.operation:
+                interval = operation.get("interval", "0")
+                is_same = milliseconds(rule.get("interval", interval)) == milliseconds(interval)
+                return is_same and rule.get("name") == operation.get("name")
+        return None
+
+    def parts(self, rule: Element) -> Iterator[Element]:
+        """The expressions of a rule that `holds` has accepted."""
+        for child in map(self.resolved, rule.children):
+            yield from self.parts(child) if child.tag == "rule" else [child]
+
+    def rule_text(self, rule: Element) -> str:
+        texts = []
+        for part in map(self.resolved, rule.children):
+            name, operation = part.get("attribute"), part.get("operation")
+            if part.tag == "rule":
+                texts.append(f"({self.rule_text(part)})")
+            elif operation.endswith("defined"):
+                texts.append(f"{operation} {name}")
+            else:
+                texts.append(f"{name} {operation} {part.get('value')}")
+            self.spend(len(texts[-1]) // 20)
+        return f" {rule.get('boolean-op', 'and').lower()} ".join(texts)
+
+    def matching(self, pattern: str, names: Sequence[str]) -> list[str] | None:
+        """None for a pattern that Python may read otherwise than POSIX, or may take long for."""
+        plain = re.sub(r"\\[^\w<>`']|\[\^?[\w.-]+\]", "x", pattern[:_LONGEST_NAME])
+        if len(pattern) > _LONGEST_NAME or re.search(r"[\\\[{]|[)*+?][*+]|[(*+?]\?", plain):
+            return None
+        ways = 2 ** plain.count("?") * (plain.count("|") + 1) ** (plain.count("(") + 1)
+        loops = plain.count("*") + plain.count("+")
+        steps = sum(1 + ways * len(name) ** (loops + 1) // 500 for name in names)
+        if steps > MOST_STEPS // 4:
+            return None
+        self.spend(steps + 50)
+        try:
+            return list(filter(re.compile(pattern).search, names))
+        except re.error:
+            return None
+
+    def check_spelling(self, settings: Mapping[str, Setting], known: Sequence[str]) -> None:
+        """Users may add names of their own, so only those near a known one get a note."""
+        for name, setting in settings.items():
+            if name in known:
+                continue
+            if name not in self._spelling and len(self._spelling) < _MOST_SPELLING_CHECKS:
+                self._spelling[name] = nearest(name, known)
+            if (near := self._spelling.get(name)) and abs(len(near) - len(name)) <= 2:
+                text = f"Pacemaker ignores {written(name)}; did you mean {near}?"
+                self.note(NoteKind.DOUBTFUL, setting.element, text)
+
+
+def _rank(block: Element) -> float:
+    return math.inf if block.id == "cib-bootstrap-options" else score_of(block.get("score")) or 0
+
+
+def _compare(actual: str | None, expression: Element) -> bool | None:
+    operation, value = expression.get("operation").lower(), expression.get("value")
+    if operation in {"defined", "not_defined"}:
+        return (actual is None) == (operation == "not_defined")
+    if expression.get("value-source", "literal") != "literal":
+        return None
+    compare = {**_COMPARISONS, "eq": operator.eq, "ne": operator.ne}.get(operation)
+    if compare is None or actual is None:
+        return compare and operation == "ne"
+    kind = expression.get("type", "number" if operation in _COMPARISONS else "string")
+    if kind == "string":
+        return bool(compare(actual.lower(), value.lower()))
+    if all(re.fullmatch(r"-?[0-9]{1,18}", text) for text in (actual, value)):
+        return bool(compare(int(actual), int(value)))
+    return None
+
+
+@dataclass(frozen=True)
+class Options:
+    """Typed values of the `settings` of `owner`. Asking for one that is doubtful or invalid makes
+    the claims about the `resources` UNKNOWN. Values appear in messages: ask for no password."""
+
+    cib: Cib
+    settings: Mapping[str, Setting]
+    owner: str = ""
+    resources: tuple[str, ...] = ()
+
+    def text(self, name: str, default: str = "") -> str:
+        setting = self.settings.get(name)
+        if setting and setting.doubt:
+            what = f"{written(name)}{self._of}, which {setting.doubt}"
+            self.cib.leave_out(what, setting.element, self.resources)
+        return default if setting is None or setting.doubt else setting.value.strip()
+
+    def leave_out(self, name: str) -> None:
+        setting = self.settings[name]
+        what = f"{written(name)}={written(setting.value)}{self._of}"
+        self.cib.leave_out(what, setting.element, self.resources)
+
+    def choice(self, name: str, choices: Mapping[str, T], default: T) -> T:
+        return self._checked(name, choices.get(self.text(name).lower()), default)
+
+    def flag(self, name: str, default: bool = False) -> bool:
+        return self.choice(name, TRUTH, default)
+
+    def score(self, name: str, default: T) -> int | T:
+        return self._checked(name, score_of(self.text(name)), default)
+
+    def time(self, name: str, default: T) -> int | T:
+        return self._checked(name, milliseconds(self.text(name)), default)
+
+    def expect(self, name: str, *values: str | bool) -> None:
+        """Only these values are modelled."""
+        text = self.text(name).lower()
+        self._checked(name, (text in values or TRUTH.get(text) in values) or None, True)
+
+    def _checked(self, name: str, value: T | None, default: T) -> T:
+        if value is None and self.text(name).lower() not in {"", "default"}:
+            self.leave_out(name)
+        return default if value is None else value
+
+    @property
+    def _of(self) -> str:
+        return f" of {written(self.owner)}" if self.owner else ""

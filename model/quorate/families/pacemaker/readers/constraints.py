@@ -1,0 +1,343 @@
+"""Converts the constraints and fencing levels of a CIB. Sets become the pairs that the scheduler
+makes of them."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from itertools import combinations, pairwise, product
+from typing import Any, get_args
+
+from quorate.checker.notes import NoteKind
+from quorate.families.pacemaker.config import (
+    INFINITY,
+    Action,
+    Colocation,
+    FenceLevel,
+    Location,
+    Order,
+    Resource,
+    Role,
+)
+from quorate.families.pacemaker.readers.cib import TRUTH, Cib, Context, Options, Setting, score_of
+from quorate.families.pacemaker.readers.elements import Element
+from quorate.text import written
+
+_ROLES: Mapping[str, Role] = {
+    "started": "Started",
+    "promoted": "Promoted",
+    "master": "Promoted",
+    "unpromoted": "Unpromoted",
+    "slave": "Unpromoted",
+}
+_ACTIONS: Mapping[str, Action] = {action: action for action in get_args(Action)}
+_KINDS: Mapping[str, Any] = {kind.lower(): kind for kind in ("Mandatory", "Optional", "Serialize")}
+_ATTRIBUTES = {
+    "rsc_location": "rsc rsc-pattern node score role resource-discovery",
+    "rsc_colocation": "rsc with-rsc rsc-role with-rsc-role score node-attribute influence "
+    "symmetrical",
+    "rsc_order": "first then first-action then-action kind score symmetrical require-all",
+    "resource_set": "sequential require-all ordering action role score kind symmetrical",
+}
+_STEPS_OF_A_PAIR = 10
+
+
+@dataclass(frozen=True)
+class _Set:
+    names: Sequence[str]
+    options: Options
+
+    @property
+    def is_sequential(self) -> bool:
+        return self.options.flag("sequential", True)
+
+
+@dataclass
+class ConstraintReader:
+    """`resources` are by every name in them. `tags` has the names that a tag, a template or the
+    primitive of a bundle stands for. `nodes` include the remote ones."""
+
+    cib: Cib
+    resources: Mapping[str, Resource]
+    tags: Mapping[str, Sequence[str]]
+    nodes: Mapping[str, Context]
+    locations: list[Location] = field(default_factory=list)
+    colocations: list[Colocation] = field(default_factory=list)
+    orders: list[Order] = field(default_factory=list)
+
+    def read(self) -> None:
+        for section in self.cib.configuration.all("constraints"):
+            for element in section.children:
+                self.cib.name(element)
+                match element.tag:
+                    case "rsc_location":
+                        self._location(element)
+                    case "rsc_colocation":
+                        self._colocation(element)
+                    case "rsc_order":
+                        self._order(element)
+                    case "rsc_ticket":
+                        names = [n for part in self._sets(element, "rsc") for n in part.names]
+                        self._leave_out("the ticket constraint", element, names)
+                    case _:
+                        self.cib.leave_out(f"the constraint {written(element.id)}", element)
+
+    def _leave_out(self, what: str, constraint: Element, names: Sequence[str]) -> None:
+        if names:
+            self.cib.leave_out(f"{what} {written(constraint.id)}", constraint, names)
+
+    def _expanded(self, names: Iterable[str], constraint: Element) -> list[str]:
+        result: list[str] = []
+        for name in names:
+            members = [name] if name in self.resources else self.tags.get(name, [name])
+            self.cib.spend(len(members))
+            result += members
+        for name in result:
+            if name not in self.resources:
+                what = f"{written(constraint.id)} names {written(name) or 'nothing'}"
+                reason = f"{what}, which is no resource; give the whole configuration"
+                raise self.cib.error(reason, constraint)
+            if (resource := self.resources[name]).clone and name != resource.name:
+                self._leave_out("a part of a clone in the constraint", constraint, result)
+        return result
+
+    def _options(self, element: Element, constraint: Element, names: Sequence[str]) -> Options:
+        settings = {key: Setting(value, element) for key, value in element.attributes.items()}
+        options = Options(self.cib, settings, constraint.id, tuple(names))
+        if known := _ATTRIBUTES.get(element.tag):
+            for key in sorted(settings.keys() - {"id", "description", *known.split()}):
+                self._leave_out(f"{written(key)} in the constraint", constraint, names)
+        if element.all("lifetime"):
+            self._leave_out("the lifetime of the constraint", constraint, names)
+        return options
+
+    def _sets(self, constraint: Element, *keys: str) -> list[_Set]:
+        """The sets of a constraint, or else one for each of the attributes that name resources."""
+        sets = []
+        for element in self.cib.children(constraint, "resource_set"):
+            names = self._expanded((ref.id for ref in element.all("resource_ref")), constraint)
+            sets.append(_Set(names, self._options(element, constraint, names)))
+        return sets or [
+            _Set(self._expanded([constraint.get(key)], constraint), Options(self.cib, {}))
+            for key in keys
+        ]
+
+    def _pairs(self, pairs: Iterable[tuple[str, str]]) -> Iterator[tuple[str, str]]:
+        for pair in pairs:
+            self.cib.spend(_STEPS_OF_A_PAIR)
+            yield pair
+
+    def _location(self, element: Element) -> None:
+        cib = self.cib
+        if pattern := element.get("rsc-pattern"):
+            cib.spend(len(self.resources))
+            tops = [name for name, resource in self.resources.items() if name == resource.name]
+            matching = cib.matching(pattern.removeprefix("!"), tops)
+            if matching is None:
+                self._leave_out("the pattern of the constraint", element, tops)
+                return
+            names = sorted(set(tops) - set(matching)) if pattern[0] == "!" else matching
+            sets = [_Set(names, Options(cib, {}))]
+        else:
+            sets = self._sets(element, "rsc")
+        for part in (part for part in sets if part.names):
+            options = self._options(element, element, part.names)
+            options.expect("resource-discovery", "always", "never", "exclusive")
+            role = part.options.choice("role", _ROLES, options.choice("role", _ROLES, "Started"))
+            if node := element.get("node"):
+                score = part.options.score("score", options.score("score", 0))
+                for name in self._node(node, element):
+                    self._place(element, part.names, name, score, role)
+            elif not element.all("rule"):
+                raise cib.error("this location has no node and no rule; add one", element)
+            for rule in cib.children(element, "rule"):
+                self._rule(element, part.names, rule, role)
+
+    def _node(self, name: str, user: Element) -> list[str]:
+        self.cib.spend(len(self.nodes) // 8)
+        nodes = [node for node in self.nodes if node.lower() == name.lower()]
+        if not nodes:
+            text = f"{written(name)} is no node of this cluster, so this line has no effect"
+            self.cib.note(NoteKind.DOUBTFUL, user, text)
+        return nodes
+
+    def _rule(self, element: Element, names: Sequence[str], rule: Element, outer: Role) -> None:
+        cib = self.cib
+        settings = {key: Setting(value, rule) for key, value in rule.attributes.items()}
+        options = Options(cib, settings, element.id, tuple(names))
+        role = options.choice("role", _ROLES, "Started")
+        if outer == "Promoted" and role != outer:
+            # Versions differ in whether it counts.
+            self._leave_out("a role outside the rule of the constraint", element, names)
+        for node, context in self.nodes.items():
+            holds, score = cib.holds(rule, context), options.score("score", None)
+            if holds is False:
+                continue
+            if holds is None and (kind := _undecidable(cib.parts(rule))):
+                self._leave_out(f"the {kind} of the constraint", element, names)
+                return
+            if score is None and (attribute := rule.get("score-attribute")):
+                value = (context.attributes or {}).get(attribute, "")
+                score = -INFINITY if value is None else score_of(value)
+                if score is None:
+                    self._leave_out("the score-attribute of the constraint", element, names)
+                    return
+            condition = "" if holds else cib.rule_text(rule)
+            self._place(element, names, node, score or 0, role, condition=condition)
+
+    def _place(
+        self,
+        element: Element,
+        names: Sequence[str],
+        node: str,
+        score: int,
+        role: Role,
+        *,
+        condition: str = "",
+    ) -> None:
+        """The scheduler applies a location for the role Unpromoted to all roles."""
+        role, place = "Promoted" if role == "Promoted" else "Started", self.cib.place(element)
+        for name, _ in self._pairs(product(names, [node])):
+            if role == "Promoted" and not self.resources[name].is_promotable:
+                text = f"{written(name)} is never promoted, so {written(element.id)} has no effect"
+                self.cib.note(NoteKind.DOUBTFUL, element, text)
+            else:
+                location = Location(element.id, name, node, score, role, condition, place=place)
+                self.locations.append(location)
+
+    def _colocation(self, element: Element) -> None:
+        sets = self._sets(element, "rsc", "with-rsc")
+        names = [name for part in sets for name in part.names]
+        if not names:
+            return
+        options = self._options(element, element, names)
+        options.expect("node-attribute", "#uname")
+        options.expect("influence", True)
+        score = options.score("score", 0)
+
+        def add(pairs: Iterable[tuple[str, str]], score: int, roles: Sequence[Role]) -> None:
+            for pair in self._pairs(pairs if score else ()):
+                self._check_roles(element, pair, [role != "Started" for role in roles])
+                colocation = Colocation(element.id, *pair, score, roles[0], roles[1], place=place)
+                self.colocations.append(colocation)
+
+        place = self.cib.place(element)
+        if not element.all("resource_set"):
+            keys = ("rsc-role", "with-rsc-role")
+            roles: list[Role] = [options.choice(key, _ROLES, "Started") for key in keys]
+            add(product(sets[0].names, sets[1].names), score, roles)
+            return
+        roles = [part.options.choice("role", _ROLES, "Started") for part in sets]
+        for part, role in zip(sets, roles, strict=True):
+            own_score = part.options.score("score", score)
+            if not part.is_sequential:
+                continue
+            if own_score < 0:
+                add(combinations(part.names[::-1], 2), own_score, (role, role))
+            else:
+                step = -1 if part.options.text("ordering", "group").lower() == "group" else 1
+                add(pairwise(part.names[::step]), own_score, (role, role))
+        for (first, second), both in zip(pairwise(sets), pairwise(roles), strict=True):
+            dependents = first.names[:1] if first.is_sequential else first.names
+            primaries = second.names[-1:] if second.is_sequential else second.names
+            add(product(dependents, primaries), score, both)
+
+    def _check_roles(self, element: Element, pair: tuple[str, str], needs: Sequence[bool]) -> None:
+        for name, needs_promotion in zip(pair, needs, strict=True):
+            if needs_promotion and not self.resources[name].is_promotable:
+                what = f"a role of {written(name)}, which is not promotable, in the constraint"
+                self._leave_out(what, element, pair)
+        if pair[0] == pair[1]:
+            self._leave_out("a resource on both sides of the constraint", element, pair)
+
+    def _order(self, element: Element) -> None:
+        sets = self._sets(element, "first", "then")
+        names = [name for part in sets for name in part.names]
+        if not names:
+            return
+        options, place = self._options(element, element, names), self.cib.place(element)
+        options.expect("require-all", True)
+        by_score = "Optional" if options.score("score", None) == 0 else "Mandatory"
+        kind = options.choice("kind", _KINDS, by_score)
+        symmetrical = options.flag("symmetrical", True)
+
+        def add(
+            pairs: Iterable[tuple[str, str]], actions: Sequence[Action], kind: Any, both_ways: bool
+        ) -> None:
+            both_ways &= kind != "Serialize"
+            for pair in self._pairs(pairs):
+                self._check_roles(element, pair, [a in {"promote", "demote"} for a in actions])
+                self.orders.append(
+                    Order(element.id, *pair, actions[0], actions[1], kind, both_ways, place=place)
+                )
+
+        if not element.all("resource_set"):
+            action = options.choice("first-action", _ACTIONS, "start")
+            actions = [action, options.choice("then-action", _ACTIONS, action)]
+            add(product(sets[0].names, sets[1].names), actions, kind, symmetrical)
+            return
+        actions = [part.options.choice("action", _ACTIONS, "start") for part in sets]
+        for part, action in zip(sets, actions, strict=True):
+            own_kind = part.options.choice("kind", _KINDS, kind)
+            both_ways = part.options.flag("symmetrical", symmetrical)
+            if own_kind == "Serialize":
+                add(combinations(part.names, 2), (action, action), own_kind, both_ways)
+            elif part.is_sequential:
+                add(pairwise(part.names), (action, action), own_kind, both_ways)
+
+        def is_chain(part: _Set) -> bool:
+            """Unless sequential is written, the scheduler orders every member with the next set.
+            In a mandatory chain, that follows from the order of its end."""
+            is_plain = not {"kind", "symmetrical"} & part.options.settings.keys()
+            return part.options.flag("sequential", is_plain and kind == "Mandatory" and symmetrical)
+
+        for (first, then), both in zip(pairwise(sets), pairwise(actions), strict=True):
+            if first.names[1:] and not TRUTH.get(first.options.text("require-all").lower(), True):
+                self._leave_out("require-all=false in the constraint", element, names)
+            before = first.names[-1:] if is_chain(first) else first.names
+            after = then.names[:1] if is_chain(then) else then.names
+            add(product(before, after), both, kind, symmetrical)
+
+    def levels(self) -> Iterator[FenceLevel]:
+        """For each node the fencer uses the levels with its name, or else those of a pattern, or
+        else those of an attribute."""
+        cib = self.cib
+        by_node: dict[str, dict[tuple[int, str], list[Element]]] = {}
+        for element in cib.configuration.all("fencing-topology", "fencing-level"):
+            cib.spend(len(self.nodes))
+            nodes: list[str] | None
+            if target := element.get("target"):
+                rank, nodes = 0, self._node(target, element)
+            elif target := element.get("target-pattern"):
+                rank, nodes = 1, cib.matching(target, list(self.nodes))
+            else:
+                key, value = element.get("target-attribute"), element.get("target-value")
+                values = {n: (c.attributes or {}).get(key, ...) for n, c in self.nodes.items()}
+                rank, target = 2, f"{key}={value}"
+                nodes = (
+                    None if ... in values.values() else [n for n in values if values[n] == value]
+                )
+            if nodes is None:
+                cib.leave_out(f"the fencing level for {written(target)}", element)
+            for node in nodes or ():
+                by_node.setdefault(node, {}).setdefault((rank, target), []).append(element)
+        for node, targets in by_node.items():
+            best = min(targets)
+            if len(targets) > 1 and best[0]:
+                what = f"fencing levels of several targets that match {written(node)}"
+                cib.leave_out(what, targets[best][0])
+            for element in targets[best]:
+                index, devices = score_of(element.get("index")), element.get("devices")
+                if index is None or not devices.strip(" ,"):
+                    raise cib.error("a fencing level needs an index and devices; add them", element)
+                cib.spend(len(devices))
+                names = tuple(devices.replace(",", " ").split())
+                yield FenceLevel(node, index, names, place=cib.place(element))
+
+
+def _undecidable(expressions: Iterable[Element]) -> str:
+    """What keeps a rule from being a condition on attributes that agents set."""
+    for expression in expressions:
+        if expression.tag == "date_expression":
+            return "date rule"
+        if expression.tag != "expression" or expression.get("value-source", "literal") != "literal":
+            return "rule"
+    return ""

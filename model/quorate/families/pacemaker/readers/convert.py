@@ -1,0 +1,213 @@
+"""Converts a CIB and the corosync cluster below it into a configuration."""
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from quorate.checker.notes import NoteKind
+from quorate.errors import InputError
+from quorate.families.common.votequorum.cluster import Cluster, Refused
+from quorate.families.pacemaker.config import INFINITY, Config, Location, Resource, Unmodelled
+from quorate.families.pacemaker.readers.cib import Cib, Options
+from quorate.families.pacemaker.readers.constraints import ConstraintReader
+from quorate.families.pacemaker.readers.nodes import CibNode, contexts
+from quorate.families.pacemaker.readers.resources import ResourceReader
+from quorate.text import written
+
+_OPTIONS = (
+    "no-quorum-policy symmetric-cluster maintenance-mode start-failure-is-fatal stonith-enabled "
+    "stonith-action stonith-timeout stonith-watchdog-timeout have-watchdog startup-fencing "
+    "priority-fencing-delay stop-all-resources enable-startup-probes shutdown-lock "
+    "placement-strategy node-health-strategy node-health-base node-health-green "
+    "node-health-yellow node-health-red cluster-name dc-version fencing-enabled fencing-action "
+    "fencing-timeout fencing-watchdog-timeout default-resource-stickiness is-managed-default"
+)
+_OPTIONS_WITHOUT_EFFECT = (
+    "cluster-infrastructure last-lrm-refresh cluster-recheck-interval concurrent-fencing "
+    "stonith-max-attempts fencing-max-attempts fence-reaction fencing-reaction cluster-delay "
+    "batch-limit migration-limit node-action-limit load-threshold dc-deadtime election-timeout "
+    "shutdown-escalation shutdown-lock-limit join-integration-timeout join-finalization-timeout "
+    "transition-delay stop-orphan-resources stop-orphan-actions stop-removed-resources "
+    "stop-removed-actions remove-after-stop pe-error-series-max pe-warn-series-max "
+    "pe-input-series-max enable-acl cluster-ipc-limit node-pending-timeout expected-quorum-votes "
+    "default-action-timeout fence-remote-without-quorum"
+)
+"""They change how fast things happen, or concern what is outside the configuration."""
+_SECTIONS = (
+    "crm_config nodes resources constraints fencing-topology rsc_defaults op_defaults tags alerts "
+    "acls"
+)
+_POLICIES: Mapping[str, Any] = {
+    key: key for key in ("stop", "freeze", "ignore", "demote", "suicide")
+}
+
+
+def cluster_options(cib: Cib) -> Options:
+    """With the names that they have before Pacemaker 3.0.2."""
+    settings = cib.settings(cib.configuration.all("crm_config"), "cluster_property_set")
+    cib.check_spelling(settings, f"{_OPTIONS} {_OPTIONS_WITHOUT_EFFECT}".split())
+    version = _version(Options(cib, settings))
+    for key in ("enabled", "action", "timeout", "watchdog-timeout"):
+        old, new = f"stonith-{key}", f"fencing-{key}"
+        if new not in settings:
+            continue
+        if version and version < (3, 0, 1):
+            text = f"this version of Pacemaker ignores {new}; write {old}"
+            cib.note(NoteKind.DOUBTFUL, settings[new].element, text)
+        elif old in settings and settings[old].value != settings[new].value and version < (3, 0, 2):
+            settings[old] = replace(settings[old], doubt=f"differs from {new}")
+        else:
+            settings[old] = settings[new]
+    return Options(cib, settings)
+
+
+def _version(options: Options) -> tuple[int, ...]:
+    """Empty if the CIB does not say."""
+    match = re.match(r"(\d{1,3})\.(\d{1,3})\.(\d{1,3})", options.text("dc-version"))
+    return tuple(map(int, match.groups())) if match else ()
+
+
+def _is_old(cib: Cib, options: Options) -> bool:
+    """Whether the names of Pacemaker 1 count. Later versions translate a CIB of an old schema."""
+    if schema := re.match(r"pacemaker-(\d)\.", cib.root.get("validate-with")):
+        return int(schema[1]) < 3
+    return _version(options) < (2,)
+
+
+def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster) -> Config:
+    """`nodes` has at least those of `corosync`. Notes are left in `cib`."""
+    by_name = {node.name: node for node in nodes}
+    members = [by_name[name] for name in corosync.names]
+    for section in cib.configuration.children:
+        if section.tag not in _SECTIONS.split():
+            cib.leave_out(f"the section {written(section.tag)}", section)
+    is_old = _is_old(cib, options)
+    reader = ResourceReader(cib, members, options, is_old)
+    resources = reader.read()
+    for remote in reader.remote_nodes:
+        by_name.setdefault(remote.name, remote).kind = remote.kind
+    named = {name: resource for resource in resources for name in _names(resource)}
+    tags = {name: [bundle] for name, bundle in reader.aliases.items()} | reader.derived
+    for tag in cib.configuration.all("tags", "tag"):
+        tags[tag.id] = [reader.aliases.get(ref.id, ref.id) for ref in tag.all("obj_ref")]
+    rule_contexts = contexts(cib, list(by_name.values()), options.text("cluster-name"))
+    constraints = ConstraintReader(cib, named, tags, rule_contexts)
+    constraints.read()
+    is_symmetric = options.flag("symmetric-cluster", True)
+    for remote in reader.remote_nodes:
+        cib.spend(len(resources) + len(constraints.locations) // 8)
+        if guests := [*_allowed_on(remote.name, resources, constraints.locations, is_symmetric)]:
+            cib.leave_out(
+                f"resources on the remote node {written(remote.name)}", remote.element, guests
+            )
+    _check_options(cib, options, members, is_old=is_old)
+    # Before 2.1.9, fence is an unknown value, which means stop.
+    version = _version(options)
+    fence = {"fence": "suicide" if version >= (2, 1, 9) else "stop"} if version else {}
+    levels = [level for level in constraints.levels() if level.node in corosync.names]
+    locations = [*_exclusive(cib, constraints.locations, named, corosync.names)]
+    try:
+        config = Config(
+            corosync.name,
+            corosync,
+            tuple(node.node(cib) for node in members),
+            tuple(resources),
+            tuple(sorted(locations, key=lambda c: (c.id, c.resource, c.node, c.score, c.role))),
+            tuple(sorted(constraints.colocations, key=lambda c: (c.id, c.resource, c.primary))),
+            tuple(sorted(constraints.orders, key=lambda c: (c.id, c.first, c.then))),
+            tuple(sorted(reader.devices, key=lambda device: device.name)),
+            tuple(sorted(levels, key=lambda level: (level.node, level.index))),
+            stonith_enabled=options.flag("stonith-enabled", True),
+            stonith_timeout=options.time("stonith-timeout", 60_000),
+            have_watchdog=options.flag("have-watchdog"),
+            watchdog_timeout=options.time("stonith-watchdog-timeout", 0),
+            priority_fencing_delay=options.time("priority-fencing-delay", 0),
+            has_priorities=reader.has_priorities,
+            startup_fencing=options.flag("startup-fencing", True),
+            no_quorum_policy=options.choice("no-quorum-policy", {**_POLICIES, **fence}, "stop"),
+            symmetric_cluster=is_symmetric,
+            maintenance_mode=options.flag("maintenance-mode"),
+            stop_all_resources=options.flag("stop-all-resources"),
+            start_failure_is_fatal=options.flag("start-failure-is-fatal", True),
+            places={
+                key: cib.place(s.element)
+                for key, s in options.settings.items()
+                if key in _OPTIONS.split()
+            },
+        )
+    except Refused as error:
+        raise InputError(str(error), cib.source) from None
+    unmodelled = {_scoped(setting, named): None for setting in cib.unmodelled}
+    in_order = sorted(filter(None, unmodelled), key=lambda u: (u.reason, u.resources))
+    return replace(config, unmodelled=tuple(in_order))
+
+
+def _names(resource: Resource) -> list[str]:
+    return [*filter(None, (resource.name, resource.group)), *(m.name for m in resource.members)]
+
+
+def _scoped(setting: Unmodelled, named: Mapping[str, Resource]) -> Unmodelled | None:
+    """None if it concerns only empty groups."""
+    names = tuple(name for name in setting.resources if name in named)
+    return replace(setting, resources=names) if names or not setting.resources else None
+
+
+def _allowed_on(
+    node: str, resources: Sequence[Resource], locations: Sequence[Location], is_symmetric: bool
+) -> Iterator[str]:
+    here = [c for c in locations if c.node == node and c.role == "Started"]
+    banned = {c.resource for c in here if c.score <= -INFINITY and not c.condition}
+    invited = {c.resource for c in here if c.score >= 0}
+    for resource in resources:
+        first = resource.members[0]
+        if first.is_fence_device or first.agent in {"bundle", "ocf:pacemaker:remote"}:
+            continue
+        if resource.name not in banned and (is_symmetric or invited.intersection(_names(resource))):
+            yield resource.name
+
+
+def _exclusive(
+    cib: Cib, locations: Sequence[Location], named: Mapping[str, Resource], nodes: Sequence[str]
+) -> Iterator[Location]:
+    """The locations on cluster nodes. With resource-discovery=exclusive, a resource is banned from
+    every node that no such constraint names."""
+    yield from (location for location in locations if location.node in nodes)
+    elements = {
+        element.id: element
+        for element in cib.configuration.all("constraints", "rsc_location")
+        if element.get("resource-discovery").lower() == "exclusive"
+    }
+    by_resource: dict[str, list[Location]] = {}
+    for location in (location for location in locations if location.id in elements):
+        by_resource.setdefault(named[location.resource].name, []).append(location)
+    for key in sorted(elements.keys() - {c.id for own in by_resource.values() for c in own}):
+        cib.leave_out(f"resource-discovery=exclusive for no node in {written(key)}", elements[key])
+    for name, own in by_resource.items():
+        first = min(own, key=lambda location: location.id)
+        if any(c.condition or c.resource != name or c.role != "Started" for c in own):
+            what = f"resource-discovery=exclusive in the constraint {written(first.id)}"
+            cib.leave_out(what, elements[first.id], [name])
+            continue
+        for node in set(nodes) - {location.node for location in own}:
+            yield replace(first, node=node, score=-INFINITY)
+
+
+def _check_options(cib: Cib, options: Options, nodes: list[CibNode], *, is_old: bool) -> None:
+    options.expect("enable-startup-probes", True)
+    options.expect("shutdown-lock", False)
+    options.expect("stonith-action", "reboot", "off", "poweroff")
+    for key in ("default-resource-stickiness", "is-managed-default"):
+        if key in options.settings and not is_old:
+            text = f"Pacemaker 2 and later ignore {key}; use a resource default"
+            cib.note(NoteKind.DOUBTFUL, options.settings[key].element, text)
+    if options.text("node-health-strategy", "none").lower() == "none":
+        return
+    options.expect("node-health-base", "0")
+    options.expect("node-health-green", "0")
+    text = "every node is taken to stay healthy, so that node-health-strategy moves nothing"
+    cib.note(NoteKind.ASSUMED, options.settings["node-health-strategy"].element, text)
+    for node in nodes:
+        health = Options(cib, node.permanent | node.transient, node.name)
+        for name in (name for name in health.settings if name.startswith("#health")):
+            health.expect(name, "green", "0")

@@ -1,0 +1,130 @@
+"""The nodes of a CIB, their attributes, and what its status says of them."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from quorate.checker.notes import NoteKind
+from quorate.families.pacemaker.config import MOST_NODES, Node, add_scores
+from quorate.families.pacemaker.readers.cib import Cib, Context, Options, Setting, score_of
+from quorate.families.pacemaker.readers.elements import Element
+from quorate.text import written
+
+_OK, _NOT_RUNNING, _PROMOTED, _FAILED_PROMOTED = 0, 7, 8, 9
+_DEGRADED = {190: _OK, 191: _PROMOTED}
+
+
+@dataclass(frozen=True)
+class Failure:
+    operation: str
+    code: int
+    element: Element
+
+
+@dataclass
+class CibNode:
+    """`kind` is cluster, remote or container. `roles` has the primitives that are active here, and
+    `fail_counts` and `failures` are by primitive too."""
+
+    name: str
+    element: Element
+    kind: str = "cluster"
+    permanent: dict[str, Setting] = field(default_factory=dict)
+    transient: dict[str, Setting] = field(default_factory=dict)
+    roles: dict[str, str] = field(default_factory=dict)
+    fail_counts: dict[str, int] = field(default_factory=dict)
+    failures: dict[str, list[Failure]] = field(default_factory=lambda: defaultdict(list))
+
+    def setting(self, name: str) -> Setting | None:
+        return self.transient.get(name) or self.permanent.get(name)
+
+    def node(self, cib: Cib) -> Node:
+        options = Options(cib, self.permanent | self.transient, self.name)
+        options.expect("terminate", False)
+        standby, maintenance = options.flag("standby"), options.flag("maintenance")
+        return Node(self.name, standby, maintenance, place=cib.place(self.element))
+
+
+def read_nodes(cib: Cib) -> list[CibNode]:
+    nodes: dict[str, CibNode] = {}
+    for element in cib.configuration.all("nodes", "node"):
+        name = cib.name(element, "uname" if "uname" in element.attributes else "id")
+        if name in nodes:
+            raise cib.error(f"two nodes are named {written(name)}; remove one", element)
+        if element.get("type") == "ping":
+            cib.leave_out(f"the node {written(name)} of type ping", element)
+        kind = "remote" if element.get("type") == "remote" else "cluster"
+        nodes[name] = CibNode(name, element, kind, cib.settings([element], "instance_attributes"))
+    if (count := sum(node.kind == "cluster" for node in nodes.values())) > MOST_NODES:
+        reason = f"there are {count} nodes; quorate checks 1 to {MOST_NODES}"
+        raise cib.error(reason, cib.configuration.section("nodes"))
+    by_id = {node.element.id: node for node in nodes.values()}
+    for state in cib.root.all("status", "node_state"):
+        node = by_id.get(state.id) or nodes.get(state.get("uname"))
+        if node and node.kind == "cluster":
+            _read_state(cib, state, node)
+    return list(nodes.values())
+
+
+def _read_state(cib: Cib, state: Element, node: CibNode) -> None:
+    # Since Pacemaker 2.1.7 both are times, with 0 for never.
+    if {state.get("in_ccm", "0").lower(), state.get("crmd", "0")} & {"false", "no", "0", "offline"}:
+        text = f"{written(node.name)} is offline; the claims are about the cluster with all nodes"
+        cib.note(NoteKind.NOW, state, text)
+        return
+    node.transient = cib.settings(state.all("transient_attributes"), "instance_attributes")
+    for name, setting in node.transient.items():
+        if match := re.fullmatch(r"fail-count-([^#:]+)(?::\d+)?(?:#.*)?", name):
+            count = add_scores(node.fail_counts.get(match[1], 0), score_of(setting.value) or 0)
+            node.fail_counts[match[1]] = count
+    for history in state.all("lrm", "lrm_resources", "lrm_resource"):
+        name, role = history.id.partition(":")[0], ""
+        for element, operation, code, expected in _operations(history):
+            is_probe = operation == "monitor" and not _number(element.get("interval"))
+            if code != expected and not (is_probe and code in {_OK, _NOT_RUNNING, _PROMOTED}):
+                node.failures[name].append(Failure(operation, code, element))
+            if code in {_PROMOTED, _FAILED_PROMOTED} or (operation, code) == ("promote", _OK):
+                role = "Promoted"
+            elif (code == _OK and operation in {"stop", "migrate_to"}) or (
+                is_probe and code in {_NOT_RUNNING, 2, 5}
+            ):
+                role = ""
+            elif operation != "monitor" or not role:
+                role = "Started"
+        if role:
+            node.roles[name] = role
+
+
+def _operations(history: Element) -> Iterator[tuple[Element, str, int, int]]:
+    """The finished ones in their order, each with its result and the result that was expected."""
+    for element in sorted(history.all("lrm_rsc_op"), key=lambda e: _number(e.get("call-id"))):
+        operation, code = element.get("operation"), _number(element.get("rc-code"))
+        if element.get("op-status") not in {"-1", "1"} and operation != "notify":
+            key = element.get("transition-key").split(":")
+            expected = _number(key[2]) if len(key) == 4 else _OK
+            yield element, operation, _DEGRADED.get(code, code), expected
+
+
+def _number(text: str) -> int:
+    return int(text) if re.fullmatch(r"-?[0-9]{1,18}", text) else 0
+
+
+def contexts(cib: Cib, nodes: list[CibNode], cluster_name: str) -> dict[str, Context]:
+    """An attribute counts as fixed if the configuration gives it to a node and the status to none.
+    Agents may set any other."""
+    fixed = {name for node in nodes for name in node.permanent}
+    fixed -= {name for node in nodes for name in node.transient}
+    fixed -= {name for node in nodes for name, setting in node.permanent.items() if setting.doubt}
+    cib.spend(len(fixed) * len(nodes))
+    result = {}
+    for node in nodes:
+        values = dict.fromkeys(fixed) | {
+            name: setting.value for name, setting in node.permanent.items() if name in fixed
+        }
+        values |= {"#uname": node.name, "#kind": node.kind}
+        values |= {"#id": node.element.id} if node.element.id else {}
+        values |= {"#cluster-name": cluster_name} if cluster_name else {}
+        values |= {"#site-name": values["site-name"]} if values.get("site-name") else {}
+        result[node.name] = Context(values)
+    return result

@@ -1,0 +1,347 @@
+"""Converts the resources and fence devices of a CIB."""
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, get_args
+
+from quorate.checker.notes import NoteKind
+from quorate.families.pacemaker.config import (
+    INFINITY,
+    PARAMETERS,
+    Clone,
+    FenceDevice,
+    OnFail,
+    Primitive,
+    Resource,
+)
+from quorate.families.pacemaker.readers.cib import (
+    TRUTH,
+    Cib,
+    Context,
+    Options,
+    Setting,
+    milliseconds,
+    score_of,
+)
+from quorate.families.pacemaker.readers.elements import Element
+from quorate.families.pacemaker.readers.nodes import CibNode
+from quorate.text import written
+
+MOST_PRIMITIVES = 10_000
+
+_META = (
+    "target-role is-managed maintenance resource-stickiness migration-threshold failure-timeout "
+    "requires provides allow-migrate priority critical multiple-active restart-type remote-node "
+    "remote-addr remote-port remote-connect-timeout container allow-unhealthy-nodes description "
+    "promotable clone-max clone-min clone-node-max promoted-max promoted-node-max master-max "
+    "master-node-max globally-unique interleave notify ordered collocated"
+)
+_FENCING = [
+    *(f"pcmk_host_{key}" for key in ("list", "map", "check", "argument")),
+    *("pcmk_delay_base", "pcmk_delay_max", "pcmk_action_limit"),
+    *(
+        f"pcmk_{action}_{key}"
+        for action in ("reboot", "off", "on", "list", "monitor", "status")
+        for key in ("action", "timeout", "retries")
+    ),
+]
+_TARGET_ROLES: Mapping[str, Any] = {
+    **dict.fromkeys(("started", "promoted", "master"), "Started"),
+    **dict.fromkeys(("unpromoted", "slave"), "Unpromoted"),
+    "stopped": "Stopped",
+}
+_REQUIRES: Mapping[str, Any] = {key: key for key in ("nothing", "quorum", "fencing", "unfencing")}
+_ON_FAIL: Mapping[str, OnFail] = {**{key: key for key in get_args(OnFail)}, "nothing": "ignore"}
+_OPERATIONS = ("start", "stop", "monitor", "promote", "demote")
+_BANS_NODE, _BANS_ALL_NODES = (2, 3, 4, 5), 6
+
+
+@dataclass
+class ResourceReader:
+    """`cluster` has the cluster options. `is_old` is for a CIB of Pacemaker 1. The other fields are
+    filled by `read`: `aliases` has the bundle of each primitive in one, and `derived` the
+    primitives of each template."""
+
+    cib: Cib
+    nodes: Sequence[CibNode]
+    cluster: Options
+    is_old: bool
+    devices: list[FenceDevice] = field(default_factory=list)
+    remote_nodes: list[CibNode] = field(default_factory=list)
+    aliases: dict[str, str] = field(default_factory=dict)
+    derived: dict[str, list[str]] = field(default_factory=dict)
+    has_priorities: bool = False
+    _names: set[str] = field(default_factory=set)
+
+    def read(self) -> list[Resource]:
+        elements = [e for s in self.cib.configuration.all("resources") for e in s.children]
+        self.derived = {element.id: [] for element in elements if element.tag == "template"}
+        resources = (self._resource(e) for e in elements if e.tag != "template")
+        return sorted((r for r in resources if r.members), key=lambda resource: resource.name)
+
+    def _name(self, element: Element) -> str:
+        name = self.cib.name(element)
+        if name in self._names:
+            raise self.cib.error(f"two resources have the id {written(name)}; rename one", element)
+        self._names.add(name)
+        if len(self._names) > MOST_PRIMITIVES:
+            reason = f"quorate reads at most {MOST_PRIMITIVES:,} resources; check a part of them"
+            raise self.cib.error(reason, element)
+        return name
+
+    def _resource(self, top: Element) -> Resource:
+        cib, place = self.cib, self.cib.place(top)
+        if top.tag == "bundle":
+            name = self._name(top)
+            cib.leave_out(f"the bundle {written(name)}", top, [name])
+            self.aliases |= {self._name(inner): name for inner in top.all("primitive")}
+            return Resource((Primitive(name, "bundle", place=place),), place=place)
+        element, parents, clone, group = top, list[Element](), None, ""
+        if top.tag in {"clone", "master"}:
+            inner = [*top.all("primitive"), *top.all("group")]
+            if len(inner) != 1:
+                raise cib.error("a clone holds one primitive or one group; correct it", top)
+            element, parents, clone = inner[0], [top], self._clone(top)
+        if element.tag == "group":
+            group, parents = self._name(element), [element, *parents]
+            meta = self._meta(parents, Context(agent=("", "", "")))
+            meta.expect("ordered", True)
+            meta.expect("collocated", True)
+        elif element.tag != "primitive":
+            reason = f"{written(element.tag)} is no kind of resource that quorate knows; remove it"
+            raise cib.error(reason, element)
+        members = element.all("primitive") if group else [element]
+        if not members:
+            self.derived |= {parent.id: [] for parent in parents}
+        is_promotable = clone is not None and clone.promotable
+        primitives = tuple(self._primitive(member, parents, is_promotable) for member in members)
+        return Resource(primitives, group, clone, place=place)
+
+    def _meta(self, owners: Sequence[Element], context: Context) -> Options:
+        """Those of the first owner, which inherits from the others and from the defaults."""
+        defaults = self.cib.configuration.all("rsc_defaults")
+        settings = self.cib.settings([*owners, *defaults], "meta_attributes", context)
+        self.cib.check_spelling(settings, _META.split())
+        if self.is_old:
+            for old, new in (
+                ("default-resource-stickiness", "resource-stickiness"),
+                ("is-managed-default", "is-managed"),
+            ):
+                if old in self.cluster.settings:
+                    settings.setdefault(new, self.cluster.settings[old])
+        return Options(self.cib, settings, owners[0].id, (owners[0].id,))
+
+    def _clone(self, element: Element) -> Clone:
+        name, meta = self._name(element), self._meta([element], Context(agent=("", "", "")))
+        meta.expect("globally-unique", False)
+        meta.expect("clone-min", "0")
+        meta.expect("clone-node-max", "1")
+        is_promotable = element.tag == "master" or meta.flag("promotable")
+        if is_promotable:
+            meta.expect("promoted-node-max", "1")
+            meta.expect("master-node-max", "1")
+        clone_max = meta.score("clone-max", None)
+        promoted_max = meta.score("promoted-max", meta.score("master-max", 1))
+        return Clone(
+            name,
+            is_promotable,
+            clone_max and max(0, clone_max),
+            max(0, promoted_max) if is_promotable else 1,
+            meta.flag("interleave"),
+        )
+
+    def _primitive(self, element: Element, parents: list[Element], promotable: bool) -> Primitive:
+        cib, name, own = self.cib, self._name(element), [element]
+        if template := element.get("template"):
+            own.append(cib.find("template", template, element))
+            self.derived.setdefault(template, []).append(name)
+        kind = (cib.name(own[-1], "class"), own[-1].get("provider"), cib.name(own[-1], "type"))
+        context = Context(agent=kind)
+        agent = ":".join(filter(None, (kind[0].lower(), kind[1] * (kind[0] == "ocf"), kind[2])))
+        meta = self._meta([*own, *parents], context)
+        owners = [*own, *parents, *cib.configuration.all("rsc_defaults")]
+        settings = cib.settings(owners, "instance_attributes", context)
+        self._check_misplaced(name, settings)
+        parameters = Options(cib, settings, name, (name,))
+        is_device = agent.startswith("stonith:")
+        on_fail = self._on_fail(own, context)
+        if is_device:
+            self.devices.append(self._device(element, kind[2], settings))
+            Options(cib, meta.settings, name).expect("provides")
+        else:
+            self._check_unmodelled(element, agent, meta, [*own, *parents])
+            self._check_history(
+                name, dict(on_fail), is_cloned=any(p.tag != "group" for p in parents)
+            )
+        self.has_priorities |= meta.score("priority", 0) > 0
+        role = meta.choice("target-role", _TARGET_ROLES, "Started")
+        threshold = meta.score("migration-threshold", INFINITY)
+        scores = ((n.name, n.setting(f"master-{name}")) for n in self.nodes if promotable)
+        cib.spend(len(self.nodes))
+        return Primitive(
+            name,
+            agent,
+            tuple(
+                # The address of a share may hold a password.
+                (key, re.sub(r"(?<=//)[^/]*@", "", parameters.text(key)[:1000]))
+                for key in sorted(PARAMETERS & settings.keys())
+                if not is_device
+            ),
+            target_role="Started" if role == "Unpromoted" and not promotable else role,
+            is_managed=meta.flag("is-managed", True) and not meta.flag("maintenance"),
+            stickiness=meta.score("resource-stickiness", None),
+            migration_threshold=1 if threshold < 0 else threshold or INFINITY,
+            failure_timeout=max(0, meta.time("failure-timeout", 0)),
+            requires=meta.choice("requires", _REQUIRES, None),
+            allow_migrate=meta.flag("allow-migrate"),
+            on_fail=on_fail,
+            fail_counts=tuple((n.name, c) for n in self.nodes if (c := n.fail_counts.get(name))),
+            running_on=tuple(n.name for n in self.nodes if name in n.roles),
+            promoted_on=tuple(n.name for n in self.nodes if n.roles.get(name) == "Promoted"),
+            promotion_scores=tuple((node, score_of(s.value) or 0) for node, s in scores if s),
+            place=cib.place(element),
+        )
+
+    def _check_misplaced(self, name: str, parameters: Mapping[str, Setting]) -> None:
+        for key in ("target-role", "is-managed", "resource-stickiness", "migration-threshold"):
+            if key in parameters:
+                what, element = f"{key} as a parameter of {written(name)}", parameters[key].element
+                if self.is_old:
+                    self.cib.leave_out(what, element, [name])
+                else:
+                    text = f"Pacemaker ignores {what}; make it a meta attribute"
+                    self.cib.note(NoteKind.DOUBTFUL, element, text)
+
+    def _check_unmodelled(
+        self, element: Element, agent: str, meta: Options, owners: list[Element]
+    ) -> None:
+        cib, name = self.cib, element.id
+        meta.expect("critical", True)
+        meta.expect("multiple-active", "stop_start")
+        meta.expect("restart-type", "ignore")
+        meta.expect("container")
+        if guest := meta.text("remote-node"):
+            self.remote_nodes.append(CibNode(guest, element, "container"))
+            cib.leave_out(f"the guest node {written(guest)}", element, [name])
+        if agent == "ocf:pacemaker:remote":
+            self.remote_nodes.append(CibNode(name, element, "remote"))
+            cib.leave_out(f"the remote node {written(name)}", element, [name])
+        if cib.settings(owners, "utilization") and (
+            self.cluster.text("placement-strategy", "default").lower() != "default"
+        ):
+            cib.leave_out(f"the utilization of {written(name)}", element, [name])
+
+    def _check_history(self, name: str, on_fail: Mapping[str, OnFail], *, is_cloned: bool) -> None:
+        """A failure in the status can do more than its fail count says."""
+        active = [node for node in self.nodes if name in node.roles]
+        if len(active) > 1 and not is_cloned:
+            what = f"that {written(name)} is active on {len(active)} nodes now"
+            self.cib.leave_out(what, active[0].element, [name])
+        for node in self.nodes:
+            for failure in node.failures.get(name, ()):
+                default = "block" if failure.operation == "stop" else "restart"
+                if (
+                    on_fail.get(failure.operation, default) != "restart"
+                    or failure.code == _BANS_ALL_NODES
+                    or (failure.code in _BANS_NODE and node.fail_counts.get(name, 0) < INFINITY)
+                ):
+                    what = f"the failed {written(failure.operation)} of {written(name)}"
+                    what += f" on {written(node.name)} (code {failure.code}) in the status"
+                    self.cib.leave_out(what, failure.element, [name])
+
+    def _on_fail(self, own: list[Element], context: Context) -> tuple[tuple[str, OnFail], ...]:
+        cib, name = self.cib, own[0].id
+        operations: dict[tuple[str, str], list[Element]] = {}
+        for owner in reversed(own):
+            overriding: dict[tuple[str, str], list[Element]] = {}
+            for op in (op for ops in cib.children(owner, "operations") for op in ops.all("op")):
+                if TRUTH.get(op.get("enabled").lower(), True):
+                    role = "Promoted" * (op.get("role").lower() in {"master", "promoted"})
+                    overriding.setdefault((op.get("name"), role), []).append(op)
+            operations |= overriding
+        written_ops = [op for ops in operations.values() for op in ops]
+        result = []
+        for action in _OPERATIONS:
+            ops = [op for op in written_ops if op.get("name") == action]
+            values = {
+                self._on_fail_of(op, name, context)
+                for op in ops or [Element("op", {"name": action})]
+            }
+            if len({value or "restart" for value in values}) > 1:
+                what = f"different values of on-fail for {action} of {written(name)}"
+                cib.leave_out(what, ops[0], [name])
+            result += [(action, value) for value in sorted(filter(None, values))[:1]]
+        return tuple(sorted(result))
+
+    def _on_fail_of(self, op: Element, name: str, context: Context) -> OnFail | None:
+        cib, context = self.cib, Context(agent=context.agent, operation=op)
+        settings = cib.settings(cib.configuration.all("op_defaults"), "meta_attributes", context)
+        settings |= cib.settings([op], "instance_attributes") if self.is_old else {}
+        settings |= cib.settings([op], "meta_attributes", context)
+        settings |= {key: Setting(value, op) for key, value in op.attributes.items()}
+        options = Options(cib, settings, name, (name,))
+        if context.agent[0] != "stonith":
+            options.expect("requires")
+        return options.choice("on-fail", _ON_FAIL, None)
+
+    def _device(self, element: Element, agent: str, settings: dict[str, Setting]) -> FenceDevice:
+        cib, options = self.cib, Options(self.cib, settings, element.id)
+        cib.check_spelling({k: v for k, v in settings.items() if k.startswith("pcmk")}, _FENCING)
+        for key in ("pcmk_reboot_action", "pcmk_off_action", "action"):
+            options.expect(key, "reboot", "off", "poweroff")
+        options.expect("pcmk_host_check", "static-list", "dynamic-list", "status", "none")
+        hosts = self._hosts(options, agent)
+        targets = [node.name for node in self.nodes if hosts is None or node.name in hosts]
+        most = options.time("pcmk_delay_max", 0) // 1000 * 1000
+        bases = {node: min(_base_delay(options, node), most or 2**62) for node in targets}
+        own = options.time("delay", 0)
+        is_off = self.cluster.text("stonith-action").lower() in {"off", "poweroff"}
+        return FenceDevice(
+            element.id,
+            hosts,
+            tuple((node, base + own) for node, base in bases.items() if base + own > 0),
+            max(0, most - min(bases.values(), default=0)),
+            options.time("pcmk_off_timeout" if is_off else "pcmk_reboot_timeout", None),
+            place=cib.place(element),
+        )
+
+    def _hosts(self, options: Options, agent: str) -> tuple[str, ...] | None:
+        is_listed = bool({"pcmk_host_list", "pcmk_host_map"} & options.settings.keys())
+        check = options.text("pcmk_host_check", "static-list" if is_listed else "dynamic-list")
+        # The plugins of Linux-HA answer the fencer's question with one of these parameters.
+        own = [key for key in ("hostlist", "hostname") if key in options.settings]
+        if check.lower() == "static-list":
+            names = [*_words(options.text("pcmk_host_list")), *_mapped(options)]
+        elif check.lower() == "dynamic-list" and own and not agent.startswith("fence_"):
+            names = _words(options.text(own[0]))
+        else:
+            return None
+        spelling = {node.name.lower(): node.name for node in self.nodes}
+        return tuple(dict.fromkeys(spelling.get(name.lower(), name) for name in names))
+
+
+def _words(text: str) -> list[str]:
+    return re.findall(r"[^\s,;]+", text)
+
+
+def _mapped(options: Options) -> Iterator[str]:
+    for entry in re.split(r"[; \t]", re.sub(r"\\.", "_", options.text("pcmk_host_map"))):
+        # Of a:1,b:2 the fencer takes "1,b" for the name, as here.
+        yield from [name for name in re.split("[:=]", entry)[:-1] if name][-1:]
+
+
+def _base_delay(options: Options, node: str) -> int:
+    text = options.text("pcmk_delay_base")
+    if ":" not in text:
+        return max(0, options.time("pcmk_delay_base", 0)) // 1000 * 1000
+    options.cib.spend(len(text))
+    entries = [entry.partition(":") for entry in re.findall(r"[^;\s]+", text)]
+    # Some versions take the first entry that the node's name begins with.
+    for name, _, value in entries:
+        if name and node.lower().startswith(name.lower()):
+            delay = milliseconds(value)
+            if delay is None or len(name) < len(node):
+                options.leave_out("pcmk_delay_base")
+            return max(0, delay or 0) // 1000 * 1000
+    return 0
