@@ -234,7 +234,17 @@ def follow(rng, cluster, simulation, real):
         elif number:
             before = now
             command, now, events = random_step(rng, cluster, before)
-            if cluster.waits_for_all and has_lost_quorum and command.startswith("move"):
+            # vqsim decides before the messages of a ring have arrived, and not again after them,
+            # so it is no oracle for the end of a wait unless all nodes are there.
+            is_mixed = any(
+                ring != everybody and len({seen[name][0] for name in ring & seen.keys()}) > 1
+                for ring in now.rings
+            )
+            if (
+                cluster.waits_for_all
+                and (has_lost_quorum or is_mixed)
+                and command.startswith("move")
+            ):
                 break
             commands.append(command)
             real.send(command)
@@ -273,8 +283,8 @@ def predictions(simulation, states, events, previous):
 
 
 def compare_all(seeds, preload, workers=12, simulation_of=Simulation.of):
-    """Totals, and the differences. vqsim runs on timers, so a difference counts if it shows again
-    with longer waits."""
+    """Totals, and the differences. vqsim runs on timers, so a difference counts if it shows in
+    three more runs with longer waits."""
 
     def attempt(seed, patience):
         try:
@@ -284,7 +294,10 @@ def compare_all(seeds, preload, workers=12, simulation_of=Simulation.of):
 
     def settle(seed):
         steps, difference = attempt(seed, 1)
-        return (*attempt(seed, 5), True) if difference else (steps, None, False)
+        repeated = bool(difference)
+        for patience in (2, 3, 5):
+            steps, difference = attempt(seed, patience) if difference else (steps, None)
+        return steps, difference, repeated
 
     totals, differences = Counter(), {}
     with ThreadPoolExecutor(workers) as pool:

@@ -212,7 +212,7 @@ def test_an_audit_mixes_families_and_reads_a_conf_with_its_status_once(tmp_path)
     write(fleet, 1)
     (fleet / "s.txt").write_text(status((1,), 1), encoding="utf-8")
     (fleet / "corosync.with.toml").write_text("[survives]\ncrash = 0\n", encoding="utf-8")
-    (fleet / "w.toml").write_text("[quorum]\nmode = 7\n", encoding="utf-8")
+    (fleet / "w.toml").write_text('nodes = ["A"]\n[quorum]\nmode = 7\n', encoding="utf-8")
     run = running.quorate("audit", fleet, "-o", tmp_path / "out", "--jobs", 1, "--json")
     files = sorted(entry["file"] for entry in json.loads(run.stdout))
     assert files == ["corosync.conf", "w.toml"]

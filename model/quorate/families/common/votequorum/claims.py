@@ -10,6 +10,7 @@ from typing import Any
 from quorate.checker.claim import Acceptance, Claim, Expectation
 from quorate.checker.model import Context
 from quorate.checker.naming import slug
+from quorate.checker.portfolio import Engines
 from quorate.checker.specs import SpecModel, SpecMutant, spec_claim
 from quorate.errors import Place
 from quorate.families.common.votequorum import model, proof, spec
@@ -53,8 +54,13 @@ class QuorumModel(SpecModel):
     @cached_property
     def system(self) -> System:
         system = self.grounding.system
-        counts_faults = issubclass(self.instance.spec, spec.Survival)
-        return proof.with_start_as_lemma(system) if counts_faults else system
+        if not issubclass(self.instance.spec, spec.Survival):
+            return system
+        return proof.with_survival_lemmas(system, self.instance.constants["faults"])
+
+    def engines(self, default: Engines) -> Engines:
+        """Lemmas from a smaller cluster do not hold, since the votes are those of this one."""
+        return default
 
     def explanation(self, trace: Trace, context: Context) -> QuorumExplanation:
         assert self.cluster is not None

@@ -105,11 +105,13 @@ def membership_with_lemmas(cluster: Cluster) -> list[type[spec.Membership]]:
     return [*(lemmas for lemmas, applies in extras.items() if applies), Majority]
 
 
-def with_start_as_lemma(system: System) -> System:
-    """For `spec.Survival`: nothing changes before the first fault."""
-    turn = system.variable["turn"]
+def with_survival_lemmas(system: System, faults: int) -> System:
+    """Nothing changes before the first fault, so a claim about one fault is inductive."""
+    turn, steady = system.variable["turn"], system.variable["steady"]
     is_start = Or(turn.term != turn.sort.literal(0), And(*system.initial))
-    return replace(system, lemmas=(*system.lemmas, Lemma("nothing changes at first", is_start)))
+    lemmas = [Lemma("nothing changes at first", is_start)]
+    lemmas += [Lemma("some node stays quorate", steady.term != 0)] if faults == 1 else []
+    return replace(system, lemmas=(*system.lemmas, *lemmas))
 
 
 def likely_split(cluster: Cluster) -> tuple[str, ...]:

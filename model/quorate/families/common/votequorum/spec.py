@@ -519,7 +519,7 @@ class Membership(Votequorum):
     @q.sometimes
     def divided(self) -> bool:
         """The running nodes are in several rings."""
-        return self.is_calm() and any(self.ring[n] != self.running for n in self.running)
+        return not self.gathering and any(self.ring[n] != self.running for n in self.running)
 
     @q.sometimes
     def stopped(self) -> bool:
