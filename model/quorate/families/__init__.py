@@ -1,6 +1,7 @@
 """The families that come with quorate. Families do not import each other."""
 
 BUILT_IN = {
+    "pacemaker": "quorate.families.pacemaker.family:Pacemaker",
     "corosync": "quorate.families.corosync.family:Corosync",
     "windows": "quorate.families.windows.family:Windows",
 }

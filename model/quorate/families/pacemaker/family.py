@@ -1,0 +1,160 @@
+"""Pacemaker clusters as a family. Every command loads this module, so it imports others late."""
+
+# ruff: noqa: PLC0415
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from importlib import resources
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from quorate.checker.claim import Acceptance, Claim
+from quorate.checker.family import Chapter, Edit, Example, Loaded
+from quorate.checker.model import Scenario
+from quorate.errors import InputError, Place
+from quorate.families.pacemaker.readers import PacemakerFiles
+from quorate.report.text.what_if import WhatIf
+from quorate.text import enumerated, escaped, number_of, written
+
+if TYPE_CHECKING:
+    from quorate.families.pacemaker.config import Config
+
+
+class Pacemaker(PacemakerFiles):
+    chapters = (
+        Chapter(
+            "Pacemaker",
+            "Failover, fencing and the order of actions, from the CIB.",
+            tuple(
+                f"pacemaker: {kind}"
+                for kind in (
+                    "crash",
+                    "takeover",
+                    "race",
+                    "start",
+                    "stop",
+                    "beside",
+                    "failback",
+                    "all",
+                )
+            ),
+        ),
+    )
+
+    def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded["Config"]:
+        from quorate.families.pacemaker.notes import notes_on
+
+        loaded = super().read_together(paths, supplement)
+        return replace(loaded, notes=(*notes_on(loaded.config, loaded.source), *loaded.notes))
+
+    def claims(self, config: "Config") -> Iterable[Claim]:
+        from quorate.families.pacemaker.claims import claims_of
+
+        return claims_of(config)
+
+    def claims_on_request(self, config: "Config") -> Iterable[Claim]:
+        from quorate.families.common.votequorum.claims import claims_on_request
+
+        return claims_on_request(config.corosync)
+
+    def why_unknown(self, config: "Config", claim: Claim) -> str | None:
+        from quorate.families.pacemaker.claims import why_unknown
+
+        return why_unknown(config, claim)
+
+    def promising(self, config: "Config", name: str) -> "Config | None":
+        from quorate.families.common.votequorum.claims import promising
+
+        cluster = promising(config.corosync, name)
+        return cluster and replace(config, corosync=cluster)
+
+    def acceptances(self, config: "Config") -> Sequence[Acceptance]:
+        from quorate.families.common.votequorum.claims import acceptances
+
+        return acceptances(config.corosync)
+
+    def remedies(self, config: "Config", claims: Sequence[Claim]) -> Iterable[str]:
+        from quorate.families.common.votequorum.claims import remedies
+
+        return remedies(config.corosync, claims)
+
+    def not_checked(self, config: "Config") -> Iterable[str]:
+        from quorate.families.common.votequorum.claims import not_checked
+
+        yield from not_checked(config.corosync)
+        if stopped := [
+            written(resource.name)
+            for resource in config.resources
+            if all(member.target_role == "Stopped" for member in resource.members)
+        ]:
+            more = [f"{len(stopped) - 3} more"] * (len(stopped) > 3)
+            yield f"{enumerated([*stopped[:3], *more])}, because of target-role=Stopped"
+
+    def places(self, config: "Config", claims: Sequence[Claim]) -> Sequence[Place | None]:
+        from quorate.families.pacemaker.claims import place_of
+
+        return [place_of(config, claim) for claim in claims]
+
+    def describe(self, config: "Config") -> str:
+        services = [r for r in config.resources if not r.members[0].is_fence_device]
+        _, _, quorum = config.corosync.description.removeprefix(
+            escaped(config.corosync.name)
+        ).partition(", ")
+        parts = f"{number_of(len(services), 'resource')}, {_fencing(config)}"
+        return f"{escaped(config.name)}: Pacemaker, {parts}, {quorum}"
+
+    def facts(self, config: "Config") -> Mapping[str, str]:
+        witness = "QDevice" if config.corosync.device else "none"
+        return {"nodes": str(len(config.nodes)), "witness": witness, "fencing": _fencing(config)}
+
+    def dump(self, config: "Config") -> str:
+        from quorate.families.pacemaker.listing import listing
+
+        return listing(config)
+
+    def convert(self, loaded: Loaded["Config"]) -> str:
+        """`dump` lacks most parameters."""
+        reason = "a CIB needs no conversion; edit a copy, and put promises in a file for --with"
+        raise InputError(reason, loaded.source)
+
+    def encode(self, scenario: Any) -> Mapping[str, Any]:
+        return dict(scenario.to_json())
+
+    def decode(self, data: Mapping[str, Any]) -> Scenario:
+        from quorate.families.pacemaker.claims import claims_of
+        from quorate.families.pacemaker.scenarios import PacemakerScenario
+
+        scenario = PacemakerScenario.from_json(data)
+        if all(claim.scenario != scenario for claim in claims_of(scenario.subject)):
+            raise ValueError("no claim has this scenario")
+        return scenario
+
+    def edits(self, config: "Config") -> Iterable[Edit["Config"]]:
+        from quorate.families.pacemaker.edits import edits_of
+
+        return edits_of(config)
+
+    def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
+        from quorate.families.pacemaker.what_if import what_if
+
+        return what_if(loaded, steps, now=now)
+
+    def examples(self) -> Mapping[str, Example]:
+        """The first line of each file is a comment with its summary."""
+        examples = {}
+        for file in (resources.files(__package__) / "examples").iterdir():
+            text = file.read_text(encoding="utf-8")
+            summary = text.partition("\n")[0].removeprefix("# ")
+            examples[file.name.removesuffix(".crm")] = Example(file.name, summary, text)
+        return examples
+
+
+def _fencing(config: "Config") -> str:
+    from quorate.families.pacemaker.fencing import fencing_of
+
+    fencing = fencing_of(config)
+    if not config.stonith_enabled:
+        return "fencing off"
+    if fencing.has_disk or fencing.is_diskless:
+        return f"SBD {'with' if fencing.has_disk else 'without'} a disk"
+    return number_of(len(config.devices), "fence device")

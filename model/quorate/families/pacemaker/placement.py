@@ -1,0 +1,431 @@
+"""Where the scheduler may put each resource (rules P), cut down to what one claim depends on."""
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property, lru_cache
+from itertools import pairwise
+from typing import Any, NamedTuple
+
+from quorate.families.pacemaker.config import (
+    INFINITY,
+    Colocation,
+    Config,
+    Location,
+    Primitive,
+    Resource,
+    add_scores,
+)
+from quorate.families.pacemaker.fencing import fencing_of
+from quorate.families.pacemaker.ordering import RISING, Operation, Wait, closure, ordering_of
+from quorate.text import written
+
+
+class Key(NamedTuple):
+    """A primitive, or the promoted role of the clone whose last primitive it is."""
+
+    primitive: str
+    is_promoted: bool = False
+
+
+@dataclass
+class Unit:
+    """`bans` has the reason for each node that is not allowed, `doubts` for each allowed one that
+    may be refused. The links to other units have the id of their constraint, which is empty within
+    a group or clone. `unknown` says why the unit is not modelled."""
+
+    instances: int
+    unmanaged: str = ""
+    bans: dict[str, str] = field(default_factory=dict)
+    doubts: dict[str, str] = field(default_factory=dict)
+    locations: list[Location] = field(default_factory=list)
+    follows: dict[Key, str] = field(default_factory=dict)
+    avoids: dict[Key, str] = field(default_factory=dict)
+    after: dict[Key, str] = field(default_factory=dict)
+    unknown: str = ""
+
+
+@dataclass(frozen=True)
+class Cut:
+    """The constants of `spec.Placement`, in which units and nodes are numbered, so that equal cuts
+    are decided once. `unit` has the name there of each key; several may share one."""
+
+    unit: Mapping[Key, str]
+    nodes: Mapping[str, str]
+    """The real name of each node of the spec."""
+    constants: Mapping[str, Any]
+
+    @property
+    def sizes(self) -> dict[str, list[str]]:
+        return {"Unit": [*self.constants["instances"]], "Host": [*self.nodes]}
+
+
+@lru_cache(maxsize=8)
+def scheduler_of(config: Config) -> "Scheduler":
+    return Scheduler(config)
+
+
+@dataclass(frozen=True)
+class Scheduler:
+    config: Config
+
+    def key(self, name: str, *, last: bool, role: str = "Started") -> Key:
+        """The unit that a name in a constraint stands for."""
+        if role == "Promoted" and self.config.resource[name].is_promotable:
+            return Key(self.config.resource[name].members[-1].name, is_promoted=True)
+        return Key(self.config.members(name)[-last].name)
+
+    def key_of(self, operation: Operation) -> Key:
+        role = "Promoted" if operation.action == "promote" else "Started"
+        return self.key(operation.primitive, last=True, role=role)
+
+    def goal(self, resource: Resource) -> Key | None:
+        """What runs when the resource does; None if it is meant to be stopped."""
+        wanted = [member for member in resource.members if member.target_role != "Stopped"]
+        if not wanted:
+            return None
+        is_promoted = resource.is_promotable and wanted[-1].target_role == "Started"
+        return self.key(wanted[-1].name, last=True, role="Promoted" if is_promoted else "Started")
+
+    @cached_property
+    def units(self) -> Mapping[Key, Unit]:
+        config, units = self.config, dict[Key, Unit]()
+        for resource in config.resources:
+            units |= self._units_of(resource)
+        for location in config.locations:
+            resource = config.resource[location.resource]
+            if location.role != "Promoted":
+                keys = [Key(member.name) for member in config.members(location.resource)]
+            else:
+                keys = [Key(resource.members[-1].name, True)] * resource.is_promotable
+            for key in keys:
+                units[key].locations.append(location)
+        for key, unit in units.items():
+            self._apply_locations(key, unit)
+        for colocation in config.colocations:
+            self._apply_colocation(colocation, units)
+        for waits in ordering_of(config).waits.values():
+            for wait in waits:
+                self._apply_order(wait, units)
+        for name, reason in self._not_modelled(units):
+            for member in config.members(name):
+                units[Key(member.name)].unknown = reason
+        return units
+
+    def _units_of(self, resource: Resource) -> dict[Key, Unit]:
+        config, clone = self.config, resource.clone
+        count = len(config.nodes) if clone else 1
+        count = count if clone is None or clone.clone_max is None else min(count, clone.clone_max)
+        units = {
+            Key(member.name): Unit(count, self._why_unmanaged(member), dict(self._bans(member)))
+            for member in resource.members
+        }
+        if clone and clone.promotable:
+            last = resource.members[-1]
+            promoted = Unit(min(count, clone.promoted_max), self._why_unmanaged(last))
+            if last.target_role == "Unpromoted":
+                reason = f"{written(resource.name)} has target-role=Unpromoted"
+                promoted.bans = dict.fromkeys(config.names, reason)
+            units[Key(last.name, is_promoted=True)] = promoted
+        for primary, key in pairwise(units):
+            units[key].follows[primary] = ""
+        return units
+
+    def _why_unmanaged(self, member: Primitive) -> str:
+        if self.config.maintenance_mode:
+            return "the cluster is in maintenance-mode"
+        for node in self.config.nodes:
+            if node.maintenance and node.name in member.running_on:
+                return f"{written(node.name)} is in maintenance"
+        return "" if member.is_managed else f"{written(member.name)} is not managed"
+
+    def _bans(self, member: Primitive) -> Iterator[tuple[str, str]]:
+        """P2. The last reason for a node counts."""
+        config, name = self.config, written(member.name)
+        for node, count in member.fail_counts:
+            if 0 < member.migration_threshold <= count and node in config.names:
+                expires = " until failure-timeout passes" * bool(member.failure_timeout)
+                times = "INFINITY" if count >= INFINITY else count
+                used = f"its fail count there is {times}, which uses up its migration-threshold"
+                yield node, f"{name} may not run on {written(node)}{expires}: {used}"
+        for host in config.nodes:
+            if host.standby or (host.maintenance and host.name not in member.running_on):
+                state = "standby" if host.standby else "maintenance"
+                yield host.name, f"{written(host.name)} is in {state}"
+        everywhere = {
+            f"{name} is disabled (target-role=Stopped)": member.target_role == "Stopped",
+            "stop-all-resources is set": config.stop_all_resources,
+            "stonith-enabled is true, but there is no fence device, so Pacemaker starts nothing": (
+                fencing_of(config).blocks_everything
+            ),
+        }
+        for reason in filter(everywhere.__getitem__, everywhere):
+            yield from ((node, reason) for node in config.names)
+
+    def _apply_locations(self, key: Key, unit: Unit) -> None:
+        """P2. A rule about attributes that agents set is assumed not to ban a node."""
+        for node in self.config.names:
+            here = [location for location in unit.locations if location.node == node]
+            fixed = [location for location in here if not location.condition]
+            score = add_scores(*(location.score for location in fixed))
+            if score < 0:
+                worst = min(fixed, key=lambda location: location.score)
+                by, name = f"the constraint {written(worst.id)}", written(worst.resource)
+                if score > -INFINITY:
+                    why = f"{by} gives {name} a score of {worst.score} on {written(node)}"
+                    unit.doubts[node] = f"{why}, and below 0 a node is not used"
+                else:
+                    role = "the promoted role of " * key.is_promoted
+                    unit.bans.setdefault(node, f"{by} bans {role}{name} from {written(node)}")
+            elif not (fixed or self.config.symmetric_cluster or key.is_promoted):
+                why = f"no location constraint allows {written(key.primitive)} on {written(node)}"
+                reasons = unit.doubts if any(c.score >= 0 for c in here) else unit.bans
+                reasons.setdefault(node, f"symmetric-cluster is false, and {why}")
+
+    def _apply_colocation(self, colocation: Colocation, units: Mapping[Key, Unit]) -> None:
+        """P3"""
+        unit = units[self.key(colocation.resource, last=False, role=colocation.role)]
+        primary = self.key(
+            colocation.primary, last=colocation.score > 0, role=colocation.primary_role
+        )
+        if abs(colocation.score) >= INFINITY:
+            (unit.follows if colocation.score > 0 else unit.avoids)[primary] = colocation.id
+
+    def _apply_order(self, wait: Wait, units: Mapping[Key, Unit]) -> None:
+        """O1, O4"""
+        if wait.order and wait.is_mandatory and {wait.first.action, wait.then.action} <= {*RISING}:
+            unit, first = units[self.key_of(wait.then)], self.key_of(wait.first)
+            (unit.follows if wait.on_one_node else unit.after).setdefault(first, wait.order.id)
+
+    def _not_modelled(self, units: Mapping[Key, Unit]) -> Iterator[tuple[str, str]]:
+        """Resources, each with a reason."""
+        config, top = self.config, self.config.resource
+        primaries = defaultdict(list)
+        for c in config.colocations:
+            primaries[top[c.resource].name] += [top[c.primary].name] * (c.score != 0)
+        for key, unit in units.items():
+            name = top[key.primitive].name
+            primaries[name] += {top[k.primitive].name for k, by in unit.follows.items() if by}
+        for key, unit in units.items():
+            name = top[key.primitive].name
+            for primary, by in (unit.follows | unit.avoids).items():
+                if by and name in closure([top[primary.primitive].name], primaries.__getitem__):
+                    yield name, f"the constraint {written(by)} is part of a loop of colocations"
+        for c in config.colocations:
+            unit = units[self.key(c.resource, last=False, role=c.role)]
+            if what := self._colocation_not_modelled(c, unit):
+                yield c.resource, f"the constraint {written(c.id)} {what}, which is not modelled"
+        for waits in ordering_of(config).waits.values():
+            for wait in (wait for wait in waits if wait.order and wait.is_mandatory):
+                by = f"the constraint {written(wait.order.id if wait.order else '')}"
+                then = units[Key(wait.then.primitive)]
+                if wait.first.action in RISING and wait.then.action not in RISING:
+                    yield wait.then.primitive, f"{by} holds back a stop, which is not modelled"
+                if wait.on_one_node and len(config.nodes) - len(then.bans) > then.instances:
+                    what = "interleaves a clone that does not run on every node"
+                    yield wait.then.primitive, f"{by} {what}, which is not modelled"
+        for by, name in self._references():
+            if top[name].clone and name != top[name].name:
+                what = "names a resource inside a clone, which is not modelled"
+                yield name, f"the constraint {written(by)} {what}"
+        for setting in config.unmodelled:
+            yield from ((name, setting.reason) for name in setting.resources if name in top)
+
+    def _references(self) -> Iterator[tuple[str, str]]:
+        config = self.config
+        yield from ((c.id, c.resource) for c in config.locations)
+        yield from ((c.id, name) for c in config.colocations for name in (c.resource, c.primary))
+        yield from ((c.id, name) for c in config.orders for name in (c.first, c.then))
+
+    def _colocation_not_modelled(self, colocation: Colocation, unit: Unit) -> str:
+        top, score = self.config.resource, colocation.score
+        sides = (
+            (colocation.resource, colocation.role),
+            (colocation.primary, colocation.primary_role),
+        )
+        roles = {role for _, role in sides} - {"Started"}
+        if score and abs(score) < INFINITY and top[colocation.resource].clone:
+            is_harmless = score > 0 and colocation.role == "Promoted"
+            return "" if is_harmless else "gives a clone a finite score"
+        if abs(score) < INFINITY:
+            # P3: a preference is dropped if it leaves no node, but it may leave the wrong ones.
+            is_bound = unit.follows or unit.avoids
+            return "adds a finite score to a mandatory colocation" if score and is_bound else ""
+        if "Unpromoted" in roles or any(r in roles and not top[n].is_promotable for n, r in sides):
+            return "is about a role other than that of a promoted instance"
+        if score < 0 and (roles or top[colocation.resource].clone):
+            return "keeps a clone or a role away from another resource"
+        return ""
+
+    @cached_property
+    def _partners(self) -> Mapping[str, list[Colocation]]:
+        partners = defaultdict(list)
+        for c in self.config.colocations:
+            for name in (c.resource, c.primary):
+                partners[self.config.resource[name].name].append(c)
+        return partners
+
+    def companions(self, resource: Resource) -> Sequence[Resource]:
+        """The resources that move as one with this; none if other scores or clones take part."""
+        return self._companions[resource.name]
+
+    @cached_property
+    def _companions(self) -> Mapping[str, Sequence[Resource]]:
+        top, result = self.config.resource, dict[str, Sequence[Resource]]()
+
+        def linked(name: str) -> Iterator[str]:
+            return (top[n].name for c in self._partners[name] for n in (c.resource, c.primary))
+
+        for resource in (r for r in self.config.resources if r.name not in result):
+            names = closure([resource.name], linked)
+            units = [self.units[Key(m.name)] for name in names for m in top[name].members]
+            is_plain = (
+                not any(top[name].clone for name in names)
+                and not any(unit.unknown or unit.unmanaged or unit.doubts for unit in units)
+                and all(c.score >= INFINITY for name in names for c in self._partners[name])
+            )
+            result |= dict.fromkeys(names, [top[name] for name in names] if is_plain else [])
+        return result
+
+    def allowed(self, key: Key) -> frozenset[str]:
+        return frozenset(self.config.names).difference(self.units[key].bans)
+
+    @cached_property
+    def _followers(self) -> Mapping[Key, list[Key]]:
+        followers = defaultdict(list)
+        for key, unit in self.units.items():
+            for primary in unit.follows:
+                followers[primary].append(key)
+        return followers
+
+    def suiting(self, key: Key, *, every: bool) -> frozenset[str]:
+        """P4: the nodes on which `every` follower is allowed, or those that are looked at in any
+        case. Whether the followers of another group are depends on the order of the CIB."""
+        top = self.config.resource
+
+        def followers(primary: Key) -> Iterator[Key]:
+            resource = top[primary.primitive]
+            is_seen = every or not resource.group or resource is top[key.primitive]
+            return (k for k in self._followers[primary] if is_seen or top[k.primitive] is resource)
+
+        if not self.companions(top[key.primitive]):
+            return frozenset()
+        return frozenset.intersection(*map(self.allowed, closure([key], followers)))
+
+    def possible(self, key: Key) -> frozenset[str]:
+        """The nodes that neither it nor anything that it follows is banned from."""
+        primaries = closure([key], lambda other: self.units[other].follows)
+        is_wanted = all(self.units[other].instances for other in primaries)
+        return self.allowed(key).intersection(
+            *map(self.allowed, primaries), *[()] * (not is_wanted)
+        )
+
+    def required(self, goals: Iterable[Key]) -> list[Key]:
+        return closure(goals, lambda key: (*self.units[key].follows, *self.units[key].after))
+
+    def cone(self, goals: Iterable[Key]) -> list[Key]:
+        """All whose place decides whether the goals run."""
+        units = self.units
+        return closure(self.required(goals), lambda key: (*units[key].follows, *units[key].avoids))
+
+    def why_unknown(self, goals: Iterable[Key]) -> str | None:
+        return next(filter(None, (self.units[key].unknown for key in self.cone(goals))), None)
+
+    def _leader(self, key: Key) -> Key:
+        """The first primary that the unit accompanies wherever it goes, or else the unit."""
+        seen = {key}
+        while len((unit := self.units[key]).follows) == 1:
+            (primary,) = unit.follows
+            other = self.units[primary]
+            is_free = not (unit.avoids or unit.doubts or unit.unmanaged or other.unmanaged)
+            fits = unit.instances >= other.instances and self.allowed(key) >= self.possible(primary)
+            if primary in seen or not (is_free and fits):
+                break
+            seen.add(key := primary)
+        return key
+
+    @cached_property
+    def _leaders(self) -> Mapping[Key, Key]:
+        return {key: self._leader(key) for key in self.units}
+
+    def cut(
+        self, goals: Sequence[Key], beside: Sequence[tuple[Key, Key]] = (), *, merge: bool = True
+    ) -> Cut:
+        """`beside` has units with what they use. To `merge` is to make one unit of a primary and
+        those that accompany it wherever it goes."""
+        config, units = self.config, self.units
+        leader = self._leaders if merge else {key: key for key in units}
+        required, cone = self.required(goals), self.cone([*goals, *(key for _, key in beside)])
+        kept = [*dict.fromkeys(leader[key] for key in cone)]
+        name = {key: f"u{number}" for number, key in enumerate(kept)}
+        unit = {key: name[leader[key]] for key in cone}
+        tables = {
+            "allowed": {name[key]: self.allowed(key) for key in kept},
+            "certain": {name[key]: self.allowed(key).difference(units[key].doubts) for key in kept},
+            "suits_all": {name[key]: self.suiting(key, every=True) for key in kept},
+            "preferred": {name[key]: self.suiting(key, every=False) for key in kept},
+        }
+        crashes = self._crashes([config.primitive[key.primitive] for key in required])
+        columns = [*crashes.values(), *(row for table in tables.values() for row in table.values())]
+        order = sorted(config.names, key=lambda node: [node in column for column in columns])
+        host = {node: f"h{number}" for number, node in enumerate(order)}
+        constants = {
+            **{t: {u: {host[n] for n in row} for u, row in tables[t].items()} for t in tables},
+            **{constant: {host[node] for node in nodes} for constant, nodes in crashes.items()},
+            "instances": {name[key]: units[key].instances for key in kept},
+            "follows": {name[key]: {unit[other] for other in units[key].follows} for key in kept},
+            "avoids": {name[key]: {unit[other] for other in units[key].avoids} for key in kept},
+            "beside": {u: {unit[b] for a, b in beside if unit[a] == u} for u in name.values()},
+            "unmanaged": {name[key] for key in kept if units[key].unmanaged},
+            "required": {unit[key] for key in required},
+            "can_start": all(map(self.possible, required)),
+            "sticky": all(self.stickiness(config.primitive[k.primitive]) > 0 for k in required),
+        }
+        return Cut(unit, {short: node for node, short in host.items()}, constants)
+
+    def stickiness(self, member: Primitive) -> int:
+        default = int(self.config.resource[member.name].clone is not None)
+        return default if member.stickiness is None else member.stickiness
+
+    def _crashes(self, members: Sequence[Primitive]) -> dict[str, set[str]]:
+        """N2 to N7, F3: what the crash of each node means to these primitives."""
+        config, fencing = self.config, fencing_of(self.config)
+        everybody = frozenset(config.names)
+        left = {node for node in everybody if not fencing.resets_after_crash(node)}
+        ignores = config.no_quorum_policy == "ignore"
+        return {
+            "keeps_quorum": left if ignores else left & fencing.quorate_after_crash,
+            "freezes": left if config.no_quorum_policy == "freeze" else set(),
+            "can_be_fenced": {
+                node
+                for node in everybody
+                if not any(map(self.requires_fencing, members))
+                or fencing.can_fence(everybody - {node}, node)
+            },
+        }
+
+    def requires_fencing(self, member: Primitive) -> bool:
+        """N7"""
+        return self.config.stonith_enabled and member.requires not in {"nothing", "quorum"}
+
+    def preferences(self, resource: Resource) -> tuple[dict[str, int], int] | None:
+        """P5: the score on each allowed node and the stickiness, summed over all that move with the
+        resource. None unless they form a tree with one primary, and prefer some node."""
+        config, companions = self.config, self.companions(resource)
+        dependents = [
+            config.resource[c.resource].name
+            for c in {c for other in companions for c in self._partners[other.name]}
+        ]
+        if not len(dependents) == len({*dependents}) == len(companions) - 1:
+            return None
+        members = [member for other in companions for member in other.members]
+        keys = [Key(member.name) for member in members]
+        locations = {location for key in keys for location in self.units[key].locations}
+        scores = {
+            node: add_scores(*(location.score for location in locations if location.node == node))
+            for node in config.names
+            if all(node in self.allowed(key) for key in keys)
+        }
+        if len({*scores.values()}) < 2 or any(location.condition for location in locations):
+            return None
+        return scores, add_scores(*map(self.stickiness, members))
