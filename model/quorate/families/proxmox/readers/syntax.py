@@ -174,7 +174,7 @@ def _blocks(file: File, report: Report) -> Iterator[tuple[Section, list[tuple[Pl
             continue
         body = []
         for entry in lines:
-            if not entry[1]:
+            if entry[1] in {"", "0"}:  # What Perl takes for false.
                 break
             body.append(entry)
         yield Section(words[0].lower(), words[1], place), body

@@ -1,0 +1,86 @@
+"""Writes folders that are laid out like /etc/pve."""
+
+from quorate.families.proxmox.readers import ProxmoxFiles
+
+NODES = ("oak", "pine", "yew")
+STORAGE = """\
+dir: local
+\tpath /var/lib/vz
+\tcontent iso,snippets
+
+lvmthin: thin
+\tthinpool data
+\tvgname pve
+
+zfspool: zfs
+\tpool rpool/data
+\tsparse 1
+\tmountpoint /rpool/data
+
+nfs: nas
+\texport /srv/pve
+\tpath /mnt/pve/nas
+\tserver 192.0.2.200
+\toptions vers=4.2
+\tprune-backups keep-all=1
+"""
+STATUS = """\
+Cluster information
+-------------------
+Name:             wood
+Config Version:   3
+
+Quorum information
+------------------
+Nodes:            2
+Quorate:          Yes
+
+Votequorum information
+----------------------
+Expected votes:   3
+Highest expected: 3
+Total votes:      2
+Quorum:           2
+Flags:            Quorate
+
+Membership information
+----------------------
+    Nodeid      Votes Name
+0x00000001          1 192.0.2.1 (local)
+0x00000002          1 192.0.2.2
+"""
+
+
+def corosync_conf(nodes=NODES):
+    rows = "".join(
+        f"  node {{\n    name: {name}\n    nodeid: {number}\n    ring0_addr: 192.0.2.{number}\n"
+        f"    ring1_addr: 198.51.100.{number}\n  }}\n"
+        for number, name in enumerate(nodes, 1)
+    )
+    return (
+        f"nodelist {{\n{rows}}}\nquorum {{\n  provider: corosync_votequorum\n}}\n"
+        "totem {\n  cluster_name: wood\n  version: 2\n}\n"
+    )
+
+
+FILES = {
+    "corosync.conf": corosync_conf(),
+    "storage.cfg": STORAGE,
+    "ha/resources.cfg": "vm: 200\n\tstate started\n\nvm: 201\n\nct: 300\n",
+    "nodes/oak/qemu-server/200.conf": "name: erp\nscsi0: nas:200/vm-200-disk-0.raw,size=8G\n",
+    "nodes/pine/qemu-server/201.conf": "name: crm\nvirtio0: nas:201/vm-201-disk-0.raw\n",
+    "nodes/yew/lxc/300.conf": "hostname: git\nrootfs: nas:300/vm-300-disk-0.raw\n",
+}
+
+
+def write(folder, changes=None, files=FILES):
+    """Three nodes with a guest each. A change to None leaves the file out."""
+    for name, text in {**files, **(changes or {})}.items():
+        if text is not None:
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (folder / name).write_bytes(text if isinstance(text, bytes) else text.encode())
+    return folder
+
+
+def read(folder, changes=None):
+    return ProxmoxFiles().read(write(folder, changes), None)

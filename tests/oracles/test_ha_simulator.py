@@ -1,0 +1,134 @@
+"""The reader and the model of Proxmox VE agree with the HA manager's own code."""
+
+import random
+
+import pytest
+
+from quorate.families.proxmox.config import NodeRule
+from quorate.families.proxmox.readers import ha
+from quorate.families.proxmox.readers.syntax import File, Report
+from tests.oracles import ha_simulator
+from tests.oracles.ha_simulator import Setup, simulate
+
+pytestmark = pytest.mark.skipif(bool(ha_simulator.missing()), reason=ha_simulator.missing())
+
+NODES = ("oak", "pine", "yew", "fir", "larch")
+
+
+def some(draw, options, least, most):
+    return draw.sample([*options], draw.randint(least, min(most, len(options))))
+
+
+def node_list(draw, nodes):
+    has_priorities = draw.random() < 0.4
+    chosen = some(draw, nodes, 1, 4)
+    return ",".join(f"{node}:{draw.randint(0, 2)}" if has_priorities else node for node in chosen)
+
+
+def random_rule(draw, name, nodes, guests):
+    if draw.random() < 0.4:
+        lines = [f"node-affinity: {name}", f"nodes {node_list(draw, nodes)}"]
+        lines += [f"strict {draw.randint(0, 1)}", f"resources {','.join(some(draw, guests, 1, 2))}"]
+    else:
+        lines = [f"resource-affinity: {name}", f"affinity {draw.choice(['positive', 'negative'])}"]
+        count = draw.choice([1, 2, 2, 2, 2, 2, 2, 2, 3, 3, 4])
+        lines += [f"resources {','.join(draw.sample(guests, min(count, len(guests))))}"]
+    return "\n\t".join(lines) + "\n\n"
+
+
+def add_group(draw, setup, name, guests):
+    setup.groups += f"group: {name}\n\tnodes {node_list(draw, setup.nodes)}\n"
+    setup.groups += f"\trestricted {draw.randint(0, 1)}\n\tnofailback {draw.randint(0, 1)}\n\n"
+    for guest in guests:
+        setup.guests[guest]["group"] = name
+
+
+def dropped_by_quorate(config):
+    return {
+        f"ha-group-{rule.name}" if getattr(rule, "is_group", False) else rule.name
+        for rule in (*config.node_rules, *config.resource_rules)
+        if rule.dropped
+    }
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_the_same_rules_are_dropped(tmp_path, seed):
+    """Rules that share no guest do not affect each other, so one run tries 100 sets of them."""
+    draw = random.Random(seed)
+    setup = Setup(NODES[: 3 + seed % 2], {})
+    for number in range(10, 110):
+        guests = [f"{draw.choice(['vm', 'ct'])}:{number}{digit}" for digit in range(6)]
+        setup.guests |= {guest: {"node": "oak", "state": "ignored"} for guest in guests[:5]}
+        for index in range(draw.randint(1, 4)):
+            rule = random_rule(draw, f"r{number}-{index}", NODES, guests)
+            setup.rules += rule.replace("\n", f"\n\tdisable {index % 2}\n", draw.random() < 0.1)
+        if draw.random() < 0.3:
+            add_group(draw, setup, f"g{number}", guests[:2])
+        elif draw.random() < 0.2:
+            setup.guests[guests[0]]["group"] = f"missing{number}"
+    config = setup.load(tmp_path / "pve").config
+    dropped = dropped_by_quorate(config)
+    assert dropped == simulate(setup, [], tmp_path / "run").dropped
+    assert 50 < len(dropped) < len(config.node_rules + config.resource_rules) - 50
+
+
+def mistyped(draw, text):
+    lines = text.split("\n")
+    for _ in range(draw.randint(1, 3)):
+        at = draw.randrange(len(lines))
+        line = lines[at]
+        lines[at : at + 1] = draw.choice(
+            [
+                [],
+                [line, line.replace("1", "0").replace("started", "stopped")],
+                [line, draw.choice(["", " ", "\t", "# note", " # note"])],
+                [line.strip()],
+                [f" {line}"],
+                [line + draw.choice([" ", " # why", ",", ";", ":", ":1", "x", " 1", "0"])],
+                [line.upper()],
+                [line.rpartition(" ")[0]],
+                [line.replace(" ", draw.choice(["", "  ", "\t", ": ", "=", " -", " +"]))],
+                [line.replace(",", draw.choice([" ", ";", ", ", ",,", ""]))],
+                [line.replace("1", draw.choice(["yes", "01", "2", "0"]))],
+            ]
+        )
+    return "\n".join(lines)
+
+
+def test_mistyped_resources_are_read_as_the_manager_reads_them():
+    draw = random.Random(1)
+    text = "vm: 101\n\tstate started\n\tmax_restart 1\n\nct: 100\n\tfailback 1\n\tgroup east1\n"
+    texts = [mistyped(draw, text) for _ in range(1000)]
+    for text, theirs in zip(texts, ha_simulator.parse("Resources", texts), strict=True):
+        ours = {
+            guest: {"type": section.type}
+            | {k: v if k in {"state", "group"} else int(v) for k, v in section.values.items()}
+            for guest, section in ha.read_resources(File("", text), Report()).items()
+        }
+        assert ours == theirs, text
+
+
+def test_mistyped_rules_are_read_as_the_manager_reads_them():
+    draw = random.Random(2)
+    text = (
+        "node-affinity: r1\n\tnodes oak:1,yew\n\tresources vm:100\n\tstrict 1\n\n"
+        "resource-affinity: r0\n\taffinity positive\n\tresources vm:101,ct:300\n"
+    )
+    texts = [mistyped(draw, text) for _ in range(1000)]
+    for text, sections in zip(texts, ha_simulator.parse("Rules", texts), strict=True):
+        ours = {
+            rule.name: (set(rule.guests), dict(rule.nodes), rule.strict)
+            if isinstance(rule, NodeRule)
+            else (set(rule.guests), {}, rule.together)
+            for rule in ha.read_rules(File("", text), {}, {}, Report())
+        }
+        theirs = {
+            name: (
+                set(rule["resources"]),
+                {node: values["priority"] for node, values in rule.get("nodes", {}).items()},
+                bool(rule.get("strict")) or rule.get("affinity") == "positive",
+            )
+            for name, rule in sections.items()
+            if rule
+        }
+        assert ours == theirs, text
