@@ -83,7 +83,8 @@ class Cib:
         self.unmodelled: dict[Unmodelled, None] = {}
         self._steps = 0
         self._spelling: dict[str, str | None] = {}
-        self._by_id = {(e.tag, e.id): e for e in self.configuration.walk() if "id" in e.attributes}
+        named = [element for element in self.configuration.walk() if "id" in element.attributes]
+        self._by_id = {(element.tag, element.id): element for element in reversed(named)}
 
     def place(self, element: Element) -> Place:
         return Place(self.source, element.line)
@@ -125,7 +126,7 @@ class Cib:
     def resolved(self, element: Element) -> Element:
         reference = element.get("id-ref")
         target = self.find(element.tag, reference, element) if reference else element
-        self.spend(1 + len(target.children))
+        self.spend(1 + len(target.children) + 10 * bool(reference))
         return target
 
     def children(self, parent: Element, tag: str) -> list[Element]:

@@ -64,6 +64,7 @@ def parse_crm(text: str, source: str) -> Element:
             _add_xml(configuration, parse_xml(statement[3:], source, line), source)
         else:
             _Statement(statement, Place(source, line), members).add_to(configuration)
+    _add_usual_ids(configuration)
     resources = configuration.section("resources")
     by_id = {element.id: element for element in resources.children}
     inner: set[Element] = set()
@@ -87,10 +88,19 @@ def parse_crm(text: str, source: str) -> Element:
 _Members = tuple[Element, list[str]]
 
 
+def _add_usual_ids(configuration: Element) -> None:
+    """crmsh does not show an id that it would choose itself, but references may use it."""
+    tags = {*_BLOCKS.values(), "operations", "rule", "nvpair"}
+    for parent in configuration.walk():
+        for child in parent.children:
+            if child.tag in tags and 0 < len(parent.id) < 1000 and not child.get("id-ref"):
+                child.attributes.setdefault("id", f"{parent.id}-{child.get('name', child.tag)}")
+
+
 def _statements(text: str, source: str) -> Iterator[tuple[int, str]]:
     """Each with its first line. An indented line continues one even without a backslash."""
     start, margin, parts, is_continued = 0, 0, list[str](), False
-    for number, written_line in enumerate(text.lstrip("\ufeff").splitlines(), 1):
+    for number, written_line in enumerate(text.splitlines(), 1):
         line = written_line.strip()
         indent = len(written_line) - len(written_line.lstrip())
         if not line or (not is_continued and (line[0] == "#" or PROMPT.match(line))):

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.checker.family import HEAD
-from quorate.checker.files import decoded, read_bytes, read_text, shown
+from quorate.checker.files import exported_text, read_bytes, read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.common.votequorum import conf_file
@@ -46,7 +46,7 @@ def read_files(paths: Sequence[Path], supplement: Path | None = None) -> tuple[C
         what = "the output of cibadmin --query, crm configure show or pcs config"
         raise InputError(f"this is no CIB; name it together with one file that has {what}", source)
     config, more = read_cib(
-        decoded(content, source), form, source, name, others=others, supplement=supplement
+        exported_text(content, source), form, source, name, others=others, supplement=supplement
     )
     return config, notes + more
 
@@ -97,6 +97,9 @@ def read_cib(
     if form == "pcs":
         what = "pcs config may leave out node attributes such as standby, and shows no fail counts"
         cib.note(NoteKind.ASSUMED, root, f"{what}; cibadmin --query has them")
+    if form == "crm" and not cib.configuration.all("crm_config"):
+        what = "this text has no property statement, so it may be cut short"
+        cib.note(NoteKind.ASSUMED, root, f"{what}; it is taken for the whole configuration")
     options, nodes, forms = cluster_options(cib), read_nodes(cib), forms_of(others)
     name = options.text("cluster-name") or name or "cluster"
     confs = [path for path in forms if forms[path] == "corosync"]

@@ -84,7 +84,7 @@ def parse_pcs(text: str, source: str) -> tuple[Element, dict[str, str]]:
 def _sections(text: str, source: str) -> list[_Line]:
     stack = [_Line("", 0, -2)]
     margin: int | None = None
-    for number, written in enumerate(text.lstrip("\ufeff").splitlines(), 1):
+    for number, written in enumerate(text.splitlines(), 1):
         content, place = written.strip(), Place(source, number)
         if len(written) > _LONGEST_LINE or number > MOST_ELEMENTS or len(stack) > MOST_DEPTH:
             raise InputError("this is too long for pcs config; give cibadmin --query", place)
@@ -147,8 +147,12 @@ class _Reader:
                 for name in section.whole.partition(":")[2].split():
                     self.node(name, section)
             case "Resources" | "Stonith Devices":
+                # pcs 0.11.5 lists a cloned fence device under both headings.
+                resources = self.configuration.section("resources")
+                known = {element.id for element in resources.walk()}
                 for line in lines:
-                    self.resource(self.configuration.section("resources"), line)
+                    if line.rest.partition(" ")[0] not in known:
+                        self.resource(resources, line)
             case "Fencing Levels":
                 self.levels(section)
             case "Resources Defaults" | "Operations Defaults":
@@ -256,9 +260,8 @@ class _Reader:
                 self.add("fencing-topology", "fencing-level", line, **level)
 
     def new_constraint(self, tag: str, line: _Line, text: str = "") -> Element:
-        match = [*_ID.finditer(text)][-1:]
-        name = match[0][1] if match else f"line-{line.number}"
-        return self.add("constraints", tag, line, id=name)
+        ids = [f"line-{line.number}", *_ID.findall(text or line.whole)]
+        return self.add("constraints", tag, line, id=ids[-1])
 
     def constraint(self, tag: str, line: _Line) -> None:
         if line.label == "Resource Sets":
@@ -350,8 +353,8 @@ class _Reader:
             element.attributes |= dict(_pairs(value)) if key == "Options" else {key: value}
 
     def sets_on_one_line(self, tag: str, line: _Line) -> None:
-        sets, has_options, options = line.whole.partition(" setoptions")
-        element = self.new_constraint(tag, line, options if has_options else "")
+        sets, _, options = line.whole.partition(" setoptions")
+        element = self.new_constraint(tag, line)
         element.attributes |= dict(_pairs(options))
         self.match("set .*", line)
         for text in re.split(r"(?:^| )set ", _ID.sub("", sets))[1:]:
