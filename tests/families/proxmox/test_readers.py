@@ -40,6 +40,7 @@ def test_a_plain_folder_is_read_without_notes(tmp_path):
     "convert",
     [
         lambda text: text.replace("\n", "\r\n").encode(),
+        lambda text: text.replace("\n", "\n" if "totem" in text else "\r").encode(),
         lambda text: text.encode("utf-8-sig"),
         lambda text: text.encode("utf-16"),
         lambda text: text.replace("\t", "\u00a0 ").rstrip().encode(),
@@ -374,6 +375,14 @@ def test_named_files_stand_for_their_folders(tmp_path):
     assert {NoteKind.NOW, NoteKind.DEFAULTED} <= {note.kind for note in loaded.notes}
 
 
+@pytest.mark.parametrize("pattern", ["*", "**/*"])
+def test_a_wildcard_over_the_folder_is_one_cluster(tmp_path, pattern):
+    paths = sorted(write(tmp_path, SECRETS).glob(pattern))
+    (group,) = ProxmoxFiles().together(paths)
+    assert sorted(group) == paths
+    assert ProxmoxFiles().read_together(group, None).config == read(tmp_path, SECRETS).config
+
+
 def test_a_named_file_from_elsewhere_replaces_that_of_the_folder(tmp_path):
     folder = write(tmp_path / "pve", {"ha/rules.cfg": apart("old", "200 201")})
     paths = [write(tmp_path, {"rules.cfg": apart("new", "200 201")}, {}) / "rules.cfg", folder]
@@ -407,6 +416,7 @@ def test_a_link_into_priv_or_a_pipe_is_not_opened(tmp_path, make):
 SECRETS = {
     "priv/storage/smb.pw": "password=SECRET",
     "priv/status.txt": f"{STATUS}SECRET",
+    "priv/storage.cfg": "dir: SECRET",
     "pve-www.key": "SECRET",
     "user.cfg": "user:root@pam:1:0:::SECRET",
     "corosync.conf": corosync_conf().replace("version: 2", "version: 2\n  key: SECRET"),

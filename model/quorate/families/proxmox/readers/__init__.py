@@ -22,6 +22,11 @@ _OWN_FILES = ("storage.cfg", "replication.cfg", "datacenter.cfg")
 FILES = (*HA_FILES, *_OWN_FILES, "ceph.conf", "ceph-pools.txt", "ceph-osds.txt")
 GUEST_FOLDERS = {"qemu-server": "vm", "lxc": "ct"}
 GUEST_FILE = re.compile(r"[1-9][0-9]{0,8}\.conf")
+KEY_OR_SETTINGS = {".cfg", ".conf", ".key", ".pem", ".pub", ".old", ".cron"}
+SUBFOLDERS = (
+    *("nodes", "ha", "priv", "local", "openvz", *GUEST_FOLDERS),
+    *("ceph", "firewall", "mapping", "sdn", "virtual-guest"),
+)
 
 
 def absolute(path: Path) -> Path:
@@ -29,22 +34,37 @@ def absolute(path: Path) -> Path:
     return Path(os.path.realpath(path.parent), path.name)
 
 
+def head_of_conf(path: Path) -> bytes:
+    """Only of what may be a corosync.conf under another name, so that no key is opened."""
+    return head_of(path) if path.suffix == ".conf" and "priv" not in path.parts[-3:] else b""
+
+
 def is_guest_file(path: Path) -> bool:
     return bool(GUEST_FILE.fullmatch(path.name)) and absolute(path).parent.name in GUEST_FOLDERS
 
 
 def is_cluster_folder(path: Path) -> bool:
-    """The folder ha alone is none."""
     marks = ["ha/resources.cfg", *_OWN_FILES]
     if os.path.exists(path / "corosync.conf"):
         marks += ["nodes", "ha", *HA_FILES]
-    return any(os.path.exists(path / mark) for mark in marks)
+    return path.name != "priv" and any(os.path.exists(path / mark) for mark in marks)
+
+
+def owner_of(path: Path) -> Path | None:
+    """The cluster's folder, for anything that Proxmox VE keeps in it, such as a part of `*`."""
+    for part in (path, *path.parents[:3]):
+        is_own = part.name in SUBFOLDERS or (part == path and part.suffix in KEY_OR_SETTINGS)
+        if is_own and is_cluster_folder(part.parent):
+            return part.parent
+    return None
 
 
 def root_of(path: Path) -> Path:
     """The folder that is /etc/pve for this file or folder."""
     if is_cluster_folder(path):
         return path
+    if owner := owner_of(path):
+        return owner
     folder = absolute(path).parent
     if is_guest_file(path) and folder.parent.parent.name == "nodes":
         root = folder.parents[2]
@@ -57,12 +77,14 @@ class ProxmoxFiles(Family["Config"]):
     name = "proxmox"
 
     def recognises(self, path: Path, head: bytes) -> bool:
-        return path.name in FILES or is_guest_file(path) or is_cluster_folder(path)
+        if path.name in FILES or is_guest_file(path) or is_cluster_folder(path):
+            return True
+        return not is_conf(path, head) and owner_of(path) is not None
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
         """Files belong to the corosync.conf of their folder, or else to the only one that is
         named."""
-        own = [path for path in paths if self.recognises(path, b"")]
+        own = [path for path in paths if self.recognises(path, head_of_conf(path))]
         if not own:
             return ()
         from quorate.families.common.votequorum.reading import groups_in
@@ -70,7 +92,7 @@ class ProxmoxFiles(Family["Config"]):
         def conf_of(path: Path) -> Path:
             return absolute(root_of(path) / "corosync.conf")
 
-        others = [path for path in paths if path not in own]
+        others = sorted({*paths} - {*own}, key=paths.index)
         groups = {absolute(path): [path] for path in others if is_conf(path, head_of(path))}
         named = [*groups, *(conf_of(path) for path in own if is_cluster_folder(path))]
         for path in own:
@@ -89,7 +111,7 @@ class ProxmoxFiles(Family["Config"]):
 
         supplements = folder / "corosync.with.toml", Path(f"{folder}.with.toml")
         supplement = next(filter(os.path.isfile, supplements), None)
-        subfolders = tuple(folder / name for name in ("priv", "nodes", "ha", "local", "ceph"))
+        subfolders = tuple(folder / name for name in SUBFOLDERS)
         return [ConfigFile(folder, supplement, inside=files_of(folder), subfolders=subfolders)]
 
     def read(self, path: Path, supplement: Path | None) -> Loaded["Config"]:

@@ -11,7 +11,7 @@ from quorate.checker.family import head_of
 from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.votequorum import is_status
+from quorate.families.common.votequorum import is_conf, is_status
 from quorate.families.common.votequorum.cluster import Refused
 from quorate.families.common.votequorum.conf_file import parse
 from quorate.families.common.votequorum.reading import read_cluster
@@ -22,10 +22,13 @@ from quorate.families.proxmox.readers import (
     GUEST_FILE,
     GUEST_FOLDERS,
     HA_FILES,
+    KEY_OR_SETTINGS,
     absolute,
     ha,
+    head_of_conf,
     is_cluster_folder,
     is_guest_file,
+    owner_of,
     root_of,
 )
 from quorate.families.proxmox.readers.guests import read_guest
@@ -33,8 +36,6 @@ from quorate.families.proxmox.readers.storage import read_ceph, read_replication
 from quorate.families.proxmox.readers.syntax import File, Report, Section
 from quorate.families.proxmox.rules import with_dropped
 from quorate.text import written
-
-_NO_STATUS = {".cfg", ".conf", ".key", ".pem", ".pub", ".old", ".cron", ".toml"}
 
 
 @dataclass
@@ -87,7 +88,7 @@ class _Paths:
                         self.add_guest(self._checked(path), real / path.name)
 
     def _is_status(self, path: Path) -> bool:
-        is_candidate = path.parent == self.root and path.suffix not in _NO_STATUS
+        is_candidate = path.parent == self.root and path.suffix not in KEY_OR_SETTINGS
         return is_candidate and not self._is_private(path) and is_status(head_of(path))
 
     def _is_private(self, path: Path) -> bool:
@@ -115,15 +116,17 @@ def _find(named: Sequence[Path], report: Report) -> _Paths:
     """A file that is named stands for its whole folder, since an answer without the others, such
     as the rules, would be about another cluster."""
     roots = [*filter(is_cluster_folder, named), *map(root_of, named)]
-    paths = _Paths(next((r for r in roots if os.path.exists(r / "corosync.conf")), roots[0]))
-    for path in named:
-        if not is_cluster_folder(path):
-            if not os.path.exists(path):
-                raise InputError("there is no such file; check the path", shown(path))
+    root = next((root for root in roots if os.path.exists(root / "corosync.conf")), roots[0])
+    paths = _Paths(root)
+    for path in (path for path in named if not is_cluster_folder(path)):
+        if not os.path.exists(path):
+            raise InputError("there is no such file; check the path", shown(path))
+        is_in_folder = owner_of(path) and absolute(root_of(path) / "ha") == absolute(root / "ha")
+        if not is_in_folder or (path.parent == root and is_conf(path, head_of_conf(path))):
             paths.add(path)
-    count = len(paths.files) + len(paths.guests)
     paths.add_folder()
-    if not any(map(is_cluster_folder, named)) and len(paths.files) + len(paths.guests) > count:
+    read = {*map(absolute, paths.files.values()), *(real for _, real in paths.guests.values())}
+    if not any(map(is_cluster_folder, named)) and read - {*map(absolute, named)}:
         text = "the files of this folder that were not named are read too"
         report.note(NoteKind.DEFAULTED, Place.of(paths.root), text)
     if "corosync.conf" not in paths.files:
@@ -152,8 +155,8 @@ def read_config(named: Sequence[Path], supplement: Path | None) -> tuple[Config,
         addresses = [value for key, value in sorted(node.values.items()) if key.endswith("_addr")]
         node_at |= {a.lower(): node.values.get("name") or addresses[0] for a in addresses}
 
-    ceph_files = map(paths.read, ("ceph.conf", "ceph-pools.txt", "ceph-osds.txt"))
-    ceph = read_ceph(*ceph_files, node_at=node_at, report=report)
+    pools, osds = paths.read("ceph-pools.txt"), paths.read("ceph-osds.txt")
+    ceph = read_ceph(paths.read("ceph.conf"), pools, osds, node_at, report)
     storages, remarks = read_storages(paths.read("storage.cfg"), ceph, node_at, report)
     resources = ha.read_resources(paths.read("resources.cfg"), report)
     groups = ha.read_groups(paths.read("groups.cfg"), report)

@@ -42,7 +42,7 @@ class File:
 
     def lines(self) -> Iterator[tuple[Place, str]]:
         """Without comments. Other line ends than those of Linux come from copying the file."""
-        for number, line in enumerate(re.split(r"\r*+\n|\r++", self.text), 1):
+        for number, line in enumerate(re.split(r"\r{0,2}\n|\r", self.text), 1):
             if not line.lstrip().startswith("#"):
                 yield Place(self.source, number), line
 
