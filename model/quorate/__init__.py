@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from quorate.analysis.export import export
     from quorate.analysis.recheck import recheck
     from quorate.analysis.replay import replay
+    from quorate.analysis.reproduce import reproduce
     from quorate.analysis.review import review
     from quorate.analysis.simulate import simulate, state_graph
     from quorate.analysis.verify import verify
@@ -77,6 +78,7 @@ __all__ = [
     "play",
     "recheck",
     "replay",
+    "reproduce",
     "reproduces",
     "require",
     "review",
@@ -99,6 +101,7 @@ _MODULES = (
     "quorate.analysis.what_if",
     "quorate.analysis.simulate",
     "quorate.analysis.replay",
+    "quorate.analysis.reproduce",
     "quorate.analysis.conformance",
     "quorate.analysis.export",
     "quorate.checker.results",

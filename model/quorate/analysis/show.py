@@ -56,13 +56,18 @@ class ShownTrace:
 def show(trace: str, claims: Path | None = None) -> ShownTrace:
     """Replays a trace line, or the one in a file or, for `-`, in the standard input. `claims` is
     the claim file that it comes from, if its system is the user's own."""
-    text = trace if line_in(trace) is not None else _read(trace)
-    line = line_in(text) or text
+    line = line_of(trace)
     own = tuple(load_claims(claims, _settings(line))) if claims is not None else ()
     replayed = Replayed(line, Families(own))
     return ShownTrace(
         replayed, OutdatedRun(replayed) if replayed.objection else replayed.explained()
     )
+
+
+def line_of(trace: str) -> str:
+    """The trace line in this text, or in the file that it names."""
+    text = trace if line_in(trace) is not None else _read(trace)
+    return line_in(text) or text
 
 
 def _settings(line: str) -> Settings:

@@ -14,6 +14,7 @@ from quorate.analysis import check as checking
 from quorate.analysis.audit import audit as audit_folder
 from quorate.analysis.conformance import pytest_source
 from quorate.analysis.recheck import recheck as confirm_certificates
+from quorate.analysis.reproduce import reproduce as play_trace
 from quorate.analysis.review import ReviewReport, review_each
 from quorate.analysis.show import show as show_trace
 from quorate.analysis.verify import verify as verify_claims
@@ -495,6 +496,20 @@ def show(trace: str, form: str, claims: Path | None, driver: str | None) -> None
         click.echo(pytest_source(explanation, claims, driver), nl=False)
     else:
         raise InputError("only a run of your own spec becomes a test; leave out --pytest")
+
+
+@click.command()
+@click.argument("trace")
+@json_option
+def reproduce(trace: str, as_json: bool) -> None:
+    """Play TRACE on real corosync daemons (Linux, as root).
+
+    TRACE is given as for show, and must be about corosync's quorum. The daemons run in namespaces
+    of their own, without a route out; no cluster of yours is contacted. What they report is shown
+    beside the model. The exit code is 1 if they go another way.
+    """
+    played = play_trace(trace, progress=StatusLine(shown=not as_json).write)
+    _finish(_json(played.to_json()) if as_json else map(flowing, played.lines()), played.exit_code)
 
 
 @click.command()

@@ -2,7 +2,7 @@
 
 # ruff: noqa: PLC0415
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from importlib import resources
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -16,7 +16,9 @@ from quorate.families.common.votequorum import is_conf, is_status
 from quorate.report.text.what_if import WhatIf
 
 if TYPE_CHECKING:
+    from quorate.checker.trace_lines import Replayed
     from quorate.families.common.votequorum.cluster import Cluster
+    from quorate.report.text.reproduction import Reproduction
 
 
 _PICTURES = ("no quorum", "two_node", "last_man_standing", "auto_tie_breaker", "lms", "operator")
@@ -140,6 +142,11 @@ class Corosync(Family["Cluster"]):
         from quorate.families.common.votequorum.what_if import what_if
 
         return what_if(loaded, loaded.config, steps, now=now)
+
+    def reproduce(self, run: "Replayed", progress: Callable[[str], None]) -> "Reproduction":
+        from quorate.families.common.votequorum.reproduction import reproduce
+
+        return reproduce(run, progress)
 
     def export_script(self) -> str:
         return (resources.files(__package__) / "export.sh").read_text(encoding="utf-8")

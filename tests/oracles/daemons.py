@@ -1,0 +1,198 @@
+"""Compares the spec of votequorum with the daemons corosync, corosync-qdevice and corosync-qnetd.
+
+    python -m tests.oracles.daemons STEPS [FIRST_SEED]
+
+docs/conformance.md says what is compared, and what is left out.
+"""
+
+import random
+import sys
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+
+from quorate.families.common.votequorum.cluster import Cluster, Device, Refused
+from quorate.families.common.votequorum.daemons import NEVER, Layout, daemons, why_unavailable
+from quorate.families.common.votequorum.model import Simulation, standings
+from quorate.system.spec.interpreter import key
+from tests.oracles.vqsim import random_settings
+
+STEPS = 10
+"""Of each sequence."""
+
+
+def random_cluster(rng):
+    """Two to five nodes. Half of the clusters have a QDevice."""
+    has_device = rng.random() < 0.5
+    while True:
+        settings = random_settings(rng)
+        count = len(settings["nodes"])
+        algorithm, votes = rng.choice((("ffsplit", 1), ("lms", None)))
+        tie_breaker = rng.choice(("lowest", "highest", str(rng.randint(1, count))))
+        device = Device(algorithm, votes, tie_breaker, keeps_active=rng.random() < 0.7)
+        with suppress(Refused):
+            cluster = Cluster(**{**settings, "device": device if has_device else None})
+            if count <= 5 and not cluster.why_no_device_vote:
+                return cluster
+
+
+def random_step(rng, cluster, before):
+    """Its kind, the layout after it, and the node that it is about."""
+    awake, down = sorted(before.awake), sorted({*cluster.names} - before.awake)
+    kinds = ["move"] * 5 + ["crash", "stop"] * (len(awake) > 1) + ["start"] * 3 * bool(down)
+    kinds += ["force"] * (rng.random() < 0.5)
+    if cluster.device:
+        kinds += ["lose", "isolate"] * bool(before.clients)
+        kinds += ["reach"] * 3 * (before.clients != before.awake)
+    while True:
+        kind, node = rng.choice(kinds), rng.choice(awake)
+        rings, clients = sorted(before.rings, key=sorted), before.clients
+        some = {*rng.sample(awake, rng.choice((1, 1, len(awake))))}
+        if kind == "move":
+            sides = {name: n for n, ring in enumerate(rings) for name in ring}
+            for name in rng.sample(awake, rng.randint(1, len(awake))):
+                sides[name] = rng.choice((0, 0, 0, 1, 1, 2))
+            rings = [{a for a in sides if sides[a] == side} for side in sides.values()]
+        elif kind in {"crash", "stop", "isolate"}:
+            rings = [*(ring - {node} for ring in rings), *[{node}] * (kind == "isolate")]
+            clients -= {node}
+        elif kind == "start":
+            node = rng.choice(down)
+            rings, clients = [*rings, {node}], clients | {node} if cluster.device else clients
+        elif kind != "force":
+            clients = clients - some if kind == "lose" else clients | some
+        after = Layout(frozenset(frozenset(ring) for ring in rings if ring), clients)
+        if after != before or kind == "force":
+            return kind, after, node
+
+
+def outcomes(simulation, states, events, rings, contacts, *, with_windows=False):
+    """Every settled state after the `events`, the `rings` that the daemons formed, and the changes
+    of `contacts` with the QDevice. The spec chooses their order, and who asks the QDevice when."""
+
+    def moves(state, events, rings, contacts):
+        if events:
+            yield events[0], (events[1:], rings, contacts)
+            return
+        for number, ring in rings:
+            if not any(earlier < number and ring & other for earlier, other in rings):
+                yield ("form", ring), ((), rings - {(number, ring)}, contacts)
+        for action, node in contacts:
+            for nodes in {frozenset({node}), frozenset(n for a, n in contacts if a == action)}:
+                yield (action, nodes), ((), rings, contacts - {(action, n) for n in nodes})
+        for ring in {frozenset(n.name for n in ring) for ring in state["ring"].values() if ring}:
+            if "polling" in state and (
+                "holder" in state or ring & {n.name for n in state["polling"]}
+            ):  # Only ffsplit tells a ring that has not asked.
+                yield ("poll", ring), ((), rings, contacts)
+        for node in state["armed"] if with_windows else ():
+            yield ("window_ends", {node.name}), ((), rings, contacts)
+
+    pending = [(state, (tuple(events), frozenset(rings), frozenset(contacts))) for state in states]
+    seen, settled = set(), []
+    for state, rest in pending:
+        is_busy = state["gathering"] or state.get("polling") or (with_windows and state["armed"])
+        if not any(rest) and not is_busy:
+            settled.append(state)
+        for event, left in moves(state, *rest):
+            for step in simulation.steps(state, event):
+                if (mark := (key(step.state), left)) not in seen:
+                    seen.add(mark)
+                    pending.append((step.state, left))
+    return [*{key(state): state for state in settled}.values()]
+
+
+def play(real, kind, after, node, reports):
+    """Takes the step. Returns its first events, and the changes of contact with the QDevice."""
+    before = real.layout
+    if kind == "force":
+        if not reports[node].total:
+            return [], []
+        real.set_expected(node, reports[node].total)
+        return [("set_expected", {node})], []
+    real.change(after, cleanly=kind == "stop")
+    events = {"crash": ["crash"], "stop": ["crash"], "start": ["start"]}.get(kind, [])
+    return [(action, {node}) for action in events], [
+        *(("lose_device", name) for name in (before.clients - after.clients) & after.awake),
+        *(("reach_device", name) for name in (after.clients - before.clients) & before.awake),
+    ]
+
+
+def compare(seed, patience=1, simulation_of=Simulation.of, steps=STEPS):
+    """Totals, and the first difference or None."""
+    rng = random.Random(seed)
+    cluster = random_cluster(rng)
+    simulation, everybody = simulation_of(cluster), frozenset(cluster.names)
+    with_windows = cluster.stands_last and rng.random() < 0.7
+    shown = partial(standings, simulation.instance)
+    totals, history, reports = Counter(), [], {}
+    with daemons(cluster, patience, 1.5 * patience if with_windows else NEVER) as real:
+        real.boot()
+        real.change(replace(real.layout, clients=everybody if cluster.device else frozenset()))
+        states = [simulation.initial()]
+        for number in range(steps + 1):
+            if number:
+                kind, after, node = random_step(rng, cluster, real.layout)
+                counts = {name: len(real.rings_of(name)) for name in real.layout.awake}
+                events, contacts = play(real, kind, after, node, reports)
+                if with_windows:
+                    real.end_window()
+                real.observe(lambda _: True)
+                rings = {r for n in after.awake for r in real.rings_of(n)[counts.get(n, 1) :]}
+                if kind == "start" and cluster.device:
+                    # Its corosync-qdevice starts later than corosync.
+                    states = [{**s, "lost": s["lost"] | {n for n in s["ring"] if n.name == node}} for s in states]
+                    contacts = [("reach_device", node)]
+                history.append(f"{kind} {node} {[(n, sorted(r)) for n, r in sorted(rings)]} {contacts}")
+                states = outcomes(
+                    simulation, states, events, rings, contacts, with_windows=with_windows
+                )
+            predicted = [shown(state) for state in states]
+            reports = real.observe(predicted.__contains__)
+            states = [state for state, now in zip(states, predicted) if now == reports]
+            if not states:
+                lines = [f"{cluster.description} {cluster.device or ''}", *history]
+                lines[0] += f" {[n.votes for n in cluster.nodes]} {cluster.expected_votes} {cluster.tie_breaker} {with_windows}"
+                lines += [f"daemons: {brief(reports)}", *{f"model:   {brief(p)}" for p in predicted}]
+                return totals, "\n".join(lines)
+            if number:
+                is_open = len({*map(brief, predicted)}) > 1
+                algorithm = cluster.device.algorithm if cluster.device else "no QDevice"
+                totals.update({"steps": 1, algorithm: 1, "several outcomes": int(is_open)})
+    return totals, None
+
+
+def brief(reports):
+    return "  ".join(
+        f"{name}{'+' if s.is_quorate else '-'} {s.total}/{s.expected} q{s.quorum} ring {len(s.ring)}"
+        for name, s in reports.items()
+    )
+
+
+def compare_all(seeds, workers=5, **options):
+    """Totals, the differences, and those that did not show again with longer timers."""
+
+    def settle(seed):
+        totals, difference = compare(seed, **options)
+        return (*compare(seed, 2, **options), difference) if difference else (totals, None, None)
+
+    totals, differences, passing = Counter(), {}, {}
+    with ThreadPoolExecutor(workers) as pool:
+        for seed, (counts, second, first) in zip(seeds, pool.map(settle, seeds), strict=True):
+            totals.update(counts, sequences=1)
+            if first:
+                (differences if second else passing)[seed] = second or first
+    return totals, differences, passing
+
+
+if __name__ == "__main__":
+    if reason := why_unavailable(with_device=True):
+        sys.exit(reason)
+    amount, first = [*map(int, sys.argv[1:]), 0][:2]
+    summary, failures, once = compare_all(range(first, first + -(-amount // STEPS)))
+    for failure in (*failures.items(), *((f"{s}, once", text) for s, text in once.items())):
+        print("seed {}: {}\n".format(*failure))
+    print({**summary, "differences": len(failures), "differences seen once": len(once)})
+    sys.exit(bool(failures))
