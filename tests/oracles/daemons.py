@@ -143,9 +143,14 @@ def compare(seed, patience=1, simulation_of=Simulation.of, steps=STEPS):
                 rings = {r for n in after.awake for r in real.rings_of(n)[counts.get(n, 1) :]}
                 if kind == "start" and cluster.device:
                     # Its corosync-qdevice starts later than corosync.
-                    states = [{**s, "lost": s["lost"] | {n for n in s["ring"] if n.name == node}} for s in states]
+                    states = [
+                        {**s, "lost": s["lost"] | {n for n in s["ring"] if n.name == node}}
+                        for s in states
+                    ]
                     contacts = [("reach_device", node)]
-                history.append(f"{kind} {node} {[(n, sorted(r)) for n, r in sorted(rings)]} {contacts}")
+                history.append(
+                    f"{kind} {node} {[(n, sorted(r)) for n, r in sorted(rings)]} {contacts}"
+                )
                 states = outcomes(
                     simulation, states, events, rings, contacts, with_windows=with_windows
                 )
@@ -154,8 +159,13 @@ def compare(seed, patience=1, simulation_of=Simulation.of, steps=STEPS):
             states = [state for state, now in zip(states, predicted) if now == reports]
             if not states:
                 lines = [f"{cluster.description} {cluster.device or ''}", *history]
-                lines[0] += f" {[n.votes for n in cluster.nodes]} {cluster.expected_votes} {cluster.tie_breaker} {with_windows}"
-                lines += [f"daemons: {brief(reports)}", *{f"model:   {brief(p)}" for p in predicted}]
+                lines[0] += (
+                    f" {[n.votes for n in cluster.nodes]} {cluster.expected_votes} {cluster.tie_breaker} {with_windows}"
+                )
+                lines += [
+                    f"daemons: {brief(reports)}",
+                    *{f"model:   {brief(p)}" for p in predicted},
+                ]
                 return totals, "\n".join(lines)
             if number:
                 is_open = len({*map(brief, predicted)}) > 1

@@ -144,9 +144,9 @@ class Corosync(Family["Cluster"]):
         return what_if(loaded, loaded.config, steps, now=now)
 
     def reproduce(self, run: "Replayed", progress: Callable[[str], None]) -> "Reproduction":
-        from quorate.families.common.votequorum.reproduction import reproduce
+        from quorate.families.common.votequorum.reproduction import prepared
 
-        return reproduce(run, progress)
+        return prepared(run)(progress)
 
     def export_script(self) -> str:
         return (resources.files(__package__) / "export.sh").read_text(encoding="utf-8")

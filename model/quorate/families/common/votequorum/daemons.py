@@ -288,7 +288,7 @@ class Daemons:
         """Waits until every last_man_standing_window that is running has ended."""
         time.sleep(max(0, self._formed_at + self.window + 0.1 - time.monotonic()))
 
-    def observe(self, is_expected: Callable[[Reports], bool]) -> Reports:
+    def observe(self, is_expected: Callable[[Reports], object]) -> Reports:
         """What the nodes report once all have their ring and the answer of corosync-qnetd, and
         nothing changes any more. Reports that are not expected get some more time to change."""
         last: list[Reports] = [{}]
@@ -302,8 +302,9 @@ class Daemons:
 
         if not self._wait(is_stable):
             return self._reports()
-        if not is_expected(last[-1]):
-            self._wait(lambda: is_stable() and is_expected(last[-1]), _GRACE)
+        # By then, a last_man_standing_window might have ended.
+        if not is_expected(last[-1]) and self.window == NEVER:
+            self._wait(lambda: is_stable() and bool(is_expected(last[-1])), _GRACE)
         return last[-1]
 
     def rings_of(self, node: str) -> list[tuple[int, Nodes]]:

@@ -1,9 +1,11 @@
 """Plays a run of the spec on real daemons."""
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from functools import partial
-from itertools import groupby
+from itertools import groupby, islice
+from typing import TypeAlias
 
 from quorate.checker.trace_lines import Replayed
 from quorate.errors import InputError
@@ -19,10 +21,12 @@ from quorate.families.common.votequorum.daemons import (
     why_unavailable,
 )
 from quorate.families.common.votequorum.explanation import Moment, as_json, listed, moments
-from quorate.families.common.votequorum.model import Standing
+from quorate.families.common.votequorum.model import Simulation, Standing, TooManyStates
 from quorate.families.common.votequorum.steps import Nodes
 from quorate.report.text.reproduction import Comparison, PlayedStep, Reproduction
-from quorate.system.spec.interpreter import SpecRun, SpecState, SpecStep
+from quorate.system.spec.instance import SpecInstance
+from quorate.system.spec.interpreter import Interpreter, SpecRun, SpecState, SpecStep
+from quorate.system.spec.language import Role
 from quorate.text import number_of, written
 
 MOST_NODES, MOST_STEPS = 16, 100
@@ -30,6 +34,9 @@ MOST_NODES, MOST_STEPS = 16, 100
 _PATIENCES = (1, 1.5, 2.5)
 """Of each attempt."""
 _SECONDS_PER_CHANGE = 4.0
+_MOST_ORDERS = 200
+
+Course: TypeAlias = Sequence[Moment]
 
 
 @dataclass(frozen=True)
@@ -120,33 +127,65 @@ def _decided(moment: Moment) -> Reports:
     return {name: standing for name, standing in moment.now.items() if standing.is_decided}
 
 
+def _with_other_orders(instance: SpecInstance, run: SpecRun) -> list[SpecRun]:
+    """The run, and those that break the same property and differ only in the order of messages
+    where rings join. The daemons choose that order."""
+    python, simulation = Interpreter(instance), Simulation(instance)
+    actions = {method.name: method for method in instance.actions}
+
+    def broken(state: SpecState) -> set[str]:
+        properties = instance.with_role(Role.ALWAYS)
+        return {method.name for method in properties if not python.evaluate(method, {}, state)}
+
+    def variants(step: SpecStep, state: SpecState) -> list[SpecStep]:
+        if "members" in step.arguments:
+            with suppress(TooManyStates):
+                return simulation.steps(state, (step.action, names(step.arguments, "members")))
+        after = python.step(actions[step.action], state, step.arguments)
+        return [] if after is None else [replace(step, state=after)]
+
+    runs = [(simulation.at(run.initial),)]
+    for step in run.steps:
+        longer = ((*steps, last) for steps in runs for last in variants(step, steps[-1].state))
+        runs = [*islice(longer, _MOST_ORDERS)]
+    wanted = broken(run.steps[-1].state) if run.steps else set()
+    others = (steps[1:] for steps in runs if wanted and wanted <= broken(steps[-1].state))
+    return [run, *(replace(run, steps=steps) for steps in others)]
+
+
 @dataclass(frozen=True)
 class _Attempt:
-    """The `reports` after some steps, by their numbers, and the rings that only the daemons
-    formed."""
+    """The `reports` after some steps, by their numbers, the `course` of the model that they agree
+    with longest, and the rings that only the daemons formed."""
 
     reports: dict[int, Reports]
+    course: Course
     detours: dict[Nodes, int]
     is_reproduced: bool
 
 
 def _attempt(
-    real: Daemons, changes: Sequence[Change], course: Sequence[Moment], tell: Callable[[int], None]
+    real: Daemons, changes: Sequence[Change], courses: list[Course], tell: Callable[[int], None]
 ) -> _Attempt:
+    def agreeing(number: int, reports: Reports) -> list[Course]:
+        """Those with the same counts come first."""
+        possible = (course for course in courses if _agrees(_decided(course[number]), reports))
+        return sorted(possible, key=lambda c: not _decided(c[number]).items() <= reports.items())
+
     reports, detours = dict[int, Reports](), dict[Nodes, int]()
     real.boot()
     for change in changes:
         tell(change.last)
         counts = {name: len(real.rings_of(name)) for name in real.layout.awake}
-        _make(real, change, course[max(0, change.first - 1)])
-        model = _decided(course[change.last])
-        reports[change.last] = real.observe(partial(_agrees, model))
+        _make(real, change, courses[0][max(0, change.first - 1)])
+        reports[change.last] = real.observe(partial(agreeing, change.last))
         for name in counts.keys() & real.layout.awake:
             for _, ring in real.rings_of(name)[counts[name] : -1]:
                 detours.setdefault(ring, change.last)
-        if not _agrees(model, reports[change.last]):
-            return _Attempt(reports, detours, is_reproduced=False)
-    return _Attempt(reports, detours, is_reproduced=True)
+        if not (remaining := agreeing(change.last, reports[change.last])):
+            return _Attempt(reports, courses[0], detours, is_reproduced=False)
+        courses = remaining
+    return _Attempt(reports, courses[0], detours, is_reproduced=True)
 
 
 def _refuse_unplayable(cluster: Cluster, steps: int) -> None:
@@ -163,14 +202,29 @@ def _refuse_unplayable(cluster: Cluster, steps: int) -> None:
         raise DaemonError(reason)
 
 
-def reproduce(replayed: Replayed, progress: Callable[[str], None]) -> Reproduction:
+def prepared(replayed: Replayed) -> Callable[[Callable[[str], None]], Reproduction]:
+    """A function that plays the run, and tells its argument how far it is. It needs no solver, so
+    several can run in threads."""
     scenario, model = replayed.scenario, replayed.model
     assert isinstance(scenario, QuorumScenario)
     assert isinstance(model, QuorumModel)
     cluster = scenario.subject
     _refuse_unplayable(cluster, len(replayed.trace))
     run = model.run(replayed.trace)
-    course, changes = moments(cluster, model.instance, run), changes_of(cluster, run)
+    runs = _with_other_orders(model.instance, run)
+    return partial(
+        _play, replayed, cluster, run, [moments(cluster, model.instance, r) for r in runs]
+    )
+
+
+def _play(
+    replayed: Replayed,
+    cluster: Cluster,
+    run: SpecRun,
+    courses: list[Course],
+    progress: Callable[[str], None],
+) -> Reproduction:
+    changes = changes_of(cluster, run)
 
     def tell(attempt: int, step: int) -> None:
         progress(f"{f'attempt {attempt}, ' * (attempt > 1)}step {step} of {len(run.steps)}")
@@ -179,17 +233,22 @@ def reproduce(replayed: Replayed, progress: Callable[[str], None]) -> Reproducti
     patiences = _PATIENCES[:1] if replayed.mutant else _PATIENCES
     for number, patience in enumerate(patiences, 1):
         with daemons(cluster, patience, min(NEVER, _window(changes) * patience)) as real:
-            attempt = _attempt(real, changes, course, partial(tell, number))
+            attempt = _attempt(real, changes, courses, partial(tell, number))
         if attempt.is_reproduced:
             break
     progress("")
-    last = max(attempt.reports)
+    last, course = max(attempt.reports), attempt.course
     steps = tuple(
         PlayedStep(moment.event, tuple(_comparisons(cluster, moment, attempt.reports.get(n))))
         for n, moment in enumerate(course[: last + 1])
     )
     if attempt.is_reproduced:
         conclusion = [f"The daemons follow the run to its end: {replayed.violation}."]
+        if course != courses[0]:
+            conclusion.append(
+                "Where rings join, they chose another order of messages than the stored run; the "
+                "model is shown with theirs."
+            )
         if any(row.real != row.model for step in steps for row in step.comparisons):
             conclusion.append("Some counts differ, but not who is quorate.")
         if len(attempt.reports[last]) > len(_decided(course[last])) or real.layout.paused:
@@ -201,20 +260,18 @@ def reproduce(replayed: Replayed, progress: Callable[[str], None]) -> Reproducti
             conclusion.append(f"The run needs a rule that is broken: {replayed.mutant.sentence}.")
         else:
             conclusion.append(f"This is the last of {number} attempts.")
-            conclusion += _open_choices(cluster, run.steps[:last], course, attempt)
+            conclusion += _open_choices(cluster, run.steps[:last], attempt)
     title = f"{replayed.title} of {written(cluster.name)}, on real corosync daemons"
     return Reproduction(title, steps, attempt.is_reproduced, tuple(conclusion))
 
 
-def _open_choices(
-    cluster: Cluster, steps: Sequence[SpecStep], course: Sequence[Moment], attempt: _Attempt
-) -> Iterator[str]:
+def _open_choices(cluster: Cluster, steps: Sequence[SpecStep], attempt: _Attempt) -> Iterator[str]:
     """What the daemons choose themselves in these steps."""
     for ring, number in attempt.detours.items():
         yield f"At step {number}, they first formed a ring of {listed(cluster, ring)}."
     if any(
         len({before.now[node.name].is_quorate for node in step.arguments["members"]}) > 1
-        for step, before in zip(steps, course, strict=False)
+        for step, before in zip(steps, attempt.course, strict=False)
         if "members" in step.arguments and (cluster.waits_for_all or "expected" in step.state)
     ):
         yield "Where rings join, the order of their messages matters, which quorate cannot steer."
