@@ -1,6 +1,7 @@
 """What quorate reproduce does before it starts a daemon. tests/oracles has the rest."""
 
 import os
+import platform
 import re
 import sys
 from dataclasses import replace
@@ -64,7 +65,7 @@ def test_a_damaged_line_is_refused(crash):
 
 
 def test_another_system_than_linux_is_refused(crash, monkeypatch):
-    monkeypatch.setattr(daemons, "sys", type("sys", (), {"platform": "darwin"}))
+    monkeypatch.setattr(platform, "system", lambda: "Darwin")
     assert "only on Linux" in refusal(crash)
 
 

@@ -11,7 +11,6 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import replace
-from functools import partial
 
 from quorate.families.common.votequorum.cluster import Cluster, Device, Refused
 from quorate.families.common.votequorum.daemons import NEVER, Layout, daemons, why_unavailable
@@ -105,19 +104,28 @@ def outcomes(simulation, states, events, rings, contacts, *, with_windows=False)
 
 
 def play(real, kind, after, node, reports):
-    """Takes the step. Returns its first events, and the changes of contact with the QDevice."""
+    """Takes the step, and waits for its end. Returns the arguments of `outcomes`."""
     before = real.layout
-    if kind == "force":
-        if not reports[node].total:
-            return [], []
+    counts = {name: len(real.rings_of(name)) for name in before.awake}
+    action = {"crash": "crash", "stop": "crash", "start": "start"}.get(kind)
+    if kind != "force":
+        real.change(after, cleanly=kind == "stop")
+    elif reports[node].total:
+        action = "set_expected"
         real.set_expected(node, reports[node].total)
-        return [("set_expected", {node})], []
-    real.change(after, cleanly=kind == "stop")
-    events = {"crash": ["crash"], "stop": ["crash"], "start": ["start"]}.get(kind, [])
-    return [(action, {node}) for action in events], [
-        *(("lose_device", name) for name in (before.clients - after.clients) & after.awake),
-        *(("reach_device", name) for name in (after.clients - before.clients) & before.awake),
-    ]
+    if real.window != NEVER:
+        real.end_window()
+    real.observe(lambda _: True)
+    rings = {ring for name in after.awake for ring in real.rings_of(name)[counts.get(name, 1) :]}
+    lost, reached = (before.clients - after.clients) & after.awake, after.clients - before.clients
+    contacts = {*(("lose_device", n) for n in lost), *(("reach_device", n) for n in reached)}
+    events = [(action, {node})] if action else []
+    return events, rings, contacts
+
+
+def before_start(state, name):
+    """corosync-qdevice starts later than corosync, so a node has no contact at first."""
+    return {**state, "lost": state["lost"] | {node for node in state["ring"] if node.name == name}}
 
 
 def compare(seed, patience=1, simulation_of=Simulation.of, steps=STEPS):
@@ -126,8 +134,7 @@ def compare(seed, patience=1, simulation_of=Simulation.of, steps=STEPS):
     cluster = random_cluster(rng)
     simulation, everybody = simulation_of(cluster), frozenset(cluster.names)
     with_windows = cluster.stands_last and rng.random() < 0.7
-    shown = partial(standings, simulation.instance)
-    totals, history, reports = Counter(), [], {}
+    totals, history, reports = Counter(), [f"{cluster}, {with_windows=}"], {}
     with daemons(cluster, patience, 1.5 * patience if with_windows else NEVER) as real:
         real.boot()
         real.change(replace(real.layout, clients=everybody if cluster.device else frozenset()))
@@ -135,48 +142,29 @@ def compare(seed, patience=1, simulation_of=Simulation.of, steps=STEPS):
         for number in range(steps + 1):
             if number:
                 kind, after, node = random_step(rng, cluster, real.layout)
-                counts = {name: len(real.rings_of(name)) for name in real.layout.awake}
-                events, contacts = play(real, kind, after, node, reports)
-                if with_windows:
-                    real.end_window()
-                real.observe(lambda _: True)
-                rings = {r for n in after.awake for r in real.rings_of(n)[counts.get(n, 1) :]}
+                events, rings, contacts = play(real, kind, after, node, reports)
                 if kind == "start" and cluster.device:
-                    # Its corosync-qdevice starts later than corosync.
-                    states = [
-                        {**s, "lost": s["lost"] | {n for n in s["ring"] if n.name == node}}
-                        for s in states
-                    ]
-                    contacts = [("reach_device", node)]
-                history.append(
-                    f"{kind} {node} {[(n, sorted(r)) for n, r in sorted(rings)]} {contacts}"
-                )
+                    states = [before_start(state, node) for state in states]
+                formed = [sorted(ring) for _, ring in sorted(rings, key=lambda ring: ring[0])]
+                history.append(f"{kind}: {events} {formed} {sorted(contacts)}")
                 states = outcomes(
                     simulation, states, events, rings, contacts, with_windows=with_windows
                 )
-            predicted = [shown(state) for state in states]
+            predicted = [standings(simulation.instance, state) for state in states]
             reports = real.observe(predicted.__contains__)
-            states = [state for state, now in zip(states, predicted) if now == reports]
+            states = [state for state, now in zip(states, predicted, strict=True) if now == reports]
+            choices = {f"model:   {brief(now)}" for now in predicted}
             if not states:
-                lines = [f"{cluster.description} {cluster.device or ''}", *history]
-                lines[0] += (
-                    f" {[n.votes for n in cluster.nodes]} {cluster.expected_votes} {cluster.tie_breaker} {with_windows}"
-                )
-                lines += [
-                    f"daemons: {brief(reports)}",
-                    *{f"model:   {brief(p)}" for p in predicted},
-                ]
-                return totals, "\n".join(lines)
+                return totals, "\n".join([*history, f"daemons: {brief(reports)}", *choices])
             if number:
-                is_open = len({*map(brief, predicted)}) > 1
                 algorithm = cluster.device.algorithm if cluster.device else "no QDevice"
-                totals.update({"steps": 1, algorithm: 1, "several outcomes": int(is_open)})
+                totals.update({"steps": 1, algorithm: 1, "several outcomes": int(len(choices) > 1)})
     return totals, None
 
 
 def brief(reports):
     return "  ".join(
-        f"{name}{'+' if s.is_quorate else '-'} {s.total}/{s.expected} q{s.quorum} ring {len(s.ring)}"
+        f"{name}{'-+'[s.is_quorate]} {s.total}/{s.expected} q{s.quorum} ring {len(s.ring)}"
         for name, s in reports.items()
     )
 

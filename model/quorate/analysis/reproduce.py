@@ -25,7 +25,5 @@ def reproduce(trace: AnyPath, *, progress: Callable[[str], None] = lambda _: Non
         )
     run = Replayed(line, Families())
     if run.objection:
-        raise InputError(
-            "today's rules do not allow this run; check the cluster again for a new one"
-        )
+        raise InputError("today's rules do not allow this run; check the cluster again")
     return family.reproduce(run, progress)

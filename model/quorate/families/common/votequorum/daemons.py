@@ -7,6 +7,7 @@ leaves anything behind. Only numbers and fixed words reach a shell or a configur
 """
 
 import os
+import platform
 import re
 import shutil
 import subprocess
@@ -68,11 +69,10 @@ def _path() -> str:
 
 def why_unavailable(*, with_device: bool) -> str:
     """A sentence without its full stop; empty if the daemons can run."""
-    if sys.platform != "linux":
+    if platform.system() != "Linux":
         return "the corosync daemons run only on Linux; use quorate show, or a Linux machine"
-    else:  # noqa: RET505 - mypy skips only this form on other systems
-        if os.geteuid():
-            return "only root can make network namespaces for the daemons; run this with sudo"
+    if sys.platform != "win32" and os.geteuid():
+        return "only root can make network namespaces for the daemons; run this with sudo"
     needed = {**_PACKAGES, **(_DEVICE_PACKAGES if with_device else {})}
     if absent := [program for program in needed if not shutil.which(program, path=_path())]:
         packages = enumerated([*dict.fromkeys(map(needed.__getitem__, absent))])
