@@ -21,6 +21,10 @@ def test_seeded_sequences_end_in_states_of_the_spec(preload):
     assert totals["refused"] > 10
 
 
+def test_a_node_that_stays_with_a_quorate_one_may_keep_its_counts(preload):
+    assert not vqsim.compare_all([2713, 3691], preload)[1]
+
+
 class HalfIsEnough(spec.Operator):
     def suffices(self, node, members):
         return 2 * self.total_votes(node, members) >= self.expected_votes(node)

@@ -243,7 +243,7 @@ def follow(rng, cluster, simulation, real):
             if (
                 cluster.waits_for_all
                 and (has_lost_quorum or is_mixed)
-                and command.startswith("move")
+                and not command.startswith("up")
             ):
                 break
             commands.append(command)

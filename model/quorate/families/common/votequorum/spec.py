@@ -143,6 +143,14 @@ class Counts(Votequorum):
     expected: dict[Node, Count] = q.each(0)
     """0 until the node has counted."""
     needed: dict[Node, Count] = q.each(0)
+    acquainted: set[Node] = set()
+    """A quorate member of their ring was in their previous one too. They count its votes before
+    its message arrives, and ignore a message that tells nothing new."""
+
+    def regroup(self, members: set[Node]) -> None:
+        staying = {n for n in members if self.ring[n] & members & self.quorate}
+        self.acquainted = (self.acquainted - members) | staying
+        super().regroup(members)
 
     def expected_votes(self, node: Node) -> int:
         return self.expected[node] if self.expected[node] > 0 else self.configured_votes
@@ -163,7 +171,10 @@ class Counts(Votequorum):
             if teachers
             and (
                 n not in order.keep_expected
-                or (n not in teachers and not self.may_suffice(n, members - teachers))
+                or (
+                    n not in teachers | self.acquainted
+                    and not self.may_suffice(n, members - teachers)
+                )
             )
         }
         # V3
@@ -176,7 +187,8 @@ class Counts(Votequorum):
         kept = {
             n
             for n in members
-            if n not in learners or (n in order.keep_quorum and not members - teachers <= {n})
+            if n not in learners
+            or (n in order.keep_quorum and (n in self.acquainted or not members - teachers <= {n}))
         }
         top = {n for n in teachers if self.expected[n] == highest}
         second = max(self.expected[n] if n in teachers - top else 0 for n in Node)
