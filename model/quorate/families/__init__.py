@@ -2,6 +2,7 @@
 
 BUILT_IN = {
     "pacemaker": "quorate.families.pacemaker.family:Pacemaker",
+    "proxmox": "quorate.families.proxmox.family:Proxmox",
     "corosync": "quorate.families.corosync.family:Corosync",
     "windows": "quorate.families.windows.family:Windows",
 }

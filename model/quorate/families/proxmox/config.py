@@ -137,6 +137,10 @@ class Config:
         for key, reason in self._mistakes():
             raise Refused(key, reason)
 
+    def __hash__(self) -> int:
+        """Each claim is hashed with its configuration, which may have thousands of guests."""
+        return hash((self.cluster.name, len(self.guests), len(self.node_rules)))
+
     def _mistakes(self) -> Iterator[tuple[str, str]]:
         nodes = set(self.cluster.names)
         if len(self.guests) > MOST_GUESTS:

@@ -64,7 +64,7 @@ def read_steps(texts: Sequence[str], cluster: Cluster) -> tuple[Step, ...]:
     steps, before = list[Step](), Situation.healthy(cluster)
     for index, text in enumerate(texts):
         try:
-            steps.append(_step(text.strip(), cluster, before))
+            steps.append(read_step(text.strip(), cluster, before))
         except StepError as error:
             raise StepError(f"step {index + 1}, {written(text[:200])!r}: {error}", index) from None
         before = steps[-1].after
@@ -81,15 +81,16 @@ def why_open(cluster: Cluster, steps: Sequence[Step]) -> str | None:
     return None
 
 
-def _step(text: str, cluster: Cluster, before: Situation) -> Step:
+def read_step(text: str, cluster: Cluster, before: Situation, more: Sequence[str] = ()) -> Step:
+    """`more` are the first words of steps that the caller reads itself."""
     if len(text) > MOST_CHARACTERS:
         raise StepError(f"it is longer than {MOST_CHARACTERS} characters; write one step")
     word, rest = [*text.split(maxsplit=1), "", ""][:2]
-    kind, words = _SPELLINGS.get(bare(word)), (*_KINDS, *_WITHOUT_NAMES)
+    kind, words = _SPELLINGS.get(bare(word)), (*_KINDS, *_WITHOUT_NAMES, *more)
     if kind is None:
         near = nearest(word, words) if word else None
         remedy = f"did you mean {near!r}?" if near else f"begin with {enumerated(words, 'or')}"
-        raise StepError(f"corosync has no such step; {remedy}")
+        raise StepError(f"{'there is' if more else 'corosync has'} no such step; {remedy}")
     if kind in _WITHOUT_NAMES and rest:
         raise StepError(f"{kind} takes no name; write each step by itself")
     if kind in _KINDS and not rest:

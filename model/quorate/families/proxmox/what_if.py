@@ -1,0 +1,181 @@
+"""Every outcome of given steps, for `quorate what-if`."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from quorate.checker.family import Loaded
+from quorate.errors import InputError
+from quorate.families.common.names import StepError
+from quorate.families.common.votequorum.explanation import as_json, counted, listed, quorate_rings
+from quorate.families.common.votequorum.model import TooManyStates
+from quorate.families.proxmox.config import Config
+from quorate.families.proxmox.explanation import Moment, called, picture_of, why_down
+from quorate.families.proxmox.model import Rules, ask
+from quorate.families.proxmox.simulation import Course, Open, Simulator, Stage
+from quorate.report.text.what_if import WhatIf, WhatIfOutcome
+from quorate.text import agreeing, number_of, written
+
+_MOST_LINES = 12
+_ASSUMPTIONS = (
+    "the guests are where their files are",
+    "the cluster settles after each step, and nothing else fails",
+    "every armed watchdog fires in time, and its node boots again",
+    "the manager may choose any node that the rules leave",
+)
+
+
+def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatIf:
+    """Raises `InputError` for a step that cannot be read or is impossible."""
+    config = loaded.config
+    if now:
+        reason = "the files do not say which nodes are down; leave out --now, and name the steps"
+        raise InputError(reason, loaded.source)
+    if not texts:
+        raise InputError(f'name a step, such as "crash {written(config.cluster.names[0])}"')
+    simulator = Simulator(config)
+    try:
+        courses = simulator.run(texts)
+    except StepError as error:
+        raise InputError(str(error)) from None
+    except Open as error:
+        return WhatIf(loaded, texts, reason=str(error))
+    except TooManyStates:
+        return WhatIf(loaded, texts, reason="the order of messages leaves too many states open")
+    for setting in (*config.cluster.unmodelled, *(s for s in config.unmodelled if not s.guests)):
+        return WhatIf(loaded, texts, reason=setting.reason)
+    titles = ["All nodes run.", *(f"{written(text.strip())}." for text in texts)]
+    lines = []
+    for number, title in enumerate(titles):
+        effects = {_effects(config, course.stages[number]) for course in courses}
+        effect = effects.pop() if len(effects) == 1 else "What follows may differ."
+        lines.append(f"{f'{number}.' if number else 'Start:'} {title} {effect}")
+    endings = [[*_by_choice(simulator, course)] for course in courses]
+    outcomes = [_outcome(simulator, course, titles) for same in endings for course in same]
+    outcomes = [*{repr((o.summary, o.details, o.data)): o for o in outcomes}.values()]
+    answer = WhatIf(loaded, texts, outcomes, course=lines, assumptions=_ASSUMPTIONS)
+    has_reboot = any("reboot" in text.casefold() for text in texts)
+    causes = {
+        "the nodes that the manager chooses": any(same[1:] for same in endings),
+        "how long a reboot takes": has_reboot and courses[1:],
+        "which nodes are armed by then": not has_reboot and courses[1:],
+    }
+    return answer if answer.certain else replace(answer, depends_on=[*filter(causes.get, causes)])
+
+
+def _by_choice(simulator: Simulator, course: Course) -> Iterator[Course]:
+    """The course with the manager's best choices, and with all others if they leave more guests
+    down."""
+
+    def count_down(rules: Any) -> int:
+        return sum(not rules.works(guest) for guest in rules.wanted)
+
+    *earlier, last = course.stages
+    best, others = [], []
+    for part, states in zip(simulator.parts, last.states, strict=True):
+        down = [(ask(part.instance, state, count_down), state) for state in states]
+        least = min(count for count, _ in down)
+        best.append(tuple(state for count, state in down if count == least))
+        others.append(tuple(state for count, state in down if count > least) or best[-1])
+    for chosen in (best, *[others] * (others != best)):
+        yield replace(course, stages=(*earlier, replace(last, states=tuple(chosen))))
+
+
+def _effects(config: Config, stage: Stage) -> str:
+    counts = counted(config.cluster, stage.now) or "No node runs."
+    if not stage.reset:
+        return counts
+    verb = agreeing(
+        stage.reset, "loses quorum, and resets itself", "lose quorum, and reset themselves"
+    )
+    return f"{listed(config.cluster, stage.reset)} {verb}. After that, {counts}"
+
+
+def _outcome(simulator: Simulator, course: Course, titles: Sequence[str]) -> WhatIfOutcome:
+    config, last = simulator.config, course.stages[-1]
+    cluster, rings = config.cluster, quorate_rings(last.now)
+    reset = frozenset[str]().union(*(stage.reset for stage in course.stages))
+    unknown = {
+        guest: setting.reason
+        for setting in config.unmodelled
+        for guest in Rules.of(config).related([*filter(config.guest.get, setting.guests)])
+    }
+    texts, down = defaultdict[str, list[str]](list), 0
+    for guest in config.guests:
+        text, fine = "", True
+        if guest.id in unknown and guest.id in simulator.guests:
+            text, fine = f"unknown, because {unknown[guest.id]}", False
+        elif guest.state == "started":
+            text, fine = _fate(simulator, last, guest.id)
+        elif guest.state in {None, "ignored"} and guest.node in course.restarted:
+            text = f"outside HA: stopped with {listed(cluster, [guest.node])}, and not recovered"
+        down += not fine
+        texts[text if fine else f" {text}"].append(guest.id)
+    # What is wrong begins with a blank, and so comes first.
+    details = [(called(config, texts[text]), text.strip()) for text in sorted(filter(None, texts))]
+    if details[_MOST_LINES + 1 :]:
+        details[_MOST_LINES:] = [("other guests", "see --json")]
+    quorate = " | ".join(listed(cluster, ring) for ring in rings)
+    parts = [
+        f"{'split brain, ' * bool(rings[1:])}quorate: {quorate}" if rings else "no node is quorate"
+    ]
+    verb = agreeing(
+        reset, "has reset itself, with all its", "have reset themselves, with all their"
+    )
+    parts.append(f"{listed(cluster, reset)} {verb} guests" if reset else "no node has reset itself")
+    if waiting := course.draining & course.situation.running:
+        parts.append(
+            f"the shutdown of {listed(cluster, waiting)} waits for a guest that cannot move"
+        )
+    if down:
+        parts.append(f"trouble for {number_of(down, 'HA guest')}")
+    summary = "; ".join(parts)
+    data = {
+        "nodes": as_json(last.now),
+        "reset": [name for name in cluster.names if name in reset],
+        "guests": {
+            guest: None
+            if guest in unknown
+            else [
+                {"node": fate.node, "state": fate.state, "runs_on": sorted(fate.runs_on)}
+                for fate in dict.fromkeys(simulator.fates(last, guest))
+            ]
+            for guest in simulator.guests
+        },
+    }
+    picture = partial(_picture, simulator, course, titles, f"{written(config.name)}: {summary}")
+    return WhatIfOutcome(rings, summary, details, data, picture)
+
+
+def _fate(simulator: Simulator, stage: Stage, guest: str) -> tuple[str, bool]:
+    """All that may become of the guest, and whether it is sure to run once."""
+    config, (number, member) = simulator.config, simulator.guests[guest]
+    instance, nodes, troubles = simulator.parts[number].instance, set(), dict[str, None]()
+    for state in stage.states[number]:
+        runs = state["runs"][member]
+        if len(runs) > 1:
+            troubles[f"runs twice, on {listed(config.cluster, runs)}"] = None
+        elif ask(instance, state, lambda rules: rules.works(member)):
+            nodes |= runs
+        else:
+            troubles[why_down(config, instance, state, member, guest)] = None
+    texts = [f"runs on {listed(config.cluster, nodes, 'or')}"] if nodes else []
+    texts += [*[*troubles][:1], *["fares likewise on another node"] * (len(troubles) > 1)]
+    return "; or ".join(texts), not troubles
+
+
+def _picture(simulator: Simulator, course: Course, titles: Sequence[str], title: str) -> str:
+    def moments() -> Iterator[Moment]:
+        for event, stage in zip(titles, course.stages, strict=True):
+            labels = defaultdict[str, list[str]](list)
+            for guest in simulator.guests:
+                fates = set(simulator.fates(stage, guest))
+                for fate in sorted(fates, key=repr):
+                    word = "runs" if fate.runs_on else fate.state.replace("started", "down")
+                    for node in fate.runs_on or [fate.node]:
+                        labels[node].append(f"{guest} {word}{'?' * (len(fates) > 1)}")
+            yield Moment(event, stage.now, "", simulator.armed(stage.states), stage.reset, labels)
+
+    return picture_of(simulator.config, [*moments()], title)
