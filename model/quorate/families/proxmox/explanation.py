@@ -246,7 +246,8 @@ class GuestExplanation:
         guest, name = asked[0], called(config, asked[:1])
         if "manager" in state:
             twice = f"{name} runs on {self._nodes(state['runs'][guest])} at once."
-            why = "Both partitions are quorate, so each has its own locks (rules Q4 and Q5)."return (twice,) if self.context.mutant else (twice, why)
+            why = "Both partitions are quorate, so each has its own locks (rules Q4 and Q5)."
+            return (twice,) if self.context.mutant else (twice, why)
         if "named" in state:
             return self._about_rules(asked)
         return (
@@ -260,7 +261,8 @@ class GuestExplanation:
             return
         if not state["quorate"] and now:
             best, names = max(quorum.alike(now).items(), key=lambda pair: pair[0].total)
-            yield f"{self._nodes(names, 'has', 'have')} {quorum.arithmetic(self.config.cluster, best)}."
+            votes = quorum.arithmetic(self.config.cluster, best)
+            yield f"{self._nodes(names, 'has', 'have')} {votes}."
         elif any(state["status"][g] == "error" for g in state["asked"]):
             yield "The manager chooses by load and name, not by where the disks are (rule S2)."
 
@@ -274,7 +276,9 @@ class GuestExplanation:
         if not self.run.steps[0].state["quorate"]:
             when, reset = f"{when}, no node is quorate", self.moments[1].armed
         # Only stopped HA guests may not have armed it.
-        reset, may = (certain, "") if (certain := reset & Rules.of(config).armed) else (reset, "may ")
+        reset, may = (
+            (certain, "") if (certain := reset & Rules.of(config).armed) else (reset, "may ")
+        )
         they = self._nodes(reset, f"{may}reset{'s' * (not may)} itself", f"{may}reset themselves")
         here = (guest for guest in config.guests if guest.node in reset)
         guests = [guest.id for guest in here if guest.state not in {"stopped", "disabled"}]
