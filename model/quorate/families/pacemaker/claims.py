@@ -50,9 +50,9 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
 
 
 def _moves(config: Config, resource: Resource) -> bool:
-    """The instances of a plain clone do not fail over."""
+    """Several instances of a plain clone do not fail over."""
     goal = scheduler_of(config).goal(resource)
-    return goal is not None and (resource.clone is None or goal.is_promoted)
+    return bool(goal and (goal.is_promoted or scheduler_of(config).units[goal].instances == 1))
 
 
 def _has_one_owner(config: Config, resource: Resource) -> bool:
@@ -106,6 +106,8 @@ def _no_dual_activity(config: Config, resource: Resource) -> Claim:
             "SBD resets a node within stonith-watchdog-timeout; the watchdog time is unknown "
             "without /etc/sysconfig/sbd"
         )
+    elif any(("stop", "ignore") in member.on_fail for member in resource.members):
+        provided = SideCondition("every stop succeeds, since on-fail=ignore hides a failed one")
     hosts = scenario.problem.constants["hosts"]
     skips = combined(spec.SkipsFencing, scenario.instance.spec)
     can_skip = hosts == set(config.names) and bool(fencing.quorate_after_crash)

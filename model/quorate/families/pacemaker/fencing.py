@@ -14,8 +14,12 @@ WATCHDOG = "watchdog"
 
 _SBD_AGENTS = {"fence_sbd", "external/sbd"}
 _PRETENDING = {"fence_dummy", "null"}
-_NOT_FENCING = {"fence_kdump", "fence_heuristics_ping"}
-"""They succeed only after a kernel panic, or only let another device go ahead."""
+_NOT_FENCING = {"fence_kdump", "fence_heuristics_ping", "ssh", "external/ssh", "meatware"}
+"""They need a kernel panic, a node that answers or a person, or only let another device go on."""
+_BOARDS = (
+    *("fence_ipmi", "fence_idrac", "fence_drac", "fence_ilo", "fence_imm", "fence_redfish"),
+    *("external/ipmi", "external/riloe"),
+)
 
 
 def seconds(milliseconds: int) -> str:
@@ -33,6 +37,10 @@ class Fencing:
 
     def agent(self, device: FenceDevice) -> str:
         return self.config.primitive[device.name].type
+
+    def is_board(self, device: FenceDevice) -> bool:
+        """It is part of the one machine that it switches off."""
+        return self.agent(device).startswith(_BOARDS)
 
     @cached_property
     def devices(self) -> Sequence[FenceDevice]:
@@ -55,9 +63,17 @@ class Fencing:
         return self.uses_sbd and has_none
 
     @property
-    def blocks_everything(self) -> bool:
-        """F2"""
-        return self.config.stonith_enabled and not self.config.devices and not self.uses_sbd
+    def why_nothing_starts(self) -> str:
+        """F2, B3"""
+        config, sbd = self.config, self.config.sbd
+        if config.stonith_enabled and not config.devices and not self.uses_sbd:
+            return "stonith-enabled is true, but without a fence device Pacemaker starts nothing"
+        if sbd and 0 < self.wait < sbd.watchdog_timeout:
+            return (
+                f"Pacemaker shuts down, since stonith-watchdog-timeout ({seconds(self.wait)}) is "
+                f"shorter than SBD_WATCHDOG_TIMEOUT ({seconds(sbd.watchdog_timeout)})"
+            )
+        return ""
 
     def lists(self, device: FenceDevice, target: str) -> bool:
         """F7"""
@@ -122,10 +138,10 @@ class Fencing:
         return {node for device in devices for node in self.users[device.name]} - {target}
 
     def by_watchdog(self, target: str) -> bool:
-        """B3: where no device lists the node, or a fencing level says so."""
+        """B3: once no device is left to try, or where a fencing level says so."""
         config, levels = self.config, self._levels(target)
         limits = [device for device in config.devices if device not in self.devices]
-        is_next = any(WATCHDOG in level for level in levels) if levels else not self.ways[target]
+        is_next = not levels or any(WATCHDOG in level for level in levels)
         is_listed = all(self.lists(device, target) for device in limits)
         return config.stonith_enabled and config.watchdog_timeout != 0 and is_next and is_listed
 
@@ -160,6 +176,9 @@ class Fencing:
             name = written(way[0].name)
             if agents <= _PRETENDING:
                 return f"{name} is a device for tests, which stops no node"
+            is_shared = sum(way in ways for ways in self.ways.values()) > 1
+            if is_shared and all(d.hosts is None and self.is_board(d) for d in way):
+                return f"{name} has no pcmk_host_list, so it may switch off the wrong machine"
             if sbd and agents <= _SBD_AGENTS:
                 watchdog, msgwait = sbd.disk_watchdog_timeout, sbd.msgwait
                 if not sbd.disks:

@@ -9,11 +9,10 @@ from quorate.errors import Place
 from quorate.families.pacemaker.claims import has_quorate_halves
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing import fencing_of, seconds
-from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.text import enumerated, written
 
-_BOARDS = ("fence_ipmi", "fence_idrac", "fence_drac", "fence_ilo", "fence_imm", "fence_redfish")
-_BOARDS_OF_CLUSTER_GLUE = ("external/ipmi", "external/riloe")
+_LOCAL = {"ext2", "ext3", "ext4", "xfs", "btrfs"}
 _FABRIC = {"fence_scsi", "fence_mpath"}
 _Remark = tuple[NoteKind, Place | None, str]
 
@@ -24,9 +23,9 @@ def notes_on(config: Config, source: str) -> Iterator[Note]:
             yield Note(kind, place or Place(source), text)
 
 
-def _some(names: list[str]) -> str:
+def _some(names: list[str], last: str = "and") -> str:
     more = [f"{len(names) - 3} more"] * (len(names) > 3)
-    return enumerated([*map(written, names[:3]), *more])
+    return enumerated([*map(written, names[:3]), *more], last)
 
 
 def _fencing(config: Config) -> Iterator[_Remark]:
@@ -34,9 +33,8 @@ def _fencing(config: Config) -> Iterator[_Remark]:
     if not config.stonith_enabled:
         text = "stonith-enabled is false: nothing stops a lost node, and no vendor supports that"
         yield NoteKind.WARNING, option("stonith-enabled"), text
-    if fencing.blocks_everything:
-        text = "stonith-enabled is true, but there is no fence device, so Pacemaker starts nothing"
-        yield NoteKind.WARNING, option("stonith-enabled"), text
+    if fencing.why_nothing_starts:
+        yield NoteKind.WARNING, option("stonith-enabled"), fencing.why_nothing_starts
     if not config.has_corosync_conf:
         votes = "two_node is set" if len(config.nodes) == 2 else "each node has one vote"
         text = f"without corosync.conf, quorate assumes that {votes}; name that file too"
@@ -52,15 +50,12 @@ def _fencing(config: Config) -> Iterator[_Remark]:
         for node, ways in fencing.ways.items()
         if ways
         and not fencing.by_watchdog(node)
-        and all(
-            any(fencing.agent(d).startswith((*_BOARDS, *_BOARDS_OF_CLUSTER_GLUE)) for d in way)
-            for way in ways
-        )
+        and all(any(map(fencing.is_board, way)) for way in ways)
     ]
     if on_board:
         text = (
-            "a crashed node can be fenced; but one that loses all power loses its IPMI board too, "
-            f"and then nothing takes over ({_some(on_board)}); add a second fencing level"
+            f"the IPMI board of a crashed node still answers; if {_some(on_board, 'or')} loses all "
+            "power, it cannot be fenced and nothing takes over, so add a second fencing level"
         )
         yield NoteKind.ASSUMED, fencing.ways[on_board[0]][0][0].place, text
     used = [device for device in fencing.devices if config.stonith_enabled]
@@ -116,9 +111,14 @@ def _resources(config: Config) -> Iterator[_Remark]:
         if on_fail.get("monitor") in {"block", "stop", "ignore"}:
             text = f"with on-fail={on_fail['monitor']}, {name} is not recovered if it fails itself"
             yield NoteKind.DOUBTFUL, member.place, text
-        if on_fail.get("stop") == "ignore":
-            text = f"every stop of {name} succeeds; with on-fail=ignore it would else run twice"
-            yield NoteKind.WARNING, member.place, f"the proofs assume that {text}"
+        unit = scheduler_of(config).units[Key(member.name)]
+        is_local = member.type == "Filesystem" and member.parameter("fstype") in _LOCAL
+        if is_local and unit.instances > 1:
+            text = (
+                f"{name} is cloned, but {member.parameter('fstype')} is no cluster file system: "
+                "if the nodes share the device, mounting it twice destroys it"
+            )
+            yield NoteKind.WARNING, member.place, text
         if unfit := [node for node, score in member.promotion_scores if score < 0]:
             text = f"{name} has a negative promotion score on {_some(unfit)}: it cannot take over"
             yield NoteKind.WARNING, member.place, text

@@ -95,6 +95,15 @@ class Ordering:
     def before(self, operation: Operation) -> list[Operation]:
         return [wait.first for wait in self.waits.get(operation, ())]
 
+    @cached_property
+    def stuck(self) -> Sequence[Operation]:
+        """Those in a loop, and those that wait for one."""
+        left = dict.fromkeys(self.waits)
+        while ready := [o for o in left if left.keys().isdisjoint(self.before(o))]:
+            for operation in ready:
+                del left[operation]
+        return [*left]
+
     def _within_resources(self) -> Iterator[Wait]:
         for resource in self.config.resources:
             names = [member.name for member in resource.members]

@@ -126,6 +126,9 @@ class Scheduler:
             if last.target_role == "Unpromoted":
                 reason = f"{written(resource.name)} has target-role=Unpromoted"
                 promoted.bans = dict.fromkeys(config.names, reason)
+            if Operation(last.name, "promote") in ordering_of(config).stuck:
+                reason = f"the promotion of {written(resource.name)} waits for a loop of orders"
+                promoted.bans = dict.fromkeys(config.names, reason)
             units[Key(last.name, is_promoted=True)] = promoted
         for primary, key in pairwise(units):
             units[key].follows[primary] = ""
@@ -155,9 +158,10 @@ class Scheduler:
         everywhere = {
             f"{name} is disabled (target-role=Stopped)": member.target_role == "Stopped",
             "stop-all-resources is set": config.stop_all_resources,
-            "stonith-enabled is true, but there is no fence device, so Pacemaker starts nothing": (
-                fencing_of(config).blocks_everything
+            f"the start of {name} waits for a loop of orders": (
+                Operation(member.name, "start") in ordering_of(config).stuck
             ),
+            (why := fencing_of(config).why_nothing_starts): bool(why),
         }
         for reason in filter(everywhere.__getitem__, everywhere):
             yield from ((node, reason) for node in config.names)
@@ -379,6 +383,7 @@ class Scheduler:
             "unmanaged": {name[key] for key in kept if units[key].unmanaged},
             "required": {unit[key] for key in required},
             "can_start": all(map(self.possible, required)),
+            "has_rivals": any(units[key].avoids for key in kept),
             "sticky": all(self.stickiness(config.primitive[k.primitive]) > 0 for k in required),
         }
         return Cut(unit, {short: node for node, short in host.items()}, constants)

@@ -136,15 +136,16 @@ class PacemakerScenario:
 
     @cached_property
     def tasks(self) -> Mapping[Operation, str]:
-        """The name of each operation in the spec. Whether all go on depends only on those that can
-        be in a loop, but the others do no harm where they are few."""
+        """The name of each operation in the spec. A loop is shown without the operations that do
+        not come before it."""
         ordering = ordering_of(self.subject)
         if self.kind == "all":
-            ordered = [
-                then for then, waits in ordering.waits.items() if any(w.order for w in waits)
-            ]
-            loops = [o for o in ordered if o in closure(ordering.before(o), ordering.before)]
-            operations = closure(loops or ordered[:1], ordering.before)
+            ordered = [o for o, waits in ordering.waits.items() if any(w.order for w in waits)]
+            looping = (
+                o for o in ordering.stuck if o in closure(ordering.before(o), ordering.before)
+            )
+            first = next(looping, None)
+            operations = closure([first] if first else ordered, ordering.before)
         else:
             operations = ordering.between(self.demands)
         return {operation: f"t{number}" for number, operation in enumerate(operations)}

@@ -214,6 +214,8 @@ class Placement(q.Spec):
     beside: q.Const[dict[Unit, set[Unit]]]
     """What each uses on its own node."""
     can_start: q.Const[bool] = True
+    has_rivals: q.Const[bool] = False
+    """Anti-colocation may keep it from ever running, so a crash does not wait for that."""
     sticky: q.Const[bool] = True
     freezes: q.Const[set[Host]]
     keeps_quorum: q.Const[set[Host]]
@@ -258,7 +260,7 @@ class Placement(q.Spec):
 
     @q.fault
     def crash(self, host: Host) -> None:
-        q.require(self.phase == "running" and self.runs())
+        q.require(self.phase == "running" and (self.has_rivals or self.runs()))
         must_act = not self.sticky or any(host in self.placed[unit] for unit in self.required)
         self.lost = {host}
         for unit in Unit:

@@ -1,0 +1,359 @@
+"""The verdicts about Pacemaker clusters, their causes, and the commands that build on them."""
+
+import json
+import shlex
+from dataclasses import replace
+from functools import cache
+
+import pytest
+
+import quorate
+from quorate.checker.claim import Expectation
+from quorate.checker.decide import Checker
+from quorate.checker.family import Command
+from quorate.checker.specs import NO_ERRORS, SpecModel
+from quorate.families.common.votequorum.cluster import Device
+from quorate.families.pacemaker.claims import claims_of, why_unknown
+from quorate.families.pacemaker.config import Sbd
+from quorate.families.pacemaker.edits import edits_of
+from quorate.families.pacemaker.family import Pacemaker
+from quorate.families.pacemaker.fencing import fencing_of
+from quorate.families.pacemaker.notes import notes_on
+from quorate.families.pacemaker.placement import Key
+from quorate.families.pacemaker.readers.files import read_cib
+from quorate.families.pacemaker.scenarios import instance_of
+from quorate.families.pacemaker.simulation import Task, first_too_early, wrongly_placed
+from quorate.system import Proved, Refuted
+from tests.cli import running
+
+BACK, TWICE = "comes-back-after-crash of app", "no-dual-activity of app"
+SPLIT, STAYS = "survives-partition(1)", "stays-after-failover of app"
+STARTS, STOPS = "online-needs-dependencies of app", "offline-in-reverse of app"
+BESIDE = "runs-with-dependencies of app"
+
+APP, OTHER = "primitive app Dummy", "primitive other Dummy"
+PDU = "primitive pdu stonith:fence_apc params pcmk_host_list='a b c'"
+DISK = "primitive sbd stonith:fence_sbd"
+MOUNT = (
+    "primitive app Filesystem params device=/dev/drbd0 directory=/srv fstype=xfs",
+    "primitive drbd ocf:linbit:drbd params drbd_resource=r0",
+    "clone mirror drbd meta promotable=true",
+)
+WITH_PROMOTED = "colocation near inf: app mirror:Promoted"
+AFTER_PROMOTION = "order after Mandatory: mirror:promote app:start"
+
+
+def text(nodes, *lines):
+    head = [f"node {number}: {name}" for number, name in enumerate(nodes, 1)]
+    return "\n".join([*head, *lines, "rsc_defaults resource-stickiness=100"]) + "\n"
+
+
+def cluster(nodes, *lines, **fields):
+    return replace(read_cib(text(nodes, *lines), "crm")[0], **fields)
+
+
+def diskless(nodes, watchdog=5000, wait=10_000, *, has_device=False, **more):
+    config = cluster(nodes, APP, have_watchdog=True, watchdog_timeout=wait, **more)
+    if has_device:
+        config = replace(config, corosync=replace(config.corosync, two_node=False, device=Device()))
+    return replace(config, sbd=watchdog and Sbd(watchdog_timeout=watchdog))
+
+
+def failed(config, node, count):
+    app = config.resource["app"]
+    member = replace(app.members[0], fail_counts=((node, count),))
+    others = [resource for resource in config.resources if resource != app]
+    return replace(config, resources=(replace(app, members=(member,)), *others))
+
+
+def claim_of(config, title):
+    (claim,) = (claim for claim in claims_of(config) if claim.title == title)
+    return claim
+
+
+@cache
+def cause(config, title):
+    """Empty if the claim is proved."""
+    claim = claim_of(config, title)
+    assert why_unknown(config, claim) is None
+    model = claim.scenario.model()
+    asked = claim.make_property(model)
+    verdict = Checker(model.system, lambda: 300).decide(asked, claim.depth_bound)
+    assert isinstance(verdict, Proved | Refuted)
+    if isinstance(verdict, Proved):
+        return ""
+    model.confirm(verdict.trace, asked)
+    explanation = model.explanation(verdict.trace, claim.frame(None))
+    assert explanation.picture()
+    return " ".join(explanation.data()["conclusion"]["sentences"])
+
+
+def assert_cause(config, title, expected):
+    assert expected in cause(config, title)
+    assert bool(expected) == bool(cause(config, title))
+
+
+BANNED = cluster("ab", PDU, APP, "location cli-ban-app-on-a app -inf: a")
+MISNAMED = cluster("abc", PDU.replace("c'", "c-old'"), APP)
+USED_UP = failed(cluster("ab", PDU, f"{APP} meta migration-threshold=3"), "b", 3)
+FOLLOWER = (PDU, APP, OTHER, "colocation near inf: app other")
+
+
+@pytest.mark.parametrize(
+    ("config", "expected"),
+    [
+        (cluster("abc", PDU, APP), ""),
+        (BANNED, "left cli-ban-app-on-a behind. To clear it: pcs resource clear app"),
+        (MISNAMED, "no device can fence c (pdu lists c-old, which is no node"),
+        (USED_UP, "fail count there is 3, which uses up its migration-threshold"),
+        (failed(USED_UP, "b", 2), ""),
+        (cluster("ab", PDU, APP, "location l pdu -inf: b"), "keep pdu from every other node"),
+        (cluster("ab", PDU, APP, "fencing_topology a: pdu b: pdu,typo"), "typo, which is no"),
+        (cluster("ab", APP), "without a fence device Pacemaker starts nothing"),
+        (cluster("ab", PDU, APP, "location l app -50: a"), "a score of -50 on a"),
+        (cluster("ab", PDU, APP, "location l app 5: a", symmetric_cluster=False), "no device"),
+        (cluster("ab", PDU, APP, maintenance_mode=True), "maintenance-mode"),
+        (cluster("ab", PDU, APP, OTHER, "colocation far -inf: app other"), "far keeps app away"),
+        (cluster("abc", PDU, APP, OTHER, "colocation far -inf: app other"), ""),
+        (
+            cluster("ab", PDU, APP, OTHER, "clone all other", "colocation far -inf: app all"),
+            "far keeps app away",
+        ),
+        (cluster("abc", *FOLLOWER, "location l app -inf: c"), ""),
+        (
+            cluster("abc", *FOLLOWER, "primitive third Dummy", "colocation too inf: app third"),
+            "app must be with",
+        ),
+        (
+            cluster("ab", PDU, APP, OTHER, "order o other app", "location l other -inf: a"),
+            "it needs other, and the constraint l bans other from a",
+        ),
+        (
+            cluster(
+                "ab", PDU, APP, OTHER, "order o Optional: other app", "location l other -inf: a"
+            ),
+            "",
+        ),
+        (
+            cluster("ab", PDU, APP, OTHER, "order o other app", "order p app other"),
+            "loop of orders",
+        ),
+        (cluster("ab", PDU, *MOUNT, WITH_PROMOTED, AFTER_PROMOTION), ""),
+        (
+            cluster("ab", PDU, *MOUNT, WITH_PROMOTED, "location l mirror role=Promoted -inf: a"),
+            "bans the promoted role of mirror from a",
+        ),
+        (diskless("ab"), "SBD resets the nodes that are left"),
+        (diskless("abc", wait=0), "stonith-watchdog-timeout is not set"),
+        (diskless("abc", wait=4000), "Pacemaker shuts down"),
+        (
+            cluster("ab", DISK, APP, sbd=Sbd(1, msgwait=120_000)),
+            "times out after 60 s, and msgwait is 120 s",
+        ),
+    ],
+)
+def test_a_resource_comes_back_or_the_cause_is_named(config, expected):
+    assert_cause(config, BACK, expected)
+
+
+UNFENCED = cluster("abc", PDU, APP, stonith_enabled=False)
+LATE = diskless("ab", has_device=True)
+
+
+@pytest.mark.parametrize(
+    ("config", "expected"),
+    [
+        (cluster("ab", PDU, APP), ""),
+        (cluster("abc", PDU, APP, no_quorum_policy="ignore"), ""),
+        (UNFENCED, "gives it up, but nobody waits for that"),
+        (replace(UNFENCED, no_quorum_policy="freeze"), "as long as the split lasts"),
+        (cluster("ab", APP, stonith_enabled=False), "Both sides are quorate"),
+        (cluster("ab", PDU, f"{APP} meta requires=quorum"), "requires=quorum"),
+        (cluster("ab", PDU, APP, startup_fencing=False, no_quorum_policy="ignore"), "never seen"),
+        (cluster("ab", "primitive ipmi stonith:fence_ipmilan", APP), "the wrong machine"),
+        (cluster("ab", DISK, APP, sbd=Sbd(1, disk_watchdog_timeout=5000, msgwait=10_000)), ""),
+        (cluster("ab", DISK, APP, sbd=Sbd(1, disk_watchdog_timeout=9000, msgwait=5000)), "msgwait"),
+        (diskless("abc"), ""),
+        (diskless("abc", no_quorum_policy="ignore"), "only when it loses quorum"),
+        (LATE, "30 s (sync_timeout), but SBD_WATCHDOG_TIMEOUT is 5 s"),
+        (diskless("ab", 35_000, 70_000, has_device=True), ""),
+    ],
+)
+def test_a_resource_runs_once_or_the_gap_is_named(config, expected):
+    assert_cause(config, TWICE, expected)
+
+
+def test_without_the_sbd_file_the_watchdog_time_is_unknown():
+    assert "unknown" in claim_of(diskless("abc", None), TWICE).provided.what
+    assert "unknown" in fencing_of(replace(LATE, sbd=None)).why_watchdog_is_late
+
+
+RACE = cluster("ab", PDU, APP)
+
+
+@pytest.mark.parametrize(
+    ("config", "expected"),
+    [
+        (RACE, "have fenced each other"),
+        (cluster("ab", f"{PDU} pcmk_delay_base=9s", APP), "have fenced each other"),
+        (cluster("ab", f"{PDU} pcmk_delay_base=a:9s", APP), ""),
+        (cluster("ab", f"{PDU} pcmk_delay_max=9s", APP), ""),
+        (diskless("ab"), "with two_node, when it is alone"),
+    ],
+)
+def test_only_unequal_delays_settle_a_fence_race(config, expected):
+    assert_cause(config, SPLIT, expected)
+    is_random = any(device.random_delay for device in config.devices)
+    assert (claim_of(config, SPLIT).provided is not None) == is_random
+
+
+def test_two_node_is_split_by_design_and_a_note_says_so():
+    assert claim_of(RACE, "no-split-brain").expectation is Expectation.REFUTED
+    assert any("quorate by design" in note.text for note in notes_on(RACE, "cib.xml"))
+
+
+EARLY = cluster("ab", PDU, *MOUNT, WITH_PROMOTED, "order after mirror app")
+APART = cluster("ab", PDU, *MOUNT, AFTER_PROMOTION)
+ONE_WAY = cluster("ab", PDU, *MOUNT, WITH_PROMOTED, f"{AFTER_PROMOTION} symmetrical=false")
+LOOP = cluster("ab", PDU, APP, OTHER, "order o other app", "order p app other")
+REVERSED = (
+    "primitive db mysql params datadir=/srv/db",
+    "primitive fs Filesystem params device=/dev/sdb directory=/srv/",
+    "group app db fs",
+)
+
+
+@pytest.mark.parametrize(
+    ("config", "title", "expected"),
+    [
+        (EARLY, STARTS, "wait for the promotion of drbd"),
+        (EARLY, STOPS, "first-action=promote and then-action=start"),
+        (EARLY, BESIDE, ""),
+        (ONE_WAY, STARTS, ""),
+        (ONE_WAY, STOPS, "is not symmetrical"),
+        (APART, BESIDE, "Colocate app with the Promoted role of mirror"),
+        (cluster("ab", PDU, *REVERSED), STARTS, "put fs before db"),
+        (LOOP, "acyclic", "waits for itself, through o and p"),
+        (EARLY, "acyclic", ""),
+        (cluster("ab", PDU, APP, "location l app 50: a"), STAYS, ""),
+        (cluster("ab", PDU, APP, "location l app 500: a"), STAYS, "stickiness of 100 on b"),
+    ],
+)
+def test_missing_and_wrong_constraints_are_found(config, title, expected):
+    assert_cause(config, title, expected)
+
+
+@pytest.mark.parametrize(
+    ("lines", "reason"),
+    [
+        (("colocation x inf: app other", "colocation y 5: other app"), "loop of colocations"),
+        (("colocation x inf: app other", "colocation y -5: app pdu"), "finite score"),
+        (("order x other:start app:stop",), "holds back a stop"),
+        (("order x other app", "rsc_ticket t site: other"), "ticket"),
+    ],
+)
+def test_what_is_not_modelled_leaves_only_the_claims_that_it_touches_unknown(lines, reason):
+    config = cluster("ab", PDU, APP, OTHER, "primitive free Dummy", *lines)
+    assert reason in why_unknown(config, claim_of(config, BACK))
+    assert why_unknown(config, claim_of(config, "comes-back-after-crash of free")) is None
+
+
+@pytest.mark.parametrize(
+    ("config", "title"),
+    [
+        (BANNED, BACK),
+        (MISNAMED, BACK),
+        (USED_UP, BACK),
+        (UNFENCED, TWICE),
+        (LATE, TWICE),
+        (RACE, SPLIT),
+        (EARLY, STOPS),
+        (APART, BESIDE),
+    ],
+)
+def test_the_first_edit_repairs_the_claim_and_can_be_undone(config, title):
+    edit = next(edits_of(config))
+    before, after = claim_of(config, title), claim_of(edit.config, title)
+    assert (before.sentence, before.given) == (after.sentence, after.given)
+    assert cause(config, title)
+    assert not cause(edit.config, title)
+    assert edit.commands.undo
+    assert Pacemaker().dump(config) != Pacemaker().dump(edit.config)
+
+
+def test_a_name_stays_one_word_in_commands():
+    location = replace(BANNED.locations[0], id="cli-ban-x; reboot")
+    commands = next(edits_of(replace(BANNED, locations=(location,)))).commands
+    for step in (*commands.make, *commands.undo):
+        assert not isinstance(step, Command) or location.id in shlex.split(step.text)
+
+
+def test_resources_that_differ_only_in_names_share_one_system():
+    bans = ("location l app -inf: a", "location m pair -inf: c")
+    config = cluster("abc", PDU, APP, OTHER, "primitive b2 Dummy", "group pair other b2", *bans)
+    claims = claim_of(config, BACK), claim_of(config, "comes-back-after-crash of pair")
+    assert len({claim.scenario.symmetry_class(claim) for claim in claims}) == 1
+
+
+@pytest.mark.parametrize(
+    ("config", "title"), [(RACE, TWICE), (RACE, SPLIT), (EARLY, BACK), (EARLY, STARTS)]
+)
+def test_no_spec_raises_an_error(config, title):
+    model = SpecModel(instance_of(claim_of(config, title).scenario.problem), errors=True)
+    verdict = Checker(model.system, lambda: 300).decide(model.property_of(NO_ERRORS), 8)
+    assert isinstance(verdict, Proved)
+
+
+def test_a_scenario_is_stored_whole_and_a_made_up_one_refused():
+    scenario = claim_of(EARLY, STARTS).scenario
+    data = json.loads(json.dumps(Pacemaker().encode(scenario)))
+    assert Pacemaker().decode(data) == scenario
+    data["pacemaker"]["about"] = "nothing"
+    with pytest.raises(ValueError, match="no claim"):
+        Pacemaker().decode(data)
+
+
+def test_python_accepts_the_runs_of_the_model_and_no_others():
+    config = cluster("ab", PDU, *MOUNT, WITH_PROMOTED, AFTER_PROMOTION)
+    seen = dict.fromkeys([*map(Key, ("pdu", "app", "drbd")), Key("drbd", True)], frozenset("b"))
+    assert not wrongly_placed(config, {"a"}, seen)
+    assert wrongly_placed(config, {"a"}, seen | {Key("app"): frozenset()}) == [Key("app")]
+    fence, promote = Task("fence", "", "a"), Task("promote", "drbd", "b")
+    mount = Task("start", "app", "b")
+    assert first_too_early(config, [fence, promote, mount]) is None
+    assert first_too_early(config, [fence, mount, promote]) == mount
+    assert first_too_early(config, [promote, fence, mount]) == promote
+
+
+@pytest.mark.parametrize(
+    ("nodes", "lines", "step", "fates"),
+    [
+        ("abc", [PDU], "crash a", ["runs on b or c"]),
+        ("ab", [PDU], "split a b", ["runs on a", "runs on b", "stopped"]),
+        ("ab", [f"{PDU} pcmk_delay_base=b:9s"], "split a b", ["runs on b"]),
+        ("ab", [PDU], "isolate a", ["runs on b"]),
+        ("ab", ["property stonith-enabled=false"], "split a b", ["at the same time runs on b"]),
+        ("abc", [PDU.replace(" c'", "'")], "crash c", ["while c cannot be fenced"]),
+        ("abc", [PDU.replace(" c'", "'")], "shutdown c", ["runs on a or b"]),
+        ("ab", [PDU, "location l app -inf: a"], "crash b", ["stopped: the constraint l bans"]),
+    ],
+)
+def test_what_if_says_where_resources_run(tmp_path, nodes, lines, step, fates):
+    (path := tmp_path / "lab.crm").write_text(text(nodes, APP, *lines), encoding="utf-8")
+    outcomes = quorate.what_if(path, step).outcomes
+    for outcome, fate in zip(outcomes, fates, strict=True):
+        assert fate in outcome.data["resources"]["app"]["text"]
+    assert outcomes[0].picture()
+
+
+def test_check_stores_a_run_and_a_proof_that_are_confirmed_without_the_password(tmp_path):
+    lines = (f"{PDU} password=hunter2", APP, "location cli-ban-app-on-a app -inf: a")
+    (path := tmp_path / "lab.crm").write_text(text("ab", *lines), encoding="utf-8")
+    claims = ["--claim", BACK, "--claim", TWICE, "--jobs", 1]
+    run = running.quorate("check", path, *claims, "-o", tmp_path / "out")
+    assert run.returncode == 1
+    line = next(word for word in run.stdout.split() if word.startswith("quorate1:"))
+    assert "bans app from a" in " ".join(running.quorate("show", line).stdout.split())
+    assert running.quorate("recheck", tmp_path / "out").returncode == 0
+    files = [file for file in (tmp_path / "out").rglob("*") if file.is_file()]
+    assert not any(b"hunter2" in file.read_bytes() for file in files)
