@@ -26,7 +26,7 @@ CLAIMS = tuple(
     if claim.name in REFUTED.get(cluster.name, ())
     else claim
     for cluster in CLUSTERS
-    for claim in FAMILY.claims(cluster)
+    for claim in (*FAMILY.claims(cluster), *FAMILY.claims_on_request(cluster))
     # An operator splits every cluster in the same way.
     if not claim.is_generic or cluster.name == "pair-plain"
 )

@@ -175,8 +175,6 @@ def quorum_claims(cluster: Cluster) -> Iterator[Claim]:
     """Every claim that applies, the most important first."""
     promises, count = cluster.promises, len(cluster.nodes)
     yield _no_split_brain(cluster)
-    if _can_be_forced_apart(cluster) and count <= 5:
-        yield _if_forced(cluster)
     for fault in DEFAULT_PROMISES:
         times = promises.times(fault)
         is_default = not promises.is_written(fault)
@@ -205,7 +203,8 @@ def quorum_claims(cluster: Cluster) -> Iterator[Claim]:
 
 
 def claims_on_request(cluster: Cluster) -> Iterator[Claim]:
-    if _can_be_forced_apart(cluster) and len(cluster.nodes) > 5:
+    """A forced split is no promise, or `advise` could not offer a QDevice, which prevents it."""
+    if _can_be_forced_apart(cluster):
         yield _if_forced(cluster)
     yield from (_survives_risk(cluster, risk) for risk in cluster.risks if risk.accepted)
 

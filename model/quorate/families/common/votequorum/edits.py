@@ -29,13 +29,11 @@ def quorum_edits(cluster: Cluster, tool: Tool = "pcs") -> Iterator[Edit[Cluster]
 def _by_hand(what: str, tool: Tool, *, restart: bool = False) -> _Steps:
     """Only votes, expected_votes and two_node can be reloaded."""
     if tool == "pvecm":
-        edit: _Steps = [ByHand(f"In /etc/pve/corosync.conf, {what}, and raise config_version.")]
+        edit: _Steps = [ByHand(f"In /etc/pve/corosync.conf, {what}, and raise config_version")]
     else:
-        edit = [ByHand(f"In /etc/corosync/corosync.conf, {what}."), Command("pcs cluster sync")]
+        edit = [ByHand(f"In /etc/corosync/corosync.conf, {what}"), Command("pcs cluster sync")]
         edit = [*edit, *[Command("pcs cluster reload corosync")] * (not restart)]
-    again = ByHand(
-        "Stop corosync on all nodes, then start it again. The cluster is down meanwhile."
-    )
+    again = ByHand("Stop corosync on all nodes, then start it again. The cluster is down meanwhile")
     return [*edit, *[again] * restart]
 
 
@@ -75,7 +73,7 @@ def _device_commands(cluster: Cluster, device: Device, tool: Tool) -> tuple[_Ste
 def _device(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
     device = cluster.device
     install = ByHand(
-        "Install corosync-qnetd outside the cluster, and corosync-qdevice on each node."
+        "Install corosync-qnetd outside the cluster, and corosync-qdevice on each node"
     )
     if device is None:
         if cluster.has_provider and len(cluster.nodes) % 2 == 0:
@@ -125,7 +123,7 @@ def _nodes(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
             [Command(f"pvecm add {shlex.quote(cluster.names[0])}")],
             "pvecm delnode <name>",
         )
-    first = [ByHand("Log in to the new node.")] if tool == "pvecm" else []
+    first = [ByHand("Log in to the new node")] if tool == "pvecm" else []
     if cluster.device is None and not (cluster.two_node and tool == "pvecm"):
         # pcs removes two_node with the third node.
         where = " in a site of its own" * bool(cluster.sites)
