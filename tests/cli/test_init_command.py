@@ -16,6 +16,8 @@ DESIGNS = (
     "corosync-three-nodes",
     "failover-cluster-instance",
     "hyper-v",
+    "proxmox-ceph",
+    "proxmox-pair",
     "stretched-cluster",
 )
 

@@ -133,11 +133,12 @@ class ConfigFile:
 
 @dataclass(frozen=True)
 class Example:
-    """A configuration file to start from. `summary` describes it in one line."""
+    """A configuration to start from. `summary` describes it in one line. For a folder, `text` has
+    the text of each file by its path there."""
 
     file_name: str
     summary: str
-    text: str
+    text: str | Mapping[str, str]
 
 
 class Family(Protocol[C]):

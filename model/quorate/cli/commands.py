@@ -596,7 +596,9 @@ def init(name: str | None, output: Path | None) -> None:
     path = output or Path(examples[name].file_name)
     if os.path.lexists(path):
         raise InputError("this file already exists; name another one with -o", Place.of(path))
-    write(path, examples[name].text)
+    text = examples[name].text
+    for inside, content in ({"": text} if isinstance(text, str) else text).items():
+        write(path / inside, content)
     click.echo(f"Wrote {Place.of(path)}. Edit it to match your cluster, then run:")
     click.echo(f"quorate check {input_arguments(str(path), None)}")
 

@@ -285,6 +285,7 @@ def claims_on_request(config: Config) -> Iterator[Claim]:
 
 def _claim(scenario: GuestScenario, method: str, name: str, about: str, **parts: Any) -> Claim:
     label = slug(f"{name} of {about}" if about else name)
+    parts["shown"] = f"proxmox: {method}"
     return spec_claim(
         scenario, method, name=name, about=about, label=label, sources=_SOURCES, **parts
     )

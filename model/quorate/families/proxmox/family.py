@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from quorate.checker.claim import Acceptance, Claim
-from quorate.checker.family import Edit, Loaded
+from quorate.checker.family import Chapter, Edit, Example, Loaded
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
 from quorate.families.proxmox.readers import ProxmoxFiles
@@ -17,8 +17,19 @@ from quorate.report.text.what_if import WhatIf
 if TYPE_CHECKING:
     from quorate.families.proxmox.config import Config
 
+_PICTURES = ("no_reset_after_crash", "comes_back", "runs_once")
+
 
 class Proxmox(ProxmoxFiles):
+    chapters = (
+        Chapter(
+            "Proxmox VE",
+            "The manager fences by waiting for a watchdog, and chooses a node without a look at "
+            "the disks.",
+            tuple(f"proxmox: {kind}" for kind in _PICTURES),
+        ),
+    )
+
     def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded["Config"]:
         from quorate.families.proxmox.summary import notes
 
@@ -114,3 +125,16 @@ class Proxmox(ProxmoxFiles):
         from quorate.families.proxmox.what_if import what_if
 
         return what_if(loaded, steps, now=now)
+
+    def examples(self) -> Mapping[str, Example]:
+        """The first line of each corosync.conf is a comment with its summary."""
+        examples = {}
+        for folder in (Path(__file__).parent / "examples").iterdir():
+            files = {
+                file.relative_to(folder).as_posix(): file.read_text(encoding="utf-8")
+                for file in sorted(folder.rglob("*"))
+                if file.is_file()
+            }
+            summary = files["corosync.conf"].partition("\n")[0].removeprefix("# ")
+            examples[folder.name] = Example(folder.name, summary, files)
+        return examples

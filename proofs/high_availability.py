@@ -1,0 +1,29 @@
+"""What becomes of the guests of the Proxmox VE clusters in proxmox/. votequorum.py has the claims
+about their votes."""
+
+from dataclasses import replace
+from pathlib import Path
+
+from quorate.checker.claim import Expectation
+from quorate.families.proxmox.family import Proxmox
+
+HOLDS, REFUTED = Expectation.HOLDS, Expectation.REFUTED
+ASKED = {
+    "kept-apart": {
+        "no-dual-activity": HOLDS,
+        "comes-back-after-crash": HOLDS,
+        "never-together": HOLDS,
+    },
+    "one-replica": {"comes-back-after-crash": REFUTED},
+    "pair-without-qdevice": {"no-reset-after-crash": REFUTED},
+    "pair-with-two-node": {"no-dual-activity": REFUTED},
+}
+
+FAMILY = Proxmox()
+CLAIMS = tuple(
+    claim if expected[claim.name] is HOLDS else replace(claim, expectation=REFUTED, mutants=())
+    for name, expected in ASKED.items()
+    for claim in FAMILY.claims(FAMILY.read(Path(__file__).parent / "proxmox" / name, None).config)
+    # The second guest differs from the first only in names.
+    if claim.name in expected and claim.about != "vm:102"
+)
