@@ -23,12 +23,13 @@ EXPORT = "powershell.exe -ExecutionPolicy Bypass -File export.ps1"
 
 
 @pytest.mark.parametrize(
-    ("page", "exit_codes"), [("README.md", [1]), ("docs/tutorial.md", [1, 0, 0])]
+    ("page", "exit_codes"), [("README.md", [0, 1]), ("docs/tutorial.md", [1, 0, 0])]
 )
 def test_the_commands_of_a_page_print_what_it_shows(page, exit_codes, tmp_path, rewrite):
     (tmp_path / "docs").mkdir()
     for folder in (tmp_path, tmp_path / "docs"):
         shutil.copy(ROOT / "docs" / "cluster.json", folder)
+    shutil.copytree(ROOT / "proofs" / "specs", tmp_path / "proofs" / "specs")
     codes = []
 
     def run(block):
@@ -49,6 +50,36 @@ def test_the_commands_of_a_page_print_what_it_shows(page, exit_codes, tmp_path, 
     assert codes == exit_codes
     if rewrite:
         (ROOT / page).write_text(printed, encoding="utf-8")
+    else:
+        assert printed == shown
+
+
+def test_the_spec_tutorial_finds_the_bug_and_proves_the_repair(tmp_path, rewrite):
+    page, spec = ROOT / "docs" / "spec-tutorial.md", tmp_path / "election.py"
+    codes = []
+
+    def run(block):
+        lines = block["text"].splitlines()
+        if block["kind"] == "python":
+            spec.write_text(block["text"], encoding="utf-8")
+        elif block["kind"] == "diff":
+            source = spec.read_text(encoding="utf-8")
+            spec.write_text(source.replace(lines[0][1:], lines[1][1:]), encoding="utf-8")
+        else:
+            finished = quorate(*shlex.split(lines[0])[2:], cwd=tmp_path)
+            codes.append(finished.returncode)
+            text = finished.stdout.replace("out\\", "out/")
+            if "..." in lines:
+                text = re.sub(r"\n\n.*\n\n", "\n...\n", text, flags=re.DOTALL)
+            return f"```console\n{lines[0]}\n{text}```"
+        return block[0]
+
+    shown = page.read_text(encoding="utf-8")
+    printed = re.sub(r"```(?P<kind>\w+)\n(?P<text>.*?)```", run, shown, flags=re.DOTALL)
+    assert codes == [1, 0]
+    if rewrite:
+        page.write_text(printed, encoding="utf-8")
+        shutil.copy(next(tmp_path.glob("out/*.svg")), page.with_name("election.svg"))
     else:
         assert printed == shown
 
