@@ -8,7 +8,7 @@ import json
 import os
 import re
 import subprocess
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
@@ -72,22 +72,38 @@ class Setup:
 
 @dataclass
 class Outcome:
-    """`running` has the nodes on which each guest runs at the end. `ever` has what ran where after
-    each start of a guest."""
+    """`resets` has the nodes that reset themselves at the start and after each step. `fates` has
+    the node and the state of each guest at the end, and the nodes on which it runs. `ever` has all
+    pairs of a guest and its node, as they were after each start of a guest."""
 
     log: str
-    dropped: set = field(default_factory=set)
-    reset: set = field(default_factory=set)
-    running: dict = field(default_factory=dict)
-    ever: list = field(default_factory=list)
+    dropped: set
+    resets: list
+    fates: dict
+    ever: list
+
+
+COMMANDS = {
+    "crash": "power {} off",
+    "start": "power {} on",
+    "isolate": "network {} off",
+    "heal": "network {} on",
+    "shutdown": "shutdown {}",
+    "reboot": "reboot {}",
+    "maintenance": "crm {} enable-node-maintenance",
+    "end-maintenance": "crm {} disable-node-maintenance",
+}
 
 
 def simulate(setup, steps, folder):
-    """All nodes are switched on. Each step is a list of the simulator's commands, and the cluster
-    gets 400 s to come to rest after it."""
-    start = [f"power {node} on" for node in setup.nodes]
+    """All nodes are switched on. A step is a word of `COMMANDS` and its nodes, and the cluster gets
+    400 s to come to rest after it."""
+    commands = [
+        [*map(COMMANDS[word].format, nodes), "delay 400"]
+        for word, nodes in (("start", setup.nodes), *steps)
+    ]
     files = {
-        "cmdlist": [[*start, "delay 200"], *([*step, "delay 400"] for step in steps)],
+        "cmdlist": commands,
         "hardware_status": {node: {"power": "off", "network": "off"} for node in setup.nodes},
         "manager_status": {},
         "service_config": setup.guests,
@@ -97,16 +113,33 @@ def simulate(setup, steps, folder):
     folders.write(folder, {"rules_config": setup.rules, "groups": setup.groups or None}, texts)
     log = perl("pve-ha-tester", str(folder))
     assert log.rstrip().endswith("exit simulation - done"), log
-    outcome = Outcome(log, set(re.findall(r"Drop rule '([^']*)'", log)))
-    outcome.reset = set(re.findall(r"server '(\S+)' stopped by poweroff \(watchdog\)", log))
-    hardware = json.loads((folder / "status/hardware_status").read_text())
-    outcome.running = {guest: set() for guest in setup.guests}
-    for node in (node for node in setup.nodes if hardware[node]["power"] == "on"):
-        for guest, runs in json.loads(
-            (folder / f"status/service_status_{node}").read_text()
-        ).items():
-            outcome.running[guest] |= {node} if runs else set()
-    return outcome
+
+    def status(name):
+        return json.loads((folder / "status" / name).read_text())
+
+    running = {node: status(f"service_status_{node}") for node in setup.nodes}
+    fates = {
+        guest: (seen["node"], seen["state"], {n for n in setup.nodes if running[n].get(guest)})
+        for guest, seen in status("manager_status").get("service_status", {}).items()
+    }
+    resets = [
+        set(re.findall(r"server '(\S+)' stopped by poweroff \(watchdog\)", part))
+        for part in log.split("execute delay")[1:]
+    ]
+    return Outcome(log, set(re.findall(r"Drop rule '([^']*)'", log)), resets, fates, _ever(log))
+
+
+def _ever(log):
+    running, ever = set(), []
+    for line in log.splitlines():
+        if match := re.search(r"(\S+)/lrm: service status (\S+) started", line):
+            running.add((match[2], match[1]))
+            ever.append(set(running))
+        elif match := re.search(r"(\S+)/lrm: service (?:status )?(\S+) (?:stopped|- end)", line):
+            running.discard((match[2], match[1]))
+        elif match := re.search(r"execute power (\S+) off", line):
+            running = {(guest, node) for guest, node in running if node != match[1]}
+    return ever
 
 
 _PARSE = """

@@ -1,12 +1,16 @@
 """The reader and the model of Proxmox VE agree with the HA manager's own code."""
 
+import os
 import random
 
 import pytest
 
+import quorate
+from quorate.families.common.names import StepError
 from quorate.families.proxmox.config import NodeRule
 from quorate.families.proxmox.readers import ha
 from quorate.families.proxmox.readers.syntax import File, Report
+from quorate.families.proxmox.simulation import Fate, Open, Simulator
 from tests.oracles import ha_simulator
 from tests.oracles.ha_simulator import Setup, simulate
 
@@ -132,3 +136,88 @@ def test_mistyped_rules_are_read_as_the_manager_reads_them():
             if rule
         }
         assert ours == theirs, text
+
+
+def random_setup(draw):
+    nodes = NODES[: draw.choice([2, 3, 3, 3, 4, 4, 5])]
+    setup = Setup(nodes, {})
+    setup.policy = draw.choice(["conditional", "freeze", "failover", "migrate"])
+    for number in range(100, 100 + draw.randint(2, 4)):
+        setup.guests[f"{draw.choice(['vm', 'vm', 'ct'])}:{number}"] = {
+            "node": draw.choice(nodes),
+            "state": draw.choice(["started"] * 9 + ["stopped", "disabled", "ignored"]),
+            "failback": draw.choice([0, 1, 1]),
+        }
+    for index in range(draw.choice([0, 1, 1, 2, 2, 3])):
+        setup.rules += random_rule(draw, f"rule{index}", nodes, [*setup.guests])
+    if draw.random() < 0.25:
+        add_group(draw, setup, "group", some(draw, setup.guests, 1, 2))
+    return setup
+
+
+def random_steps(draw, setup, model):
+    """Steps that are possible however the earlier ones end, and the courses of the model. The
+    simulator reconnects a node that it switches on, and takes commands only from a quorate one."""
+    homes = [settings["node"] for settings in setup.guests.values()]
+    steps, texts, isolated, courses = [], [], [], model.run([])
+    length = draw.choice([1, 2, 2, 3, 4])
+    for _ in range(40):
+        word = draw.choice(["crash", "start", "isolate", *ha_simulator.COMMANDS])
+        nodes = {draw.choice([*setup.nodes, *homes])}
+        if word in {"crash", "isolate"} and draw.random() < 0.2:
+            nodes.add(draw.choice(setup.nodes))
+        if length == 1:
+            word, nodes = "crash", homes[:1]
+        is_refused = word != "crash" and set(isolated) & set(nodes)
+        nodes = isolated if word == "heal" else sorted(nodes)
+        if len(steps) == length or is_refused or not nodes or (word == "isolate" and nodes[1:]):
+            continue
+        text = "heal" if word == "heal" else f"{word} {','.join(nodes)}"
+        try:
+            courses = model.run([*texts, text])
+        except StepError:
+            continue
+        steps, texts = [*steps, (word, nodes)], [*texts, text]
+        isolated = {"heal": [], "isolate": [*isolated, *nodes]}.get(word, isolated)
+    return steps, courses
+
+
+def broken_claims(config, steps, outcome):
+    """The claims that this run of the simulator refutes."""
+    started = {guest.id for guest in config.guests if guest.state == "started"}
+    if len(steps) == 1 and steps[0][0] == "crash" and len(steps[0][1]) == 1:
+        down = (guest for guest in sorted(started) if not outcome.fates[guest][2])
+        yield from (f"comes-back-after-crash of {guest}" for guest in down)
+    for rule in config.resource_rules:
+        homes = ([node for guest, node in pairs if guest in rule.guests] for pairs in outcome.ever)
+        if not rule.together and any(len(set(nodes)) < len(nodes) for nodes in homes):
+            yield f"never-together of {rule.name}"
+
+
+@pytest.mark.parametrize("seed", range(int(os.environ.get("QUORATE_PVE_SCENARIOS", "60"))))
+def test_resets_and_placement_are_an_outcome_of_the_model(tmp_path, seed):
+    draw = random.Random(seed)
+    setup = random_setup(draw)
+    config = setup.load(tmp_path / "pve").config
+    if config.unmodelled:
+        pytest.skip(config.unmodelled[0].reason)
+    model = Simulator(config, boots_after_reset=False)
+    try:
+        steps, courses = random_steps(draw, setup, model)
+    except Open as reason:
+        pytest.skip(str(reason))
+    outcome = simulate(setup, steps, tmp_path / "run")
+    fates = {
+        guest: Fate(node, state, frozenset(nodes))
+        for guest, (node, state, nodes) in outcome.fates.items()
+        if guest in model.guests
+    }
+    case = f"{setup}\n{steps}\n{outcome.resets}\n{fates}"
+    assert dropped_by_quorate(config) == outcome.dropped, case
+    courses = [c for c in courses if [stage.reset for stage in c.stages] == outcome.resets]
+    assert courses, case
+    assert fates.keys() == model.guests.keys(), case
+    assert any(model.allows(course, fates) for course in courses), case
+    for claim in broken_claims(config, steps, outcome):
+        (result,) = quorate.check(tmp_path / "pve", claims=[claim]).results
+        assert isinstance(result.verdict, quorate.Refuted), f"{claim}\n{case}"
