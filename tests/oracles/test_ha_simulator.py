@@ -219,5 +219,7 @@ def test_resets_and_placement_are_an_outcome_of_the_model(tmp_path, seed):
     assert fates.keys() == model.guests.keys(), case
     assert any(model.allows(course, fates) for course in courses), case
     for claim in broken_claims(config, steps, outcome):
-        (result,) = quorate.check(tmp_path / "pve", claims=[claim]).results
-        assert isinstance(result.verdict, quorate.Refuted), f"{claim}\n{case}"
+        (result,) = quorate.check(
+            tmp_path / "pve", claims=[claim], limits=quorate.Limits(processes=1)
+        ).results
+        assert result.verdict == "refuted", f"{claim}\n{case}"
