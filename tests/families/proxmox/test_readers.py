@@ -9,12 +9,14 @@ from pathlib import Path
 
 import pytest
 
+from quorate.analysis.audit import AuditStore, find_configs
+from quorate.analysis.check import load, load_all
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.proxmox.config import Ceph, Guest, NodeRule, Pool, Replication, ResourceRule
 from quorate.families.proxmox.readers import ProxmoxFiles
 from quorate.families.proxmox.rules import with_dropped
-from tests.families.proxmox.folders import FILES, STATUS, STORAGE, corosync_conf, read, write
+from tests.families.proxmox.folders import FILES, NODES, STATUS, STORAGE, corosync_conf, read, write
 
 VM, CT = "nodes/oak/qemu-server/200.conf", "nodes/yew/lxc/300.conf"
 posix = pytest.mark.skipif(sys.platform == "win32", reason="needs links and a POSIX shell")
@@ -330,7 +332,7 @@ def test_the_policy_and_the_status_of_the_manager_are_read(tmp_path):
     changes = {"datacenter.cfg": "ha: migrate", "ha/manager_status": '{"disarm": {"mode": "x"}}'}
     loaded = read(tmp_path, changes)
     assert (loaded.config.shutdown_policy, loaded.config.disarmed) == ("conditional", True)
-    assert len(loaded.notes) == 2
+    assert [note.place.key for note in loaded.notes] == ["ha"]
 
 
 @pytest.mark.parametrize(
@@ -439,6 +441,44 @@ def test_no_secret_is_in_what_was_read(tmp_path):
     assert not any(
         "priv" in path.parts[-2:] for path in next(iter(ProxmoxFiles().find(tmp_path, []))).inside
     )
+
+
+def test_no_secret_is_in_a_stored_scenario_or_a_diff(tmp_path):
+    loaded = load(write(tmp_path, SECRETS))
+    family, config = loaded.family, loaded.config
+    scenarios = [c.scenario for c in family.claims(config) if c.scenario.family == "proxmox"]
+    assert scenarios
+    assert "SECRET" not in repr((family.dump(config), *map(family.encode, scenarios)))
+
+
+def test_a_folder_and_a_status_are_one_cluster_and_its_corosync_conf_is_another(tmp_path):
+    folder, status = write(tmp_path / "pve"), write(tmp_path, {"s.txt": STATUS}, {}) / "s.txt"
+    (loaded,) = load_all([status, folder])
+    assert loaded.family.name == "proxmox"
+    assert "the ring lacks yew" in [note.text for note in loaded.notes]
+    assert load(folder / "corosync.conf").family.name == "corosync"
+
+
+def test_a_supplement_gives_the_nodes_sites(tmp_path):
+    text = 'sites = ["east"]\n' + "".join(
+        f'[[nodes]]\nname = "{n}"\nsite = "east"\n' for n in NODES
+    )
+    supplement = write(tmp_path, {"sites.toml": text}, {}) / "sites.toml"
+    assert load(write(tmp_path / "pve"), supplement).config.cluster.nodes_in("east") == set(NODES)
+
+
+def test_an_audit_finds_one_cluster_and_notices_a_guest_that_moved(tmp_path):
+    folder = write(tmp_path / "pve", {**SECRETS, "priv/corosync.conf": corosync_conf()})
+
+    def key():
+        ((family, file),), _ = find_configs(tmp_path, tmp_path / "audit")
+        assert (family.name, file.path) == ("proxmox", folder)
+        return AuditStore(tmp_path / "audit", 1).key(file)
+
+    before = key()
+    assert key() == before
+    (folder / "nodes/yew").rename(folder / "nodes/yew2")
+    assert key() != before
 
 
 @posix

@@ -237,7 +237,4 @@ def read_status(
             report.unknown(place, f"{reason}; export again when that is over", guest)
     if maintenance:
         report.note(NoteKind.NOW, place, f"maintenance mode is on for {enumerated(maintenance)}")
-    if status.get("disarm"):
-        text = "HA is disarmed, so no guest is recovered until ha-manager crm-command arm-ha"
-        report.note(NoteKind.WARNING, place, f"{text} (rule W6)")
     return maintenance, bool(status.get("disarm"))
