@@ -104,11 +104,11 @@ def test_a_finite_proof_names_its_sizes_and_a_broken_variant_passes(run):
     result = run(LOCK + GREEDY)
     assert lines(result) == [
         "Lock (limit = 1)",
-        "one-holder PROVED for 2 and 3 Node; not decided for other sizes",
+        "one-holder PROVED for 2 and 3 Node; other sizes were not checked",
         "is-held REACHED for 2 and 3 Node",
         "Greedy (limit = 1), broken on purpose",
         "one-holder REFUTED in 2 steps for 2 Node, as intended",
-        "PASS: 3 properties: 1 proved for the sizes named, 1 reached, 1 violated as intended.",
+        "PASS: 3 properties: 1 proved for some sizes, 1 reached, 1 violated as intended.",
     ]
     assert result.returncode == 0
 

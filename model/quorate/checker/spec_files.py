@@ -29,6 +29,7 @@ from quorate.system.first_order import TRUE, Invariant, StepInvariant
 from quorate.system.spec.compiler import CompiledSpec, Requirement
 from quorate.system.spec.instance import MISSING, SpecInstance, place_of
 from quorate.system.spec.language import ANY, Each, Role, Size, Sort, Spec
+from quorate.system.spec.slips import refuse_slips
 from quorate.system.spec.types import EnumType, frozen
 from quorate.text import enumerated
 
@@ -292,9 +293,13 @@ def spec_claims(spec: type[Spec], settings: Settings) -> list[Claim]:
     a variant that is broken on purpose has only its first. Raises `InputError`."""
     first, *others = settings.instances(spec)
     claims = claims_of(first)
+    refuse_slips(first)
     if spec.__violates__:
         return claims
-    claims += _actions_can_happen(claims[0].scenario if claims else SpecScenario(first), first)
+    if not claims:
+        reason = f"{spec.__name__} has no property; mark a method with @q.always"
+        raise InputError(reason, place_of(spec))
+    claims += _actions_can_happen(claims[0].scenario, first)
     earlier = {claim.name: claim for claim in claims if not claim.is_sometimes}
     later = (claim for instance in others for claim in claims_of(instance))
     claims += (replace(claim, unless_refuted=earlier.get(claim.name)) for claim in later)

@@ -380,10 +380,10 @@ def _parts(instance: SpecInstance, method: Method) -> Mapping[str, Any]:
             **_SOMETIMES,
         }
     holds, violation = {
-        Role.SOMETIMES: ("holds in some reachable state", "holds"),
-        Role.EACH_STEP: ("holds for every step", "does not hold for the last step"),
+        Role.SOMETIMES: ("can be true", "holds"),
+        Role.EACH_STEP: ("is true of every step", "does not hold for the last step"),
         Role.LEADS_TO: ("reaches its goal after each trigger", "never reaches its goal"),
-    }.get(method.role, ("holds in every reachable state", "does not hold"))
+    }.get(method.role, ("is always true", "does not hold"))
     return {
         "name": name,
         "sentence": summary(method.function).removesuffix(".") or f"{method.name} {holds}",
@@ -396,10 +396,16 @@ def _parts(instance: SpecInstance, method: Method) -> Mapping[str, Any]:
 _SOMETIMES: Mapping[str, Any] = {"is_sometimes": True, "expectation": Expectation.REFUTED}
 
 
+def _fair_action(action: Method) -> str:
+    """Only members have fairness of their own, which surprises those who number processes."""
+    others = [name for name, type_ in action.parameters if not isinstance(type_, SortType)]
+    return f"{action.name} (for some {enumerated(others)}, not for each)" if others else action.name
+
+
 def _fairness_in_words(instance: SpecInstance) -> str:
     parts = []
     for strength in ("weak", "strong"):
-        if names := [action.name for action in instance.actions if action.fair == strength]:
+        if names := [_fair_action(a) for a in instance.actions if a.fair == strength]:
             parts.append(f"{enumerated(names)} {agreeing(names, 'is', 'are')} {strength}ly fair")
     parts = parts or ['a run may stop at any time, since no action has fair="weak" or "strong"']
     return "; ".join(

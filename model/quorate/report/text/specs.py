@@ -1,5 +1,6 @@
 """What `check` and `verify` print about specs: a line for each property, then what went wrong."""
 
+from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import TypeVar
 
@@ -117,18 +118,23 @@ def _verdict(result: Result) -> str:
     return "REACHED" if result.verdict == "reached" else result.verdict_text
 
 
-def _answer(results: Sequence[Result]) -> str:
-    """The verdicts of one property, the worst first, each with the sizes that it is about."""
+def _without_covered(results: Sequence[Result]) -> Sequence[Result]:
+    """A proof for any size covers the sizes that agree with it in the other sorts."""
     general = [
         result
         for result in results
         if _scenario(result).is_for_any_size and result.verdict_text == "PROVED"
     ]
     if general and all(r.as_expected is not False for r in results):
-        # The proof for any size also covers the sizes that agree with it in the other sorts.
         fixed = [pair for pair in _scenario(general[0]).sizes.items() if isinstance(pair[1], int)]
         others = [r for r in results if any(p not in _scenario(r).sizes.items() for p in fixed)]
-        results = [*general, *others]
+        return [*general, *others]
+    return results
+
+
+def _answer(results: Sequence[Result]) -> str:
+    """The verdicts of one property, the worst first, each with the sizes that it is about."""
+    results = _without_covered(results)
     worst_first = sorted(results, key=lambda r: (r.as_expected is not False, r.is_undecided))
     parts = []
     for verdict, same in _grouped(worst_first, _verdict).items():
@@ -140,8 +146,10 @@ def _answer(results: Sequence[Result]) -> str:
     if _scenario(first).instance.spec.__violates__ and not first.is_undecided:
         parts[0] += ", as intended" if first.as_expected else ", but it should be violated"
     elif all(isinstance(r.answer, ProofFound) and r.as_expected for r in results):
-        is_partial = _scenario(first).sizes and not general
-        parts += ["not decided for other sizes"] if is_partial else []
+        is_partial = _scenario(first).sizes and not any(
+            _scenario(r).is_for_any_size for r in results
+        )
+        parts += ["other sizes were not checked"] if is_partial else []
     text = "; ".join(parts)
     return text if first.as_expected or not text.startswith("not") else f"NOT DECIDED{text[11:]}"
 
@@ -163,6 +171,19 @@ def _remarks(results: Sequence[Result]) -> Iterator[str]:
         yield "Warning: there is no property; mark a method with @q.always."
 
 
+def _passed(results: Sequence[Result]) -> str:
+    """How a property that is as expected counts in the last line."""
+    first = results[0]
+    if _scenario(first).instance.spec.__violates__:
+        return "violated as intended"
+    if first.claim.is_sometimes:
+        return "reached"
+    scenario = _scenario(_without_covered(results)[0])
+    if scenario.is_for_any_size and len({*map(str, scenario.sizes.values())}) == 1:
+        return "proved for any size"
+    return "proved for some sizes" if scenario.sizes else "proved"
+
+
 def verdict_line(results: Sequence[Result]) -> str:
     """The last line, which agrees with the exit code."""
     properties = _properties(results)
@@ -172,15 +193,8 @@ def verdict_line(results: Sequence[Result]) -> str:
             name = f"{first.claim.name} of {_scenario(first).instance.spec.__name__}"
             more = f" (and {len(worst) - 1} more)" if len(worst) > 1 else ""
             return escaped(f"{word}: {name}: {_answer(worst[0])}{more}.")
-    broken = sum(bool(_scenario(p[0]).instance.spec.__violates__) for p in properties)
-    reached = sum(p[0].claim.is_sometimes and p[0].trace is not None for p in properties)
-    counts = (
-        (len(properties) - broken - reached, "proved for the sizes named"),
-        (reached, "reached"),
-        (broken, "violated as intended"),
-    )
-    has_sizes = any(_scenario(result).sizes for result in results)
-    parts = [f"{n} {what if has_sizes else what.partition(' for')[0]}" for n, what in counts if n]
+    counts = Counter(map(_passed, properties))
+    parts = [f"{counts[how]} {how}" for how in sorted(counts)]
     total = "1 property" if len(properties) == 1 else f"{len(properties)} properties"
     dead = sum(r.claim.expectation is Expectation.OPEN and r.trace is None for r in results)
     warnings = f" ({number_of(dead, 'warning')})" if dead else ""

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from quorate.errors import Place
+from quorate.system.spec import language
 from quorate.system.spec.instance import Method
 from quorate.system.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState
 from quorate.system.spec.language import Disabled, Role
@@ -150,5 +151,6 @@ def raised_at(error: SpecError) -> Place | None:
     """The line of the spec that raised an exception."""
     if error.__cause__ is None:
         return None
-    frame = traceback.extract_tb(error.__cause__.__traceback__)[-1]
+    frames = traceback.extract_tb(error.__cause__.__traceback__)
+    frame = [frame for frame in frames if frame.filename != language.__file__][-1]
     return Place(frame.filename, frame.lineno, frame.line or "").relative()

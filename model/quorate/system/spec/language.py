@@ -56,6 +56,10 @@ class Sort(metaclass=_SortType):
     index: int
     name: str
 
+    def __init_subclass__(cls) -> None:
+        given: Any = cls.sizes
+        cls.sizes = tuple(given) if isinstance(given, tuple | list | range) else (given,)
+
     def __hash__(self) -> int:
         return self.index
 
@@ -144,6 +148,9 @@ class Mark:
 
 
 def _marked(method: _Method, role: Role, fair: Fairness = None) -> _Method:
+    earlier = getattr(method, "__quorate__", Mark(role)).role
+    if earlier is not role:
+        raise TypeError(f"a method cannot be both @q.{role.value} and @q.{earlier.value}")
     method.__quorate__ = Mark(role, fair)  # type: ignore[attr-defined]
     return method
 

@@ -133,6 +133,8 @@ def type_of(annotation: Any, constants: Mapping[str, Any], within: tuple[type, .
             fields = (field.name for field in dataclasses.fields(annotation))
             return RecordType(annotation, tuple((f, inner(hints[f], annotation)) for f in fields))
     remedy = _REMEDIES.get(origin or annotation, _TYPES)
+    if isinstance(annotation, type) and hasattr(annotation, "_fields"):
+        remedy = "write @dataclass(frozen=True) in place of NamedTuple"
     raise UnsupportedType(
         f"{getattr(annotation, '__name__', annotation)} is no type here; {remedy}"
     )

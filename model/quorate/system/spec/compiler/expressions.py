@@ -141,9 +141,13 @@ class Expressions(ABC):
                 return (and_ if isinstance(operator, ast.And) else or_)(left, values.truth(right))
         value = self.expression(node)
         with self.at(node):
-            if any(isinstance(part, BoundMethod) for _, part in values.branches(value)):
-                raise Refusal("a method is always true; call it, with ()")
-            return self.execution.simplified(self.library.truth(value))
+            return self.execution.simplified(self.truth(value))
+
+    def truth(self, value: Value) -> Term:
+        for _, part in values.branches(value):
+            if isinstance(part, BoundMethod) or inspect.isfunction(getattr(part, "value", None)):
+                raise Refusal("a method or function is always true; call it, with ()")
+        return self.library.truth(value)
 
     def _expression(self, node: ast.expr) -> Value:
         match node:
@@ -219,7 +223,7 @@ class Expressions(ABC):
         left = self.expression(operands[0])
         if len(operands) == 1:
             return left
-        is_true = self.library.truth(left)
+        is_true = self.truth(left)
         if isinstance(left, Atom) and left.term is is_true:
             left = values.plain(not is_and)
         elif not is_and:
@@ -362,6 +366,8 @@ class Expressions(ABC):
                     return self._require(node, condition)
             case [], [] if function is super:
                 return Super(self.frame.receiver, self._global("__class__"))
+        if function is language.require:
+            raise Refusal("require takes one condition; join several with `and`")
         match node.args, node.keywords:
             case [ast.GeneratorExp(element, clauses)], [] if function in (all, any):
                 return boolean(self._quantifier(function is all, element, clauses))

@@ -13,7 +13,7 @@ from typing import Any
 
 from quorate.system import first_order as fo
 from quorate.system.first_order import FALSE, TRUE, Op, Term, and_, not_, or_
-from quorate.system.spec import language
+from quorate.system.spec import language, types
 from quorate.system.spec.compiler import layout, logic, values
 from quorate.system.spec.compiler.constants import Constants
 from quorate.system.spec.compiler.execution import (
@@ -214,6 +214,7 @@ class Library:
         left, right = self.resolved(left), self.resolved(right)
         if isinstance(operator, ast.Eq):
             self._check_spelling(left, right)
+            self._check_kinds([left], right)
             return values.equal(left, right)
         if isinstance(operator, ast.Gt | ast.GtE):
             left, right = right, left
@@ -228,6 +229,23 @@ class Library:
     def _check_spelling(self, left: Value, right: Value) -> None:
         values.check_spelling(left, right, self.constants.labels)
 
+    def _check_kinds(self, items: Sequence[Value], other: Value) -> None:
+        """Refuses a comparison that is false whatever the values are. A value of a union type may
+        have been narrowed to one kind, so the kinds of a union can be compared."""
+        left, right = ({k for v in side for k in _kinds(v)} for side in (items, [other]))
+        if not left or not right or left & right:
+            return
+        instance = self.constants.instance
+        declared = [attribute.type for attribute in instance.attributes]
+        declared += [type_ for method in instance.methods for _, type_ in method.parameters]
+        for part in (part for type_ in declared for part in types.parts(type_)):
+            joined = _kinds_of_type(part)
+            if joined & left and joined & right:
+                return
+        is_set = left | right == {"a set", "a dict"}
+        remedy = "the empty set is set(), not {}" if is_set else "compare values of one type"
+        raise Refusal(f"{min(left)} is never equal to {min(right)}; {remedy}")
+
     def _contains(self, collection: Value, item: Value) -> Term:
         if isinstance(collection, Reference):
             collection = self.execution.load(collection, item)
@@ -238,6 +256,7 @@ class Library:
             immutable(item)
         items = self.collection(collection)
         self._check_spelling(items, item)
+        self._check_kinds([case.item for case in items.cases], item)
         return values.contains(items, item)
 
     def binary(self, operator: ast.operator, left: Value, right: Value) -> Value:
@@ -859,3 +878,38 @@ def _identical(left: Value, right: Value) -> Term:
     if not any(all(is_singleton(option) for _, option in side) for side in sides):
         raise Refusal("`is` is for None, True, False and members of an Enum; write ==")
     return or_(*(and_(c, d, same(a, b)) for c, a in sides[0] for d, b in sides[1]))
+
+
+def _kind(cls: type) -> str:
+    """Values of different kinds are never equal."""
+    for bases, kind in ((int, "a number"), (SETS, "a set"), (dict, "a dict"), (tuple, "a tuple")):
+        if issubclass(cls, bases):
+            return kind
+    if issubclass(cls, Sort):
+        return f"a member of {cls.__name__}"
+    return "a string or label" if issubclass(cls, str | enum.Enum) else "a record"
+
+
+def _kinds(value: Value) -> Iterator[str]:
+    for _, part in values.branches(value):
+        match part:
+            case Atom(_, kind):
+                yield from _kinds_of_type(kind)
+            case Container(cls) | Product(cls) if cls not in (list, Iterator):
+                yield _kind(cls)
+            case Known(str() | enum.Enum() as label):
+                yield _kind(type(label))
+
+
+def _kinds_of_type(type_: types.Type) -> set[str]:
+    match type_:
+        case types.UnionType(options):
+            return {kind for option in options for kind in _kinds_of_type(option)}
+        case types.EnumType(labels):
+            return {_kind(type(label)) for label in labels if label is not None}
+        case types.SortType(cls) | types.RecordType(cls):
+            return {_kind(cls)}
+        case types.NoneType():
+            return set()
+    classes = {types.SetType: set, types.DictType: dict, types.TupleType: tuple}
+    return {_kind(classes.get(type(type_), int))}

@@ -279,10 +279,14 @@ class _Compiler:
                 return []
             if result is values.NONE:
                 raise Refusal("the property returns nothing; end it with return")
+            if method.role is Role.LEADS_TO and isinstance(result, values.Atom):
+                raise Refusal("leads_to needs two conditions; write `return trigger, goal`")
             results = library.unpacked(result, 2) if method.role is Role.LEADS_TO else [result]
             if method.role is not Role.LEADS_TO and values.is_a(result, tuple):
                 raise Refusal("a tuple is always true; join its parts with `and`")
-            return [statements.library.truth(part) for part in results]
+            if any(values.is_a(part, list) for part in results):
+                raise Refusal("a list is true whatever its items are; write all(...) or any(...)")
+            return [statements.truth(part) for part in results]
 
     def compiled(self) -> CompiledSpec:
         instance = self.instance
