@@ -79,6 +79,8 @@ def test_options_that_can_split_a_cluster_are_found_and_the_others_proved(config
         (cluster(2, device=FFSPLIT), "survives-witness-then-reboot", False),
         (cluster(3, device=LMS), "survives-crash(2)", True),
         (rooms("East"), "survives-site(1)", False),
+        (cluster(4, device=FFSPLIT), "survives-partition-then-path", True),
+        (cluster(6, device=FFSPLIT), "survives-partition-then-path-then-path", False),
         (
             cluster(3, promises=Promises(what_if=(("x", ("crash a", "crash b")),))),
             "survives-steps(x)",
@@ -175,6 +177,18 @@ def test_every_sequence_of_steps_that_is_accepted_has_an_outcome():
         assert {s.ring for s in now if s.is_decided} == set(steps[-1].after.rings), chosen
         followed += len(chosen)
     assert followed > 100
+
+
+def test_ffsplit_still_counts_the_node_that_it_drops_until_the_next_change():
+    simulation = Simulation.of(cluster(4, device=FFSPLIT))
+    polls, states = [("poll", "ab"), ("poll", "cd")], [simulation.initial()]
+    for events, quorate_nodes in (
+        ([("form", "ab"), ("form", "cd")], "ab"),
+        ([("lose_device", "a")], "b"),
+        ([("form", "cd"), ("poll", "cd")], "cd"),
+    ):
+        states = simulation.after(states, [(a, frozenset(nodes)) for a, nodes in events + polls])
+        assert {"".join(sorted(n.name for n in s["quorate"])) for s in states} == {quorate_nodes}
 
 
 def test_who_reconnects_first_is_not_guessed(tmp_path):

@@ -361,6 +361,9 @@ class QDevice(Votequorum):
         self.lost = self.lost | nodes
         self.voted = self.voted - nodes
 
+    def reconnect(self, nodes: set[Node]) -> None:
+        self.lost = self.lost - nodes
+
     def halt(self, nodes: set[Node]) -> None:
         super().halt(nodes)
         self.voted = self.voted - nodes
@@ -377,9 +380,25 @@ class FiftyFifty(QDevice):
     """The ring that got the vote last."""
     holder: set[Node] = set()
     """The same, as long as it exists and has the vote."""
+    leaving: set[Node] = set()
+    """corosync-qnetd decides while it drops a client, and still counts that one. It does not decide
+    again before the next change. Where several go, the order is that of single losses."""
+
+    def disconnect(self, nodes: set[Node]) -> None:
+        dropped = self.clients(nodes)
+        if dropped:
+            self.leaving = dropped if dropped == {min(dropped)} else set()
+        super().disconnect(nodes)
+
+    def reconnect(self, nodes: set[Node]) -> None:
+        super().reconnect(nodes)
+        if self.clients(nodes):
+            self.leaving = set()
 
     def regroup(self, members: set[Node]) -> None:
         super().regroup(members)
+        if self.clients(members):
+            self.leaving = set()
         if members & self.holder:
             self.holder = set()
 
@@ -390,8 +409,14 @@ class FiftyFifty(QDevice):
 
     def beats(self, half: set[Node], other: set[Node]) -> bool:
         ours, theirs = self.clients(half), self.clients(other)
-        if len(ours) != len(theirs):
-            return len(ours) > len(theirs)
+        if not theirs:
+            return True
+        our_score, their_score = (
+            len(ours | (self.leaving & half)),
+            len(theirs | (self.leaving & other)),
+        )
+        if our_score != their_score:
+            return our_score > their_score
         if self.keeps_active and bool(ours & self.chosen) != bool(theirs & self.chosen):
             return bool(ours & self.chosen)
         return any(self.preference[n] == len(Node) for n in half)
@@ -592,7 +617,7 @@ class MembershipWithDevice(Membership, QDevice):
         q.require(nodes and nodes <= self.lost and self.host <= self.running and self.is_calm())
         self.happens("reach_device", nodes)
         self.polling = self.polling | {n for n in Node if self.ring[n] & nodes}
-        self.lost = self.lost - nodes
+        self.reconnect(nodes)
 
 
 Position = Annotated[int, q.Range(0, "length")]
