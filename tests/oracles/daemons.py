@@ -67,9 +67,10 @@ def random_step(rng, cluster, before):
             return kind, after, node
 
 
-def outcomes(simulation, states, events, rings, contacts, *, with_windows=False):
+def outcomes(simulation, states, events, rings, contacts, *, asking, with_windows):
     """Every settled state after the `events`, the `rings` that the daemons formed, and the changes
-    of `contacts` with the QDevice. The spec chooses their order, and who asks the QDevice when."""
+    of `contacts` with the QDevice. The spec chooses their order, and when the QDevice answers.
+    The nodes in `asking` may ask it again."""
 
     def moves(state, events, rings, contacts):
         if events:
@@ -78,13 +79,13 @@ def outcomes(simulation, states, events, rings, contacts, *, with_windows=False)
         for number, ring in rings:
             if not any(earlier < number and ring & other for earlier, other in rings):
                 yield ("form", ring), ((), rings - {(number, ring)}, contacts)
+        for node in asking:
+            yield ("ask", {node}), ((), rings, contacts)
         for action, node in contacts:
             for nodes in {frozenset({node}), frozenset(n for a, n in contacts if a == action)}:
                 yield (action, nodes), ((), rings, contacts - {(action, n) for n in nodes})
         for ring in {frozenset(n.name for n in ring) for ring in state["ring"].values() if ring}:
-            if "polling" in state and (
-                "holder" in state or ring & {n.name for n in state["polling"]}
-            ):  # Only ffsplit tells a ring that has not asked.
+            if "polling" in state:
                 yield ("poll", ring), ((), rings, contacts)
         for node in state["armed"] if with_windows else ():
             yield ("window_ends", {node.name}), ((), rings, contacts)
@@ -115,12 +116,14 @@ def play(real, kind, after, node, reports):
         real.set_expected(node, reports[node].total)
     if real.window != NEVER:
         real.end_window()
-    real.observe(lambda _: True)
+    now = real.observe(lambda _: True)
+    changed = {n for n in now.keys() & reports.keys() if now[n].is_quorate != reports[n].is_quorate}
+    is_lms = real.cluster.device and real.cluster.device.algorithm == "lms"
     rings = {ring for name in after.awake for ring in real.rings_of(name)[counts.get(name, 1) :]}
     lost, reached = (before.clients - after.clients) & after.awake, after.clients - before.clients
     contacts = {*(("lose_device", n) for n in lost), *(("reach_device", n) for n in reached)}
     events = [(action, {node})] if action else []
-    return events, rings, contacts
+    return events, rings, contacts, changed if is_lms else ()
 
 
 def before_start(state, name):
@@ -142,13 +145,19 @@ def compare(seed, patience=1, simulation_of=Simulation.of, steps=STEPS):
         for number in range(steps + 1):
             if number:
                 kind, after, node = random_step(rng, cluster, real.layout)
-                events, rings, contacts = play(real, kind, after, node, reports)
+                events, rings, contacts, asking = play(real, kind, after, node, reports)
                 if kind == "start" and cluster.device:
                     states = [before_start(state, node) for state in states]
                 formed = [sorted(ring) for _, ring in sorted(rings, key=lambda ring: ring[0])]
                 history.append(f"{kind}: {events} {formed} {sorted(contacts)}")
                 states = outcomes(
-                    simulation, states, events, rings, contacts, with_windows=with_windows
+                    simulation,
+                    states,
+                    events,
+                    rings,
+                    contacts,
+                    asking=asking,
+                    with_windows=with_windows,
                 )
             predicted = [standings(simulation.instance, state) for state in states]
             reports = real.observe(predicted.__contains__)
@@ -169,7 +178,7 @@ def brief(reports):
     )
 
 
-def compare_all(seeds, workers=5, **options):
+def compare_all(seeds, workers=8, **options):
     """Totals, the differences, and those that did not show again with longer timers."""
 
     def settle(seed):

@@ -191,6 +191,19 @@ def test_ffsplit_still_counts_the_node_that_it_drops_until_the_next_change():
         assert {"".join(sorted(n.name for n in s["quorate"])) for s in states} == {quorate_nodes}
 
 
+def test_with_lms_a_node_keeps_its_answer_until_it_asks_itself():
+    simulation = Simulation.of(cluster(4, device=LMS))
+    polls, states = [("poll", "ab"), ("poll", "cd")], [simulation.initial()]
+    for events, quorate_nodes in (
+        ([("form", "ab"), ("form", "cd")], "ab"),
+        ([("lose_device", "a")], "b"),
+        ([("ask", "b")], ""),
+        ([("reach_device", "a")], "a"),
+    ):
+        states = simulation.after(states, [(a, frozenset(nodes)) for a, nodes in events + polls])
+        assert {"".join(sorted(n.name for n in s["quorate"])) for s in states} == {quorate_nodes}
+
+
 def test_who_reconnects_first_is_not_guessed(tmp_path):
     path = write(tmp_path, 2, device=FFSPLIT)
     assert "first" in quorate.what_if(path, "lose-witness", "split a b", "repair-witness").reason

@@ -126,6 +126,8 @@ def _event(
             if not (given["members"] & state["paths"]) - state["lost"]:
                 return f"{they(given['members'], 'does', 'do')} not reach the QDevice."
             return f"The QDevice {verb} its vote to {listed(cluster, given['members'])}."
+        case "ask":
+            return f"{listed(cluster, [node])} asks the QDevice again."
         case "lose_device" | "path":
             return f"{they(given.get('nodes', [node]), 'loses', 'lose')} contact with the QDevice."
         case "reach_device":

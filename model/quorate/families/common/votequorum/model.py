@@ -37,8 +37,10 @@ def _options(cluster: Cluster, own: Sequence[type], *, counts: bool) -> Iterator
     tie_breaker = cluster.tie_breaker
     has_counts = (counts and has_own_counts(cluster)) or is_own(spec.Counts)
     if cluster.device:
-        yield from [spec.MembershipWithDevice] * is_own(spec.Membership)
-        yield spec.LastManDevice if cluster.device.algorithm == "lms" else spec.FiftyFifty
+        is_lms = cluster.device.algorithm == "lms"
+        if is_own(spec.Membership):
+            yield spec.MembershipWithLastManDevice if is_lms else spec.MembershipWithDevice
+        yield spec.LastManDevice if is_lms else spec.FiftyFifty
     if cluster.stands_last:
         yield spec.StandingWithTieBreaker if tie_breaker else spec.LastManStanding
     if has_counts:

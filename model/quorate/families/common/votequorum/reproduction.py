@@ -108,9 +108,10 @@ def _make(real: Daemons, change: Change, before: Moment) -> None:
         real.set_expected(node, before.now[node].total)
     else:
         real.change(layout, cleanly=step.arguments.get("kind") in {"reboot", "planned-stop"})
-        # With lms, a ring asks again only if it forms again.
-        asks = "poll" if step.action == "poll" and "answered" in step.state else "form"
-        formed = {names(s.arguments, "members") for s in change.steps if s.action == asks}
+        formed = {names(s.arguments, "members") for s in change.steps if s.action == "form"}
+        if step.action == "ask":
+            # Only a new ring can make a node ask again.
+            formed.add(before.now[step.arguments["node"].name].ring)
         for ring in formed & old.rings & layout.rings:
             real.form_anew(ring)
 

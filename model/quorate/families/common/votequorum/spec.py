@@ -447,6 +447,8 @@ class LastManDevice(QDevice):
 
     answered: set[Node] = set()
     """The clients that corosync-qnetd has answered since they connected."""
+    asking: set[Node] = set()
+    """Their ring or their connection is new. The others keep the answer that they have."""
 
     def winners(self, members: set[Node]) -> set[Node]:
         ours, others = self.clients(members), self.clients(set(Node) - members)
@@ -464,7 +466,8 @@ class LastManDevice(QDevice):
         return set()
 
     def count(self, members: set[Node], order: Order) -> None:
-        asking = self.clients(members)
+        asking = self.clients(members & self.asking)
+        self.asking = self.asking - members
         # A newcomer is refused while another ring has the vote, and stays a newcomer.
         heard = asking & self.answered if self.clients(self.voted - members) else asking
         self.voted = (self.voted - asking) | (heard & self.winners(members))
@@ -475,8 +478,13 @@ class LastManDevice(QDevice):
         """A client is told to wait for the others of its new ring, which counts as an answer."""
         super().regroup(members)
         self.voted = self.voted - members
+        self.asking = self.asking | members
         if len(self.clients(members)) > 1:
             self.answered = self.answered | self.clients(members)
+
+    def reconnect(self, nodes: set[Node]) -> None:
+        super().reconnect(nodes)
+        self.asking = self.asking | (nodes & self.running)
 
     def disconnect(self, nodes: set[Node]) -> None:
         """With wait_for_all, a quorate node keeps the vote until its ring changes."""
@@ -490,7 +498,9 @@ class LastManDevice(QDevice):
         self.answered = self.answered - nodes
 
 
-Event = Literal["form", "crash", "start", "set_expected", "poll", "lose_device", "reach_device"]
+Event = Literal[
+    "form", "crash", "start", "set_expected", "poll", "ask", "lose_device", "reach_device"
+]
 
 
 class Membership(Votequorum):
@@ -618,6 +628,16 @@ class MembershipWithDevice(Membership, QDevice):
         self.happens("reach_device", nodes)
         self.polling = self.polling | {n for n in Node if self.ring[n] & nodes}
         self.reconnect(nodes)
+
+
+class MembershipWithLastManDevice(MembershipWithDevice, LastManDevice):
+    @q.action
+    def ask(self, node: Node) -> None:
+        """D4. A real node does this when it gains or loses quorum; here it may at any time."""
+        q.require(self.clients({node}) and self.is_calm())
+        self.happens("ask", {node})
+        self.asking.add(node)
+        self.polling = set(self.ring[node])
 
 
 Position = Annotated[int, q.Range(0, "length")]
