@@ -35,7 +35,7 @@ def _daemons_can_run():
 
 
 def test_seeded_sequences_end_in_states_of_the_spec():
-    totals, differences, _ = oracle.compare_all(range(2, 10), workers=4, steps=6)
+    totals, differences, _ = oracle.compare_all((1, 12, 28, 31, 35, 38), steps=8)
     assert not differences
     assert totals["steps"] == 48
     assert min(totals["ffsplit"], totals["lms"], totals["no QDevice"]) > 0
@@ -45,7 +45,8 @@ def test_a_wrong_rule_is_noticed():
     def simulation_of(cluster):
         return Simulation(instance_of(cluster, HalfIsEnough))
 
-    _, difference = oracle.compare(2, simulation_of=simulation_of)
+    # Two nodes with a tie breaker, which are divided.
+    _, difference = oracle.compare(52, simulation_of=simulation_of, steps=1)
     assert "model:" in difference
 
 

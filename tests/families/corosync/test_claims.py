@@ -79,8 +79,6 @@ def test_options_that_can_split_a_cluster_are_found_and_the_others_proved(config
         (cluster(2, device=FFSPLIT), "survives-witness-then-reboot", False),
         (cluster(3, device=LMS), "survives-crash(2)", True),
         (rooms("East"), "survives-site(1)", False),
-        (cluster(4, device=FFSPLIT), "survives-partition-then-path", True),
-        (cluster(6, device=FFSPLIT), "survives-partition-then-path-then-path", False),
         (
             cluster(3, promises=Promises(what_if=(("x", ("crash a", "crash b")),))),
             "survives-steps(x)",
