@@ -8,10 +8,9 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.portfolio import searched
+from quorate.checker.decide import Checker
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.trace_lines import trace_line
-from quorate.engines import bmc
 from quorate.families.common.votequorum import daemons
 from quorate.families.common.votequorum.claims import promising, quorum_claims
 from quorate.families.common.votequorum.cluster import Cluster, Device, Node
@@ -27,11 +26,11 @@ HOSTILE = Cluster(
 
 
 def refutation(claim, mutant=None):
-    """The trace line of a shortest counterexample; None if there is no short one."""
+    """The trace line of the counterexample; None if there is none."""
     model = claim.scenario.model()
     model = mutant.mutate(model) if mutant else model
-    depth = len(claim.scenario.faults) * 2 or claim.depth_bound
-    answer = searched(bmc.search, model.system, claim.make_property(model), depth, hour)
+    asked = claim.make_property(model)
+    answer = Checker(model.system, hour).decide(asked, claim.depth_bound, claim.shown_along)
     query = Query(claim, QueryKind.MUTANT if mutant else QueryKind.CLAIM, mutant)
     return trace_line(query, answer.trace) if isinstance(answer, Refuted) else None
 

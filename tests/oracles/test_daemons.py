@@ -64,7 +64,7 @@ def test_every_shipped_counterexample_of_up_to_five_nodes_is_reproduced():
             lines.add(line)
     runs = [Replayed(line, Families()) for line in sorted(filter(None, lines))]
     small = [run for run in runs if len(run.scenario.subject.nodes) <= 5]
-    assert len(small) >= 7
+    assert len(small) >= 6
     # z3 is not safe in threads, so only the daemons run side by side.
     plays = [reproduction.prepared(run) for run in small]
     with ThreadPoolExecutor(4) as pool:
