@@ -1,6 +1,7 @@
 """The verdicts about Pacemaker clusters, their causes, and the commands that build on them."""
 
 import json
+import re
 import shlex
 from dataclasses import replace
 from functools import cache
@@ -33,6 +34,7 @@ BESIDE = "runs-with-dependencies of app"
 
 APP, OTHER = "primitive app Dummy", "primitive other Dummy"
 PDU = "primitive pdu stonith:fence_apc params pcmk_host_list='a b c'"
+DELAYED = f"{PDU} pcmk_delay_base=a:9s"
 DISK = "primitive sbd stonith:fence_sbd"
 MOUNT = (
     "primitive app Filesystem params device=/dev/drbd0 directory=/srv fstype=xfs",
@@ -96,6 +98,7 @@ def assert_cause(config, title, expected):
 BANNED = cluster("ab", PDU, APP, "location cli-ban-app-on-a app -inf: a")
 MISNAMED = cluster("abc", PDU.replace("c'", "c-old'"), APP)
 USED_UP = failed(cluster("ab", PDU, f"{APP} meta migration-threshold=3"), "b", 3)
+PAIR = ("primitive one Dummy", "primitive two Dummy", "group app one two")
 FOLLOWER = (PDU, APP, OTHER, "colocation near inf: app other")
 
 
@@ -120,6 +123,7 @@ FOLLOWER = (PDU, APP, OTHER, "colocation near inf: app other")
             "far keeps app away",
         ),
         (cluster("abc", *FOLLOWER, "location l app -inf: c"), ""),
+        (cluster("ab", PDU, *PAIR, "location l app 100: a", "location m two -5: a"), "-5 on a"),
         (
             cluster("abc", *FOLLOWER, "primitive third Dummy", "colocation too inf: app third"),
             "app must be with",
@@ -196,7 +200,7 @@ RACE = cluster("ab", PDU, APP)
     [
         (RACE, "have fenced each other"),
         (cluster("ab", f"{PDU} pcmk_delay_base=9s", APP), "have fenced each other"),
-        (cluster("ab", f"{PDU} pcmk_delay_base=a:9s", APP), ""),
+        (cluster("ab", DELAYED, APP), ""),
         (cluster("ab", f"{PDU} pcmk_delay_max=9s", APP), ""),
         (diskless("ab"), "with two_node, when it is alone"),
     ],
@@ -212,8 +216,8 @@ def test_two_node_is_split_by_design_and_a_note_says_so():
     assert any("quorate by design" in note.text for note in notes_on(RACE, "cib.xml"))
 
 
-EARLY = cluster("ab", PDU, *MOUNT, WITH_PROMOTED, "order after mirror app")
-APART = cluster("ab", PDU, *MOUNT, AFTER_PROMOTION)
+EARLY = cluster("ab", DELAYED, *MOUNT, WITH_PROMOTED, "order after mirror app")
+APART = cluster("ab", DELAYED, *MOUNT, AFTER_PROMOTION)
 ONE_WAY = cluster("ab", PDU, *MOUNT, WITH_PROMOTED, f"{AFTER_PROMOTION} symmetrical=false")
 LOOP = cluster("ab", PDU, APP, OTHER, "order o other app", "order p app other")
 REVERSED = (
@@ -352,7 +356,8 @@ def test_check_stores_a_run_and_a_proof_that_are_confirmed_without_the_password(
     claims = ["--claim", BACK, "--claim", TWICE, "--jobs", 1]
     run = running.quorate("check", path, *claims, "-o", tmp_path / "out")
     assert run.returncode == 1
-    line = next(word for word in run.stdout.split() if word.startswith("quorate1:"))
+    report = json.dumps(quorate.check(path, claims=BACK).to_json())
+    line = re.search(r"quorate1:[^\s\"]+", report)[0]
     assert "bans app from a" in " ".join(running.quorate("show", line).stdout.split())
     assert running.quorate("recheck", tmp_path / "out").returncode == 0
     files = [file for file in (tmp_path / "out").rglob("*") if file.is_file()]

@@ -84,6 +84,7 @@ def _comes_back(config: Config, resource: Resource) -> Claim:
         "comes_back",
         _BACK,
         cover="has_crashed" if can_start else "",
+        path=("schedule", "crash"),
         name="comes-back-after-crash",
         sentence=f"after the crash of any one node, {name} {state} again",
         why="that is what the cluster is for",

@@ -165,7 +165,7 @@ class Fencing:
         missing = sorted(in_levels - {device.name for device in self.devices} - {WATCHDOG})
         reasons += (f"its fencing level names {written(n)}, which is no device" for n in missing)
         if self.uses_sbd and not self.has_disk and not config.watchdog_timeout:
-            reasons.append("SBD has no disk, and stonith-watchdog-timeout is not set")
+            reasons.append("no device uses an SBD disk, and stonith-watchdog-timeout is not set")
         return "; ".join([*filter(None, reasons)][:3]) or "no device that powers it off lists it"
 
     def why_unreliable(self, target: str) -> str:

@@ -77,6 +77,9 @@ def _sbd(config: Config) -> Iterator[_Remark]:
     if config.watchdog_timeout and sbd is None:
         text = "the watchdog time is unknown; name /etc/sysconfig/sbd too"
         yield NoteKind.WARNING, place, text
+    elif fencing.is_diskless and sbd is None:
+        text = "SBD runs without a disk, since no device uses one; name /etc/sysconfig/sbd too"
+        yield NoteKind.ASSUMED, config.places.get("have-watchdog"), text
     if not (sbd and fencing.uses_sbd):
         return
     if 0 < fencing.wait < 2 * sbd.watchdog_timeout and not sbd.disks:
@@ -105,6 +108,15 @@ def _resources(config: Config) -> Iterator[_Remark]:
         clear = f"pcs resource clear {written(shlex.quote(location.resource))}"
         text = f"a move or ban left {written(location.id)} behind; to remove it: {clear}"
         yield NoteKind.DOUBTFUL, location.place, text
+    for colocation in config.colocations:
+        is_for_any = colocation.primary_role == "Started" and colocation.score > 0
+        is_single = config.resource[colocation.resource].clone is None
+        if is_for_any and is_single and config.resource[colocation.primary].is_promotable:
+            text = (
+                f"{written(colocation.id)} puts {written(colocation.resource)} beside any instance "
+                f"of {written(colocation.primary)}; to follow the primary, name the role Promoted"
+            )
+            yield NoteKind.DOUBTFUL, colocation.place, text
     members = [member for member in config.primitive.values() if not member.is_fence_device]
     for member in members:
         name, on_fail = written(member.name), dict(member.on_fail)

@@ -229,7 +229,7 @@ class Ordering:
             for member in names
             for action in RISING
             for wait in self.waits.get(Operation(member, action), ())  # type: ignore[arg-type]
-            if wait.is_mandatory and wait.first.action in RISING
+            if wait.is_mandatory and wait.first.action in RISING and wait.first.primitive != member
             if rising or wait.order is None or wait.order.symmetrical
         ]
         pairs = [*dict.fromkeys(pairs)]

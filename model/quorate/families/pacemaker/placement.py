@@ -168,10 +168,13 @@ class Scheduler:
 
     def _apply_locations(self, key: Key, unit: Unit) -> None:
         """P2. A rule about attributes that agents set is assumed not to ban a node."""
+        # A group passes its scores to its first member only.
+        is_later = not key.is_promoted and "" in unit.follows.values()
         for node in self.config.names:
             here = [location for location in unit.locations if location.node == node]
             fixed = [location for location in here if not location.condition]
-            score = add_scores(*(location.score for location in fixed))
+            own = (c for c in fixed if not is_later or c.score < 0 or c.resource == key.primitive)
+            score = add_scores(*(location.score for location in own))
             if score < 0:
                 worst = min(fixed, key=lambda location: location.score)
                 by, name = f"the constraint {written(worst.id)}", written(worst.resource)

@@ -1,0 +1,33 @@
+"""Failover, fencing and order in the clusters of pacemaker/, and in an example of init."""
+
+from dataclasses import replace
+from pathlib import Path
+
+from quorate.checker.claim import Expectation
+from quorate.families.pacemaker.family import Pacemaker
+from quorate.families.pacemaker.readers.files import read_cib
+
+HERE = Path(__file__).parent / "pacemaker"
+FAMILY = Pacemaker()
+SOUND, _ = read_cib(FAMILY.examples()["pacemaker-drbd"].text, "crm")
+
+REFUTED = {
+    "ban-after-move.crm": {"comes-back-after-crash"},
+    "early-mount.crm": {"online-needs-dependencies", "survives-partition(1)"},
+    "unfenced.crm": {"no-dual-activity", "stays-after-failover"},
+}
+
+CLAIMS = (
+    *(
+        claim
+        for claim in FAMILY.claims(SOUND)
+        # votequorum.py has the claims about quorum.
+        if getattr(claim.scenario, "family", "") == FAMILY.name and claim.about in {"", "nfs"}
+    ),
+    *(
+        replace(claim, expectation=Expectation.REFUTED, mutants=())
+        for file, names in REFUTED.items()
+        for claim in FAMILY.claims(FAMILY.read(HERE / file, None).config)
+        if claim.name in names
+    ),
+)
