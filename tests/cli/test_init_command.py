@@ -16,6 +16,8 @@ DESIGNS = (
     "corosync-three-nodes",
     "failover-cluster-instance",
     "hyper-v",
+    "pacemaker-drbd",
+    "pacemaker-sap-hana",
     "proxmox-ceph",
     "proxmox-pair",
     "stretched-cluster",
