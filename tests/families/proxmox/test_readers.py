@@ -459,6 +459,16 @@ def test_a_folder_and_a_status_are_one_cluster_and_its_corosync_conf_is_another(
     assert load(folder / "corosync.conf").family.name == "corosync"
 
 
+def test_resources_without_guest_files_have_claims_that_are_unknown(tmp_path):
+    loaded = load(write(tmp_path, {name: None for name in FILES if name.startswith("nodes")}))
+    family, config = loaded.family, loaded.config
+    reasons = {c.title: family.why_unknown(config, c) for c in family.claims(config)}
+    assert "copy /etc/pve/nodes too" in reasons["comes-back-after-crash of vm:201"]
+    assert reasons["no-split-brain"] is None
+    assert "vm:201 without a file" in family.dump(config)
+    assert not [note for note in loaded.notes if "oak" in note.text]
+
+
 def test_a_supplement_gives_the_nodes_sites(tmp_path):
     text = 'sites = ["east"]\n' + "".join(
         f'[[nodes]]\nname = "{n}"\nsite = "east"\n' for n in NODES

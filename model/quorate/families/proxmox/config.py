@@ -20,7 +20,8 @@ class Guest:
     """`id` is vm:100 or ct:101, and `name` its name or hostname, if it has one. `state` is the
     requested one, and None outside HA. `storages` hold its disks, with any ISO image that it needs
     to start. `tied_by` names what exists only on its node, such as hostpci0 or a bind mount.
-    `failback` is false also if its group has nofailback."""
+    `failback` is false also if its group has nofailback. Unless it `has_file`, its `node` is
+    made up, and an `Unmodelled` says so."""
 
     id: str
     node: str
@@ -31,6 +32,7 @@ class Guest:
     max_restart: int = 1
     max_relocate: int = 1
     failback: bool = True
+    has_file: bool = True
 
 
 @dataclass(frozen=True)

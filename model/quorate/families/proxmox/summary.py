@@ -39,7 +39,7 @@ def _lines(config: Config) -> Iterator[str]:
     for g in config.guests:
         tries = {"max_restart": g.max_restart, "max_relocate": g.max_relocate}
         yield line(
-            f"{g.id} on {g.node}",
+            f"{g.id} on {g.node}" if g.has_file else f"{g.id} without a file",
             name=g.name,
             state=g.state or "outside HA",
             storage=g.storages,
@@ -82,10 +82,10 @@ def notes(config: Config, source: str) -> Iterator[Note]:
     def note(kind: NoteKind, key: str, text: str) -> Note:
         return Note(kind, config.places.get(key, Place(source)), text)
 
-    rules = Rules.of(config)
+    rules, is_placed = Rules.of(config), all(guest.has_file for guest in config.guests)
     if config.disarmed:
         yield note(NoteKind.WARNING, "", "HA is disarmed, so nothing is recovered until arm-ha")
-    elif rules.armed and config.cluster.nodes[1:] and config.cluster.has_provider:
+    elif is_placed and rules.armed and config.cluster.nodes[1:] and config.cluster.has_provider:
         yield note(NoteKind.DOUBTFUL, "", _who_resets(config))
     jobs = [job for job in config.replications if job.guest in rules.started]
     if jobs:

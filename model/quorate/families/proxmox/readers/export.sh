@@ -60,7 +60,7 @@ for path in "$pve"/nodes/*/qemu-server/*.conf "$pve"/nodes/*/lxc/*.conf; do
         hidden { print "#"; next }
         { sub(/:\/\/[^,]*/, "://") }
         /^(ide|sata|scsi|virtio|efidisk|tpmstate|mp|hostpci|usb|serial|parallel|dev|virtiofs)[0-9]+:/ { keep() }
-        /^(name|hostname|rootfs|vmstate|hookscript|cicustom|template|delete|memory):/ { keep() }
+        /^(name|hostname|rootfs|vmstate|hookscript|cicustom|template|delete):/ { keep() }
         /^lxc[.]mount[.]entry: *\/dev\// { print $1, $2; next }
         /^(args:|lxc[.](mount|hook|rootfs))/ { sub(/[ \t]*[:=].*/, ": left out"); keep() }
         !/^([a-z][a-z0-9_-]*:|lxc[.])/ { print "(a line that is not key: value)"; next }'

@@ -166,6 +166,10 @@ def read_config(named: Sequence[Path], supplement: Path | None) -> tuple[Config,
         guests[guest.id] = read_guest(guest, file, storages, report)
         report.places.setdefault(guest.id, Place(file.source))
     _report_missing(paths, resources, guests, report)
+    # Without these guests there would be no claim about them, and so none that is UNKNOWN.
+    for name in [name for name in resources if name not in guests]:
+        bare = Guest(name, cluster.names[0], has_file=False)
+        guests[name] = ha.managed(bare, resources[name], groups)
     _report_storages(remarks, guests, report)
     rules = [
         replace(

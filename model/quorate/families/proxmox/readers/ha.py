@@ -65,7 +65,7 @@ _LATER = "quorate does not know this {}, which a later version of Proxmox VE may
 
 def read_resources(file: File, report: Report) -> dict[str, Section]:
     """By the id of the guest."""
-    resources, number = {}, matching(r"[1-9][0-9]+", "a guest's id is a number from 100")
+    resources, number = {}, matching(r"[1-9][0-9]{1,30}", "a guest's id is a number from 100")
     for section in sections(file, report, {"vm": _RESOURCE, "ct": _RESOURCE}, number):
         if section.type not in {"vm", "ct"}:
             report.skipped(section.place, "this section", "its type is neither vm nor ct")

@@ -245,7 +245,7 @@ def read_replications(
             report.skipped(place, "this line", "a job has no such key")
         number, target = job.name.partition("-")[0], job.values["target"]
         guest = guests.get(f"vm:{number}") or guests.get(f"ct:{number}")
-        if guest is None:
+        if guest is None or not guest.has_file:
             continue
         if target == guest.node:
             # A recovery has moved the guest, and the next run turns the job round (S4).
