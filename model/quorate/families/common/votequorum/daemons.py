@@ -9,6 +9,7 @@ leaves anything behind. Only numbers and fixed words reach a shell or a configur
 import os
 import platform
 import re
+import selectors
 import shutil
 import subprocess
 import sys
@@ -53,6 +54,7 @@ _NETWORK, _QNETD = "192.0.2.", 254
 """These addresses are reserved for documentation."""
 _TOKEN, _CONSENSUS, _DEVICE_TIMEOUT, _LONGEST_WAIT, _GRACE = 0.5, 1.0, 2.0, 25.0, 3.0
 """In seconds, at a patience of 1."""
+_LONGEST_COMMAND = 120
 _MERGE_DETECTION = 0.45
 """A ring announces itself to other nodes within this time."""
 _DONE = "quorate: exit status "
@@ -95,10 +97,14 @@ class _Machine:
         with suppress(BrokenPipeError):
             self.process.stdin.write(f"{{ {command}\n}} </dev/null; echo {_DONE}$?\n".encode())
         output = ""
-        while chunk := os.read(self.process.stdout.fileno(), 1 << 16):
-            output += chunk.decode(errors="replace")
-            if _DONE in output and output.endswith("\n"):
+        while _DONE not in output or not output.endswith("\n"):
+            with selectors.DefaultSelector() as selector:
+                selector.register(self.process.stdout, selectors.EVENT_READ)
+                if not selector.select(_LONGEST_COMMAND):
+                    raise DaemonError("a daemon does not respond; try again with less load")
+            if not (chunk := os.read(self.process.stdout.fileno(), 1 << 16)):
                 break
+            output += chunk.decode(errors="replace")
         output, _, status = output.partition(_DONE)
         if not status or (check and status.split()[0] != "0"):
             reason = escaped(output.strip().partition("\n")[0]) or "a shell has ended"

@@ -145,7 +145,7 @@ def _with_other_orders(instance: SpecInstance, run: SpecRun) -> list[SpecRun]:
         after = python.step(actions[step.action], state, step.arguments)
         return [] if after is None else [replace(step, state=after)]
 
-    runs = [(simulation.at(run.initial),)]
+    runs: list[tuple[SpecStep, ...]] = [(simulation.at(run.initial),)]
     for step in run.steps:
         longer = ((*steps, last) for steps in runs for last in variants(step, steps[-1].state))
         runs = [*islice(longer, _MOST_ORDERS)]
@@ -244,7 +244,8 @@ def _play(
         for n, moment in enumerate(course[: last + 1])
     )
     if attempt.is_reproduced:
-        conclusion = [f"The daemons follow the run to its end: {replayed.violation}."]
+        end = f": {replayed.violation}" if replayed.judged else ""
+        conclusion = [f"The daemons follow the run to its end{end}."]
         if course != courses[0]:
             conclusion.append(
                 "Where rings join, they chose another order of messages than the stored run; the "
