@@ -16,7 +16,7 @@ from quorate.checker.claim import Expectation
 from quorate.checker.claim_files import load_claims
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.families.common.votequorum import reproduction
-from quorate.families.common.votequorum.cluster import Cluster, Device, Node
+from quorate.families.common.votequorum.cluster import Cluster, Device
 from quorate.families.common.votequorum.daemons import daemons, why_unavailable
 from quorate.families.common.votequorum.model import Simulation, instance_of
 from quorate.system.traces import from_line
@@ -117,8 +117,8 @@ def test_a_signal_leaves_no_process_and_no_file(name):
         "import signal; signal.signal(signal.SIGINT, signal.default_int_handler)\n"
         "from quorate.cli import main; main()"
     )
-    cluster = Cluster("three", (*PAIR.nodes, Node("c", 3)), device=Device("lms", None))
-    line, before = line_about(cluster, "survives-crash(3)"), files_of_daemons()
+    cluster = Cluster("pair", PAIR.nodes, device=Device(on_node="a"))
+    line, before = line_about(cluster, "survives-crash(1)"), files_of_daemons()
     command = [sys.executable, "-c", script, "reproduce", line]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
         try:
