@@ -16,7 +16,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help verify recheck recheck-sample test types-windows sweep oracles test-spawn diagrams wheel lowest bench mutants clean
+.PHONY: help verify recheck recheck-sample test types-windows sweep oracles test-spawn diagrams wheel lowest bench bench-peers mutants clean
 
 help:
 	@echo 'make verify    decide every claim in proofs/ and draw the gallery in diagrams/;'
@@ -32,6 +32,7 @@ help:
 	@echo 'make wheel     build the packages, and try the wheel in a fresh environment'
 	@echo 'make lowest    try quorate with the lowest versions that pyproject.toml allows'
 	@echo 'make bench     run the benchmarks; BENCH=--write updates docs/benchmarks.md'
+	@echo 'make bench-peers  measure quorate beside TLC, ABC, mypyvy and Spacer; PEERS=--help'
 	@echo 'make mutants   break the models on purpose; MUTANTS=--write updates docs/soundness.md'
 	@echo 'make clean     remove everything that was built, including the environment'
 	@echo
@@ -101,6 +102,9 @@ recheck-sample: $(READY)
 
 bench: $(READY)
 	$(VENV)/bin/python -m benchmarks.run $(BENCH)
+
+bench-peers: $(READY)
+	$(VENV)/bin/python -m benchmarks.peers $(PEERS)
 
 mutants: $(READY)
 	$(VENV)/bin/python -m benchmarks.mutation $(MUTANTS)
