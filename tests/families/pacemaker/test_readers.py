@@ -224,6 +224,7 @@ def test_fence_devices_have_the_hosts_and_delays_of_the_fencer(parameters, expec
         ("rsc_ticket t site: p", "ticket constraint t", "p"),
         ("location l p rule -inf: date lt 2030-01-01", "date rule of the constraint l", "p"),
         ("location l p rule pingd: defined pingd", "score-attribute", "p"),
+        ("location l p rule $role=Started -inf: #uname eq a", "role=Started in a rule", "p"),
         ("location l /(p+)+x/ 1: a", "pattern", "p q r"),
         ("primitive far ocf:pacemaker:remote\nlocation l q -inf: far", "resources on the", "p r"),
         ("primitive s Dummy meta remote-node=guest", "guest node guest", "s"),
@@ -350,6 +351,11 @@ def test_the_corosync_conf_of_another_cluster_is_refused(tmp_path):
     paths = write(tmp_path, {"cib.xml": XML, "corosync.conf": CONF.replace("west", "north")})
     with pytest.raises(InputError, match="the node west is not in"):
         read_files(paths)
+
+
+def test_two_outputs_of_pcs_in_one_file_are_refused():
+    with pytest.raises(InputError, match="heading comes twice"):
+        read_cib((DATA / "shop.pcs-0.12.txt").read_text(encoding="utf-8") * 2, "pcs")
 
 
 def test_pcs_shows_the_quorum_device():

@@ -27,7 +27,7 @@ CIB_FORMS: tuple[Form, ...] = ("xml", "crm", "pcs")
 _SIGNS: dict[Form, str] = {
     "pcs": r"Corosync Nodes:|Stonith Devices:|Resource: \S++ \(class=",
     "crm": r"node (?:\$id=\S++ |\d++: )\S|node \S++ \\|primitive [\w.-]++ [\w@:.-]++(?: \\| "
-    r"params | op | meta |\r?$)|property (?:\$id=|cib-bootstrap-options:)",
+    r"params | op | meta |$)|property (?:\$id=|cib-bootstrap-options:)",
     "xml": r"(?:<\?xml[^>]*+>\s*+)?<(?:!DOCTYPE )?cib[\s>]|<configuration>\s*+<crm_config",
     "sbd": r"(?:export )?SBD_[A-Z_]++=|==Dumping header on disk",
 }
@@ -46,7 +46,7 @@ _USUAL_PATHS = (
 def form_of(path: Path, head: bytes) -> Form | None:
     if path.suffix.lower() in _OTHER_SUFFIXES:
         return None
-    text = beginning(head, len(head))
+    text = beginning(head, len(head)).replace("\r", "\n")
     for form, sign in _SIGNS.items():
         if re.search(rf"(?m)^[ \t]*+(?:{sign})", text):
             return form

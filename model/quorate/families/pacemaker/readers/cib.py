@@ -5,6 +5,7 @@ import operator
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from typing import TypeVar
 
 from quorate.checker.notes import Note, NoteKind
@@ -19,6 +20,7 @@ T = TypeVar("T")
 MOST_STEPS = 1_500_000
 """References, sets and patterns multiply, so a short file can stand for an endless one."""
 _LONGEST_NAME = 255
+_MOST_SECTIONS = 50
 _MOST_SPELLING_CHECKS = 200
 
 TRUTH = dict.fromkeys(("true", "on", "yes", "y", "1"), True) | dict.fromkeys(
@@ -28,6 +30,7 @@ _UNITS = {"ms": 1, "us": 0.001, "s": 1000, "m": 60_000, "h": 3_600_000, "": 1000
 _COMPARISONS = {"lt": operator.lt, "lte": operator.le, "gt": operator.gt, "gte": operator.ge}
 
 
+@lru_cache(maxsize=1024)
 def score_of(text: str) -> int | None:
     text = text.strip().upper()
     if re.fullmatch(r"[+-]?INFINITY", text):
@@ -79,6 +82,9 @@ class Cib:
             raise InputError(reason, Place(source, root.line))
         self.root, self.source = root, source
         self.configuration = root.all("configuration")[0]
+        if len(self.configuration.children) > _MOST_SECTIONS:
+            reason = "a CIB does not have so many sections; save the output of cibadmin --query"
+            raise self.error(reason, self.configuration)
         self.notes: dict[Note, None] = {}
         self.unmodelled: dict[Unmodelled, None] = {}
         self._steps = 0
@@ -171,6 +177,7 @@ class Cib:
 
     def holds(self, rule: Element, context: Context, depth: int = 0) -> bool | None:
         """None if that depends on the date, or on what the context does not say."""
+        self.spend(1)
         if depth > MOST_DEPTH:
             raise self.error("this rule contains itself, or is nested too deeply; correct it", rule)
         match rule.tag:
@@ -279,6 +286,8 @@ class Options:
         self.cib.leave_out(what, setting.element, self.resources)
 
     def choice(self, name: str, choices: Mapping[str, T], default: T) -> T:
+        if name not in self.settings:
+            return default
         return self._checked(name, choices.get(self.text(name).lower()), default)
 
     def flag(self, name: str, default: bool = False) -> bool:
@@ -288,12 +297,15 @@ class Options:
         return self._checked(name, score_of(self.text(name)), default)
 
     def time(self, name: str, default: T) -> int | T:
+        if name not in self.settings:
+            return default
         return self._checked(name, milliseconds(self.text(name)), default)
 
     def expect(self, name: str, *values: str | bool) -> None:
         """Only these values are modelled."""
-        text = self.text(name).lower()
-        self._checked(name, (text in values or TRUTH.get(text) in values) or None, True)
+        if name in self.settings:
+            text = self.text(name).lower()
+            self._checked(name, (text in values or TRUTH.get(text) in values) or None, True)
 
     def _checked(self, name: str, value: T | None, default: T) -> T:
         if value is None and self.text(name).lower() not in {"", "default"}:

@@ -59,6 +59,7 @@ class ConstraintReader:
     resources: Mapping[str, Resource]
     tags: Mapping[str, Sequence[str]]
     nodes: Mapping[str, Context]
+    version: tuple[int, ...]
     locations: list[Location] = field(default_factory=list)
     colocations: list[Colocation] = field(default_factory=list)
     orders: list[Order] = field(default_factory=list)
@@ -167,6 +168,9 @@ class ConstraintReader:
         if outer == "Promoted" and role != outer:
             # Versions differ in whether it counts.
             self._leave_out("a role outside the rule of the constraint", element, names)
+        if rule.get("role").lower() == "started" and self.version < (2, 1, 9):
+            # 2.1.5 ignores such a rule for most resources; 2.1.9 applies it to all roles.
+            self._leave_out("role=Started in a rule of the constraint", element, names)
         for node, context in self.nodes.items():
             holds, score = cib.holds(rule, context), options.score("score", None)
             if holds is False:

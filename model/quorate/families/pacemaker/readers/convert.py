@@ -82,7 +82,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
     for section in cib.configuration.children:
         if section.tag not in _SECTIONS.split():
             cib.leave_out(f"the section {written(section.tag)}", section)
-    is_old = _is_old(cib, options)
+    version, is_old = _version(options), _is_old(cib, options)
     reader = ResourceReader(cib, members, options, is_old)
     resources = reader.read()
     for remote in reader.remote_nodes:
@@ -92,7 +92,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
     for tag in cib.configuration.all("tags", "tag"):
         tags[tag.id] = [reader.aliases.get(ref.id, ref.id) for ref in tag.all("obj_ref")]
     rule_contexts = contexts(cib, list(by_name.values()), options.text("cluster-name"))
-    constraints = ConstraintReader(cib, named, tags, rule_contexts)
+    constraints = ConstraintReader(cib, named, tags, rule_contexts, version)
     constraints.read()
     is_symmetric = options.flag("symmetric-cluster", True)
     for remote in reader.remote_nodes:
@@ -103,7 +103,6 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
             )
     _check_options(cib, options, members, is_old=is_old)
     # Before 2.1.9, fence is an unknown value, which means stop.
-    version = _version(options)
     fence = {"fence": "suicide" if version >= (2, 1, 9) else "stop"} if version else {}
     levels = [level for level in constraints.levels() if level.node in corosync.names]
     locations = [*_exclusive(cib, constraints.locations, named, corosync.names)]

@@ -57,7 +57,7 @@ def parse_crm(text: str, source: str) -> Element:
     root = Element("cib")
     configuration, members, count = root.add("configuration", {}), list[_Members](), 0
     for line, statement in _statements(text, source):
-        count += 1 + statement.count(" ")
+        count += len(statement.split(None, 2 * MOST_ELEMENTS)) + statement.count("<")
         if count > 2 * MOST_ELEMENTS:
             raise InputError("this configuration is too long; check a part of it", source)
         if statement.split(None, 1)[0] == "xml":
@@ -93,7 +93,7 @@ def _add_usual_ids(configuration: Element) -> None:
     tags = {*_BLOCKS.values(), "operations", "rule", "nvpair"}
     for parent in configuration.walk():
         for child in parent.children:
-            if child.tag in tags and 0 < len(parent.id) < 1000 and not child.get("id-ref"):
+            if child.tag in tags and 0 < len(parent.id) < 300 and not child.get("id-ref"):
                 child.attributes.setdefault("id", f"{parent.id}-{child.get('name', child.tag)}")
 
 
@@ -126,7 +126,7 @@ def _statements(text: str, source: str) -> Iterator[tuple[int, str]]:
 
 def _add_xml(configuration: Element, element: Element, source: str) -> None:
     if element.tag == "fencing-topology":
-        configuration.children.append(element)
+        configuration.section(element.tag).children += element.children
     elif element.tag in _SECTION_OF:
         configuration.section(_SECTION_OF[element.tag]).children.append(element)
     elif element.tag == "meta_attributes":
@@ -255,13 +255,14 @@ class _Statement:
             provider = provider or "heartbeat" * (kind == "ocf")
             element.attributes |= {"class": kind, "provider": provider, "type": rest}
         self.take_if("description=.*")
+        operations = element.add("operations", {})
         if "=" in self.next:
             self.block(element.add("instance_attributes", {}))
         while self.blocks(element) or self.next in {"op", "operations"}:
             if self.take_if("operations"):
-                element.section("operations").attributes |= self.pairs()
+                operations.attributes |= self.pairs()
             elif self.take_if("op"):
-                op = element.section("operations").add("op", {"name": self.take()})
+                op = operations.add("op", {"name": self.take()})
                 op.attributes |= self.pairs()
                 while self.next in _OP_BLOCKS:
                     self.block(op.add(_OP_BLOCKS[self.take()], {}))

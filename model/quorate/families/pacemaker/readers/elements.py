@@ -31,9 +31,9 @@ class Element:
     def get(self, name: str, default: str = "") -> str:
         return self.attributes.get(name, default)
 
-    def all(self, *path: str) -> list["Element"]:
+    def all(self, first: str, *path: str) -> list["Element"]:
         """The descendants at this path of tags."""
-        elements = [self]
+        elements = [child for child in self.children if child.tag == first]
         for tag in path:
             elements = [c for element in elements for c in element.children if c.tag == tag]
         return elements

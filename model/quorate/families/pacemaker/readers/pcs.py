@@ -4,6 +4,7 @@
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from itertools import takewhile
 
 from quorate.errors import InputError, Place
 from quorate.families.pacemaker.readers.elements import MOST_DEPTH, MOST_ELEMENTS, PROMPT, Element
@@ -91,6 +92,8 @@ def _sections(text: str, source: str) -> list[_Line]:
         indent = len(written.expandtabs()) - len(written.expandtabs().lstrip())
         if _HEADING.match(content) and (margin is None or indent <= margin):
             margin, indent = indent, -1
+            if any(content.startswith(f"{section.label}:") for section in stack[0].below):
+                raise InputError("this heading comes twice; give one output of pcs config", place)
         elif (
             not content
             or margin is None
@@ -218,7 +221,7 @@ class _Reader:
             elif below.label in _BLOCKS:
                 self.block(element, below)
             elif below.label == "Operations":
-                self.operations(element.section("operations"), below)
+                self.operations(element.add("operations", {}), below)
             elif below.label != "Description" and element.tag != "bundle":
                 raise self.error(below)
 
@@ -283,9 +286,8 @@ class _Reader:
 
     def sentence(self, tag: str, line: _Line) -> None:
         """A constraint as pcs 0.11.6 and later print it."""
-        text, below = line.text, list(line.below)
-        while below and not _ID.search(text) and not re.match(r"[\w-]+=|\w+:$", below[0].text):
-            text += f" {below.pop(0).whole}"
+        wrapped = [*takewhile(lambda own: not re.match(r"[\w-]+=|\w+:$", own.text), line.below)]
+        text, below = " ".join((line.text, *(w.whole for w in wrapped))), line.below[len(wrapped) :]
         element = self.new_constraint(tag, line, text)
         text = _ID.sub("", text).strip()
         name = r"(?:(\w+) )?resource '([^']+)'"

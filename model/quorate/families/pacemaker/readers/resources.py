@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any, get_args
 
 from quorate.checker.notes import NoteKind
@@ -261,6 +262,8 @@ class ResourceReader:
                     overriding.setdefault((op.get("name"), role), []).append(op)
             operations |= overriding
         written_ops = [op for ops in operations.values() for op in ops]
+        if self._deciding.isdisjoint([None, *written_ops]):
+            return ()
         result = []
         for action in _OPERATIONS:
             ops = [op for op in written_ops if op.get("name") == action]
@@ -273,6 +276,18 @@ class ResourceReader:
                 cib.leave_out(what, ops[0], [name])
             result += [(action, value) for value in sorted(filter(None, values))[:1]]
         return tuple(sorted(result))
+
+    @cached_property
+    def _deciding(self) -> set[Element | None]:
+        """The operations that may say what follows a failure, and None if the defaults may."""
+        configuration = self.cib.configuration
+
+        def decides(owner: Element) -> bool:
+            words = (w for e in owner.walk() for w in (e.get("name"), *e.attributes))
+            return not {"on-fail", "requires", "id-ref"}.isdisjoint(words)
+
+        operations = {e for e in configuration.walk() if e.tag == "op" and decides(e)}
+        return {*operations, *[None] * any(map(decides, configuration.all("op_defaults")))}
 
     def _on_fail_of(self, op: Element, name: str, context: Context) -> OnFail | None:
         cib, context = self.cib, Context(agent=context.agent, operation=op)
