@@ -3,6 +3,7 @@
 import pytest
 from _pytest.capture import CaptureIO
 
+from quorate.analysis.check import check
 from quorate.checker import selection
 from quorate.checker.parallel.run import Limits
 from quorate.checker.query import queries_about
@@ -13,6 +14,7 @@ from quorate.families.windows.config import Requirements
 from quorate.families.windows.membership.claims.catalogue import split_brain
 from quorate.system import Unknown
 from tests import handmade
+from tests.cli.test_specs import COUNTER, HEAD
 from tests.corpus.cases import cluster
 
 QUERIES = queries_about(split_brain(cluster(2)), thorough=False)
@@ -78,3 +80,11 @@ def test_no_progress_is_written_without_a_terminal(capsys, monkeypatch, shown):
     monkeypatch.setattr(selection, "PATIENCE", 0.0)
     Progress(StatusLine(shown).write, total=2).waiting(QUERIES)
     assert capsys.readouterr().err == ""
+
+
+def test_it_names_the_engines_that_run_in_a_worker(tmp_path, monkeypatch):
+    monkeypatch.setattr(selection, "PATIENCE", 0.0)
+    (tmp_path / "spec.py").write_text(HEAD + COUNTER, encoding="utf-8")
+    lines = []
+    check(tmp_path / "spec.py", limits=Limits(processes=1), progress=lines.append)
+    assert any(line.endswith("waiting for is-small (search for a run)") for line in lines)

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 import quorate as q
+from quorate.checker import selection
 from quorate.checker.parallel.processes import start_method
 from quorate.system.spec.interpreter import Interpreter
 from tests.cli.running import in_a_process, quorate, refused
@@ -266,3 +267,47 @@ def test_pytest_has_a_test_for_each_property_and_size(pytester):
     result = pytester.runpytest_subprocess(*PLUGIN, "lock.py")
     result.stdout.fnmatch_lines(["*one-holder[[]Lock, 2 Node[]]*"])
     result.assert_outcomes(failed=1, passed=3, skipped=1)
+
+
+VOTING = """\
+class Voter(q.Sort):
+    sizes = (3, q.ANY)
+
+
+class Voting(q.Spec):
+    votes: dict[bool, set[Voter]] = q.each(set())
+
+    @q.action
+    def vote(self, voter: Voter, yes: bool) -> None:
+        q.require(voter not in self.votes[not yes])
+        self.votes[yes].add(voter)
+
+    @q.always
+    def one_majority(self) -> bool:
+        return not (q.majority(self.votes[True]) and q.majority(self.votes[False]))
+"""
+
+
+@pytest.mark.parametrize("sizes", ["40", "3,40", "40,any"])
+def test_a_size_that_a_proof_for_any_size_covers_is_not_asked(tmp_path, monkeypatch, sizes):
+    asked, ask = [], selection.run
+
+    def spy(queries, *arguments, **options):
+        asked.extend(q.claim.subject.name for q in queries if q.claim.name == "one-majority")
+        return ask(queries, *arguments, **options)
+
+    monkeypatch.setattr(selection, "run", spy)
+    (tmp_path / "spec.py").write_text(HEAD + VOTING, encoding="utf-8")
+    result = quorate("check", "spec.py", "--size", f"Voter={sizes}", cwd=tmp_path)
+    assert lines(result)[-1].startswith("PASS: 1 property: 1 proved for ")
+    assert "Voting, any number of Voter" in asked
+    assert "Voting, 40 Voter" not in asked
+
+
+def test_a_large_size_is_decided_itself_if_the_claim_fails_at_other_sizes(run):
+    body = VOTING.replace("return not (q", "return len(Voter) == 10 or (q")
+    result = run(body, "--size", "Voter=10", "--seconds", "20")
+    assert lines(result)[1:] == [
+        "one-majority PROVED for 10 Voter; other sizes were not checked",
+        "PASS: 1 property: 1 proved for some sizes.",
+    ]

@@ -39,7 +39,7 @@ _CHANGED = "one of its files was changed after the proof"
 
 UNBOUND = (
     "Each is confirmed for the system and the claim that it contains. To confirm that these are "
-    "about your cluster, add --against FILE."
+    "about your file, add --against FILE."
 )
 
 INCOMPLETE = "To demand a certificate for every claim that should hold, add --complete."

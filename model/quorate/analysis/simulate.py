@@ -150,7 +150,10 @@ def state_graph(
     starts = [a.type for a in instance.attributes if a.start is MISSING]
     for what, types in (*choices.items(), ("the start", starts)):
         if count(types, instance.members) > MOST_CHOICES:
-            reason = f"{what} has more than {MOST_CHOICES:,} choices; use smaller types or sizes"
+            reason = (
+                f"{what} has more than {MOST_CHOICES:,} choices; "
+                "bound each int with q.Range, or use smaller types or sizes"
+            )
             raise InputError(reason, place_of(instance.spec))
     try:
         return _explored(Debugger(instance), most)

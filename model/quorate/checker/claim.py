@@ -106,7 +106,7 @@ class Claim:
     is_sometimes: bool = False
     unless_refuted: "Claim | None" = field(default=None, compare=False, repr=False)
     follows_from: "Claim | None" = field(default=None, compare=False, repr=False)
-    """A more general claim. Its proof counts for this one, if this one is not decided itself."""
+    """A more general claim. Its proof counts for this one, which may then not be asked."""
     topic: str = field(default="", compare=False)
     is_generic: bool = field(default=False, compare=False)
     topic_rank: int = field(default=0, compare=False)

@@ -5,7 +5,7 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 
-from quorate.checker.parallel.race import LOG
+from quorate.checker.parallel.race import LOG, announce
 from quorate.checker.portfolio import Engines, Unbounded, followed, proved, searched, state_bits
 from quorate.engines import bmc
 from quorate.engines.contract import Searcher
@@ -265,6 +265,7 @@ class Checker:
         known = self.known
         yield known, False
         for guess in unbounded.guessers:
+            announce("lemma inference")
             guessed = guess(self.system, claim, known, self._share_of_time(1 / 2))
             if guessed:
                 lemmas = self.engines.invariants(

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from itertools import islice
 from typing import Any, TypeAlias
 
+from quorate.checker.parallel.race import announce
 from quorate.checker.portfolio import Engines
 from quorate.engines import induction
 from quorate.engines.contract import Remaining
@@ -67,6 +68,7 @@ class LemmaFinder:
         self, claim: Safety, fixed: Sizes, remaining_seconds: Remaining, turns: int | None = None
     ) -> Iterator[list[InferredInvariant]]:
         """See `Inference.proposals`."""
+        announce("lemma inference")
         offered = {lemma.formula: lemma.name for lemma in self.system.lemmas}
         reduced = self.reducible(fixed)
         kept = {sort: size for sort, size in fixed.items() if sort not in reduced}

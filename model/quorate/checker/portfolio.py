@@ -1,12 +1,12 @@
 """The engines that are asked for invariants, proofs and counterexamples, for any property."""
 
-from collections.abc import Callable, Generator, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Protocol, runtime_checkable
 
-from quorate.checker.parallel.race import race
+from quorate.checker.parallel.race import announce, race
 from quorate.engines import abc, bmc, explicit, ic3, induction, integers, settling
 from quorate.engines.contract import (
     Guesser,
@@ -93,6 +93,12 @@ def _quick(system: System) -> Mapping[str, Searcher]:
     return engines
 
 
+def _announced(engines: Mapping[str, Searcher]) -> Iterator[Searcher]:
+    for name, engine in engines.items():
+        announce(name)
+        yield engine
+
+
 def _parallel(system: System) -> Mapping[str, Searcher]:
     engines: dict[str, Searcher] = {bmc.ENGINE: bmc.search}
     if not system.is_enumerable:
@@ -164,7 +170,7 @@ class Unbounded:
         verdicts = (
             race(self.parallel(part), *query, megabytes=self.megabytes)
             if in_parallel
-            else (search(*query) for search in self.quick(part).values())
+            else (search(*query) for search in _announced(self.quick(part)))
         )
         with closing(verdicts):
             yield from (_back(transform, verdict) for verdict in verdicts)
@@ -205,6 +211,7 @@ def searched(  # noqa: PLR0917 - whom, of what, how far
     `system` that the claim depends on. `known` are invariants of the system."""
     transform = _relevant(system, claim, known)
     steps = depth_bound + transform.marks
+    announce("search for a run")
     return _back(
         transform, search(transform.system, transform.claim, steps, remaining_seconds, known)
     )
@@ -252,6 +259,7 @@ def proved(
     transform = reduced(system, claim)
     if transform.invariant is None and not system.is_finite:
         return Unknown("no proof is searched if there are infinitely many states", "prover")
+    announce("induction")
     verdict = transform.back(prove(transform.system, transform.claim, known, remaining_seconds))
     if isinstance(verdict, Proved | Unknown):
         return verdict

@@ -13,7 +13,7 @@ from quorate.checker.family import Family, Loaded
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.parallel.executor import ChosenQueries, JoinedQueries
 from quorate.checker.parallel.run import Limits, run
-from quorate.checker.query import COVER, SHOWN_COVER, Query, QueryKind, queries_about
+from quorate.checker.query import COVER, SHOWN_COVER, ProofFound, Query, QueryKind, queries_about
 from quorate.checker.results import IMPORTER, Result, complete_results, explained
 from quorate.errors import InputError
 from quorate.system import Unknown
@@ -186,11 +186,17 @@ class Progress:
     total: int = 0
     done: int = 0
     started: float = field(default_factory=monotonic)
+    engines: Sequence[str] = ()
+
+    def running(self, engines: Sequence[str]) -> None:
+        """Those that work on the first query of the next `waiting`."""
+        self.engines = engines
 
     def waiting(self, queries: Sequence[Query]) -> None:
         seconds = monotonic() - self.started
         if seconds >= PATIENCE:
             first = escaped(queries[0].title) if queries else "the end"
+            first += f" ({', '.join(self.engines)})" if queries and self.engines else ""
             more = f" and {len(queries) - 1} more" if len(queries) > 1 else ""
             count = f"{self.done} of {self.total} {self.unit}"
             self.show(f"{count}, {seconds:.0f} s, waiting for {first}{more}")
@@ -234,20 +240,41 @@ def solve_together(
     def decide(places: Sequence[int]) -> None:
         chosen = [queries[place] for place in places]
         part = ChosenQueries(source, tuple(places), tuple(query.title for query in chosen))
-        arriving = run(chosen, limits, certify=certify, source=part, watch=progress.waiting)
+        arriving = run(
+            chosen,
+            limits,
+            certify=certify,
+            source=part,
+            watch=progress.waiting,
+            engines=progress.running,
+        )
         for result in explained(arriving) if explain else arriving:
             answered.append(result)
             progress.done += 1
 
-    conditions = [query.claim.unless_refuted for query in queries]
+    def turn(query: Query) -> int:
+        """A claim waits for a more general one, unless that waits for it. A certificate, though,
+        needs a proof of the claim itself."""
+        smaller, general = query.claim.unless_refuted, query.claim.follows_from
+        if general is not None and not certify and general.unless_refuted != query.claim:
+            return 2
+        return 0 if smaller is None else 1
+
     with progress.doing():
-        decide([place for place, claim in enumerate(conditions) if claim is None])
-        if any(conditions):
-            refuted = {
-                None,
-                *(result.claim for result in answered if result.counterexample is not None),
+        for now in sorted({0, *map(turn, queries)}):
+            refuted = {result.claim for result in answered if result.counterexample is not None}
+            proofs = {
+                r.claim: r.answer for r in answered if r.is_claim and type(r.answer) is ProofFound
             }
-            later = [place for place, claim in enumerate(conditions) if claim not in refuted]
-            progress.total = progress.done + len(later)
-            decide(later)
+            places = []
+            for place, query in ((p, q) for p, q in enumerate(queries) if turn(q) == now):
+                general = query.claim.follows_from
+                if query.claim.unless_refuted in refuted:
+                    progress.total -= 1
+                elif now == 2 and general in proofs and query.kind is QueryKind.CLAIM:
+                    answered.append(Result(query, proofs[general], 0.0, {}))
+                    progress.done += 1
+                else:
+                    places.append(place)
+            decide(places)
     return [selection.completed(answered) for selection in selections]

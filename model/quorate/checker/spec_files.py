@@ -34,6 +34,7 @@ from quorate.system.spec.types import EnumType, frozen
 from quorate.text import enumerated
 
 MOST_MEMBERS = 256
+_FEW = 9
 
 Sizes: TypeAlias = int | Size | Sequence[int | Size]
 
@@ -301,13 +302,25 @@ def spec_claims(spec: type[Spec], settings: Settings) -> list[Claim]:
         raise InputError(reason, place_of(spec))
     claims += _actions_can_happen(claims[0].scenario, first)
     earlier = {claim.name: claim for claim in claims if not claim.is_sometimes}
-    later = (claim for instance in others for claim in claims_of(instance))
+    later = [claim for instance in others for claim in claims_of(instance)]
+    if _large_sorts(first):
+        earlier = {}
+    last = [first, *others][-1]
+    if large := _large_sorts(last):
+        general = replace(last, sizes={**last.sizes, **dict.fromkeys(large, ANY)})
+        later += (replace(claim, expectation=Expectation.OPEN) for claim in claims_of(general))
     claims += (replace(claim, unless_refuted=earlier.get(claim.name)) for claim in later)
-    return [replace(claim, follows_from=_more_general(claim, claims)) for claim in claims]
+    return [replace(claim, follows_from=_more_general(claim, claims[::-1])) for claim in claims]
+
+
+def _large_sorts(instance: SpecInstance) -> list[str]:
+    """Those that list ANY, and have so many members that a proof for any size is tried first."""
+    general = (sort for sort in instance.sorts if ANY in sort.sizes)
+    return [sort.__name__ for sort in general if len(instance.members.get(sort, ())) > _FEW]
 
 
 def _more_general(claim: Claim, claims: Iterable[Claim]) -> Claim | None:
-    """The same claim for any size, unless that fixes another sort at another size."""
+    """The first that is the same claim for any size, and fixes no sort at another size."""
     own = claim.scenario
     for other in claims:
         theirs = other.scenario

@@ -6,8 +6,9 @@ answers the remaining queries of the batch.
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
+from typing import TypeAlias
 
 from quorate.checker.batch import decide_batch
 from quorate.checker.parallel.executor import (
@@ -19,8 +20,9 @@ from quorate.checker.parallel.executor import (
     Watch,
     Work,
 )
-from quorate.checker.parallel.pool import Handler, NoResult, Pool
+from quorate.checker.parallel.pool import Handler, News, NoResult, Pool
 from quorate.checker.parallel.processes import at_once, start_method
+from quorate.checker.parallel.race import RUNNING
 from quorate.checker.query import Query
 from quorate.checker.results import Result
 from quorate.errors import InputError
@@ -35,10 +37,20 @@ class _Built:
 
 
 @dataclass(frozen=True)
+class _Running(News):
+    engines: Sequence[str]
+
+
+_Message: TypeAlias = Reply | _Built | _Running
+_Engines: TypeAlias = Callable[[Sequence[str]], object]
+
+
+@dataclass(frozen=True)
 class LocalProcesses:
-    """An `Executor` with this many processes."""
+    """An `Executor` with this many processes. `engines` is as for `run`."""
 
     processes: int
+    engines: _Engines = field(default=lambda _: None, compare=False)
 
     def results(self, work: Work, watch: Watch) -> Iterator[Result]:
         """See `Executor`."""
@@ -46,7 +58,7 @@ class LocalProcesses:
         setup = partial(_handler, source, work.seconds, work.certify)
         batches = work.batches(at_once(self.processes))
         with Pool(setup, batches, self.processes, work.seconds, partial(_related, work)) as pool:
-            yield from _Progress(work, pool).results(watch)
+            yield from _Progress(work, pool).results(watch, self.engines)
 
 
 def _related(work: Work, last: Batch, batch: Batch) -> bool:
@@ -58,12 +70,13 @@ def _related(work: Work, last: Batch, batch: Batch) -> bool:
 class _Progress:
     """How far each batch in a pool has come."""
 
-    def __init__(self, work: Work, pool: Pool[Batch, Reply | _Built]) -> None:
+    def __init__(self, work: Work, pool: Pool[Batch, _Message]) -> None:
         self._work, self._pool = work, pool
         self._answered: Counter[Batch] = Counter()
         self._built: set[Batch] = set()
+        self._engines: dict[Batch, Sequence[str]] = {}
 
-    def results(self, watch: Watch) -> Iterator[Result]:
+    def results(self, watch: Watch, engines: _Engines) -> Iterator[Result]:
         pool = self._pool
         while pool.waiting or pool.running:
             try:
@@ -72,8 +85,11 @@ class _Progress:
                 reason = f"no process could be started: {error.strerror}"
                 yield from _unknown(self._unanswered(pool.waiting.popleft()), reason)
                 continue
-            watch([query for batch in pool.running for query in self._unanswered(batch)[:1]])
+            busy = [batch for batch in pool.running if self._unanswered(batch)]
+            engines(self._engines.get(busy[0], ()) if busy else ())
+            watch([self._unanswered(batch)[0] for batch in busy])
             for batch, message in pool.step():
+                self._engines[batch] = message.engines if isinstance(message, _Running) else ()
                 match message:
                     case _Built():
                         self._built.add(batch)
@@ -107,7 +123,7 @@ def _unknown(queries: Sequence[Query], reason: str, seconds: float = 0.0) -> lis
     return [Result(query, Unknown(reason, PORTFOLIO), seconds, {}) for query in queries]
 
 
-def _handler(source: Source, seconds: float, certify: bool) -> Handler[Batch, Reply | _Built]:
+def _handler(source: Source, seconds: float, certify: bool) -> Handler[Batch, _Message]:
     """Runs in a worker."""
     try:
         all_queries = GivenQueries(source.queries())
@@ -115,12 +131,13 @@ def _handler(source: Source, seconds: float, certify: bool) -> Handler[Batch, Re
         return partial(_refuse, f"the queries cannot be made again: {error}")
     discharged = Discharged()
 
-    def answer(batch: Batch, send: Callable[[Reply | _Built], None]) -> None:
+    def answer(batch: Batch, send: Callable[[_Message], None]) -> None:
         try:
             queries = ChosenQueries(all_queries, batch.places, batch.titles).queries()
         except InputError as error:
             _refuse(error.reason, batch, send)
             return
+        RUNNING.set(lambda engines: send(_Running(engines)))
         for result in decide_batch(
             queries, seconds, certify=certify, met=discharged, built=lambda: send(_Built())
         ):

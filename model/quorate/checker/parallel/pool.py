@@ -56,6 +56,10 @@ class NoResult:
     begun: bool = True
 
 
+class News:
+    """A message about work in progress. It does not put off the time limit."""
+
+
 class _Idle:
     """The message with which a worker asks for a task."""
 
@@ -156,7 +160,8 @@ class Pool(Generic[_Task, _Message]):
             self._assign(worker)
         else:
             yield worker.task, message
-        worker.heard_at = monotonic()
+        if not isinstance(message, News):
+            worker.heard_at = monotonic()
 
     def _assign(self, worker: _Worker[_Task]) -> None:
         """Workers are reused, since similar systems share most of their terms and obligations."""

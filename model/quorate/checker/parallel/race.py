@@ -16,7 +16,8 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Generator, Mapping, Sequence
+from collections.abc import Callable, Generator, Mapping, Sequence
+from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
 
@@ -33,6 +34,9 @@ from quorate.system.serialization import (
 
 LOG = logging.getLogger("quorate.engines")
 
+RUNNING: ContextVar[Callable[[Sequence[str]], object]] = ContextVar("running")
+"""Is told which engines run, for the progress line."""
+
 _PROGRAM = f"""
 import pickle, sys
 sys.path[:] = pickle.load(sys.stdin.buffer)
@@ -45,6 +49,10 @@ _TICK = 0.2
 
 _SHARE = 0.9
 """Of the time, engines are told this share, so that they can still say how far they got."""
+
+
+def announce(*engines: str) -> None:
+    RUNNING.get(lambda _: None)(engines)
 
 
 def race(  # noqa: PLR0917 - whom, and what every searcher is given
@@ -74,6 +82,7 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
             except OSError as error:
                 yield Unknown(f"no process could be started for {name}: {error.strerror}", name)
         LOG.info("%s: started %s", claim.name, ", ".join(running))
+        announce(*running)
         while running and remaining_seconds() > 0:
             for name in [name for name in running if running[name].megabytes() > megabytes]:
                 running.pop(name).end()
@@ -84,6 +93,7 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
                 continue
             if name in running:
                 running.pop(name).end()
+                announce(*running)
                 verdict = _verdict(name, answer, system, known)
                 LOG.info("%s: %s answered %s", claim.name, name, type(verdict).__name__)
                 yield verdict

@@ -2,8 +2,8 @@
 
 import os
 import sys
-from collections.abc import Generator, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Generator, Sequence
+from dataclasses import dataclass, field, replace
 
 from quorate.checker.parallel.executor import Executor, GivenQueries, Source, Watch, Work
 from quorate.checker.parallel.local import LocalProcesses
@@ -51,11 +51,13 @@ def run(
     certify: bool,
     source: Source | None = None,
     watch: Watch = lambda _: None,
+    engines: Callable[[Sequence[str]], object] = lambda _: None,
 ) -> Generator[Result, None, None]:
     """The results, as they arrive. Those about one system come in the order of the queries. If
     queries differ only in names, one of them is asked. Closing the generator stops the work.
 
-    `watch` is called at least once a second with the queries that are being answered. `source`
+    `watch` is called at least once a second with the queries that are being answered. On this
+    machine, `engines` is called before it with those that work on the first query. `source`
     recreates the queries in processes that do not inherit them; without it, they are pickled.
 
     Raises `ValueError` if queries cannot be sent to a process that needs them, and `InputError`
@@ -69,5 +71,8 @@ def run(
         certify,
         source or GivenQueries(queries),
     )
-    for result in limits.executor.results(work, watch):
+    executor = limits.executor
+    if isinstance(executor, LocalProcesses):
+        executor = replace(executor, engines=engines)
+    for result in executor.results(work, watch):
         yield from representatives.answered(result)

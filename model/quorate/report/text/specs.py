@@ -4,7 +4,6 @@ from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import TypeVar
 
-from quorate.checker.claim import Expectation
 from quorate.checker.notes import Note
 from quorate.checker.query import ProofFound
 from quorate.checker.results import Outcome, Result
@@ -154,12 +153,16 @@ def _answer(results: Sequence[Result]) -> str:
     return text if first.as_expected or not text.startswith("not") else f"NOT DECIDED{text[11:]}"
 
 
+def _is_unseen_action(result: Result) -> bool:
+    return not result.is_promised and result.claim.is_sometimes and result.trace is None
+
+
 def _remarks(results: Sequence[Result]) -> Iterator[str]:
     instance = _scenario(results[0]).instance
     for assumed in dict.fromkeys(filter(None, (result.claim.assuming for result in results))):
         yield f"Assumed for leads_to: {assumed}."
     for result in results:
-        if not result.is_promised and result.trace is None:
+        if _is_unseen_action(result):
             action = result.claim.sentence.removesuffix(" can happen")
             how = "was not seen to happen" if result.is_undecided else "can never happen"
             yield f"Warning: the action {action} {how}{_sizes([result])}."
@@ -196,7 +199,7 @@ def verdict_line(results: Sequence[Result]) -> str:
     counts = Counter(map(_passed, properties))
     parts = [f"{counts[how]} {how}" for how in sorted(counts)]
     total = "1 property" if len(properties) == 1 else f"{len(properties)} properties"
-    dead = sum(r.claim.expectation is Expectation.OPEN and r.trace is None for r in results)
+    dead = sum(map(_is_unseen_action, results))
     warnings = f" ({number_of(dead, 'warning')})" if dead else ""
     conditions = "".join({f", if {r.condition}": None for r in results if r.condition})
     return f"PASS: {total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}."
