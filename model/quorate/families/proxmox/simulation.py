@@ -5,6 +5,7 @@ votes are run once, and each set of related guests by itself.
 """
 
 import itertools
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -134,10 +135,8 @@ def _next_steps(rules: Any) -> tuple[list[Any], list[Any], bool]:
         certain += [("start_guest", {"guest": guest})] * rules.is_due(guest)
         certain += [("thaw", {"guest": guest})] * (rules.status[guest] == "freeze")
         action = "recover" if rules.status[guest] == "recovery" else "move"
-        if action == "recover" or (rules.can_move(guest) and not rules.stays(guest)):
-            targets = (
-                rules.choices(guest) if action == "recover" or rules.is_drawn_away(guest) else ()
-            )
+        if action == "recover" or (rules.can_move(guest) and rules.may_move(guest)):
+            targets = rules.choices(guest)
             chosen += [(action, {"guest": guest, "node": target}) for target in sorted(targets)]
     return certain, chosen, not any(map(rules.is_pending, rules.located))
 
@@ -165,11 +164,13 @@ class Simulator:
         self.guests: dict[str, tuple[int, spec.Guest]] = {}
         """The part of each HA guest, and the member that stands for it there."""
         rules, cuts = Rules.of(config), dict[Cut, int]()
+        self._copies = Counter[int]()
         plain = Cluster("", config.cluster.nodes, has_provider=False)
         for guest in config.guests:
             if guest.state in {"started", "stopped"} and guest.id not in self.guests:
                 cut = replace(rules.cut([guest.id]), cluster=plain)
                 number = cuts.setdefault(cut.with_numbered_guests(), len(cuts))
+                self._copies[number] += 1
                 members = {
                     rules.likeness(name): spec.Guest(index, f"guest{index + 1}")
                     for index, (name, _) in enumerate(cut.guests)
@@ -370,13 +371,22 @@ class Simulator:
                     ),
                 )
                 fitting = replace(fitting, perhaps=fitting.perhaps - _names(idle))
-                if not (all(fitting.states) and reset <= self._watched(fitting)):
+                if not (all(fitting.states) and self._may_arm(fitting, reset)):
                     continue
                 if reset:
                     fitting = replace(fitting, reset=course.reset | reset)
                     yield from self._all(self._fired, self._stopped(fitting, reset))
                 else:
                     yield fitting
+
+    def _may_arm(self, course: Course, nodes: Nodes) -> bool:
+        """Whether there are enough guests to arm all these nodes at once."""
+        needed = nodes - course.perhaps
+        most = sum(
+            self._copies[number] * max(len(_names(state["watched"]) & needed) for state in states)
+            for number, states in enumerate(course.states)
+        )
+        return nodes <= self._watched(course) and len(needed) <= most
 
     @staticmethod
     def _watched(course: Course) -> Nodes:

@@ -147,14 +147,13 @@ class Guests(Watchdogs):
         succeeds = choices <= self.movable[guest] & self.quorate
         return bool(choices) and succeeds and self.located[guest] not in choices
 
-    def is_drawn_away(self, guest: Guest) -> bool:
-        return self.located[guest] not in self.choices(guest)
+    def may_move(self, guest: Guest) -> bool:
+        return not self.stays(guest) and self.located[guest] not in self.choices(guest)
 
     @q.action
     def move(self, guest: Guest, node: Node) -> None:
         """R7, M2: the manager migrates a guest that is not where it belongs."""
-        q.require(not self.stays(guest) and self.is_drawn_away(guest))
-        q.require(node in self.choices(guest))
+        q.require(self.may_move(guest) and node in self.choices(guest))
         self.migrate_to(guest, node)
 
     def migrate_to(self, guest: Guest, node: Node) -> None:
@@ -210,6 +209,14 @@ class ResourceAffinity(NodeAffinity):
     apart: q.Const[dict[Guest, set[Guest]]]
     together: q.Const[dict[Guest, set[Guest]]]
 
+    crowded: set[Guest] = set()
+    """They begin beside a guest to be kept apart. All of them may leave, since a guest that
+    migrates still holds its old node."""
+
+    def boot(self) -> None:
+        super().boot()
+        self.crowded = {g for g in Guest if self.located[g] in self.taken(g)}
+
     def taken(self, guest: Guest) -> set[Node]:
         return {self.located[g] for g in self.apart[guest]}
 
@@ -230,9 +237,14 @@ class ResourceAffinity(NodeAffinity):
         is_welcome = node not in self.taken(guest) or self.partners(guest, node) > 0
         return is_welcome and super().stays(guest)
 
-    def is_drawn_away(self, guest: Guest) -> bool:
+    def may_move(self, guest: Guest) -> bool:
         """Of two nodes with equally many partners, the name decides."""
-        return super().is_drawn_away(guest) or self.partners(guest, self.located[guest]) > 0
+        is_tied = not self.stays(guest) and self.partners(guest, self.located[guest]) > 0
+        return is_tied or guest in self.crowded or super().may_move(guest)
+
+    def migrate_to(self, guest: Guest, node: Node) -> None:
+        super().migrate_to(guest, node)
+        self.crowded.discard(guest)
 
 
 class Ceph(Guests):
