@@ -8,7 +8,7 @@ from typing import Any, Protocol, runtime_checkable
 
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.comparison import Comparison, by_title, changed_lines
-from quorate.checker.family import ByHand, Command, Commands, Edit, Loaded
+from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Outcome, Result
 from quorate.checker.selection import Selection, solve
@@ -158,6 +158,8 @@ def find_advice(
             if not repairs:
                 return advice
             break
+        if _fails_again(family, edits[-1].config, results, limits):
+            continue
         after = solve(Selection(family, edits[-1].config), limits)
         comparison = Comparison(by_title(results), by_title(after))
         is_decided &= not any(result.outcome is Outcome.UNDECIDED for result in after)
@@ -165,6 +167,17 @@ def find_advice(
             repairs.append(_repair(loaded, edits, comparison, advice.failing))
     tried = f"{ALL_TRIED}{'' if is_decided else ', but not all could be decided'}."
     return replace(advice, repairs=tuple(repairs), tried=tried, not_finished=())
+
+
+def _fails_again(
+    family: Family[Any], config: Any, before: Sequence[Result], limits: Limits
+) -> bool:
+    """Most edits do not repair even one failing claim, which is quicker to decide than all."""
+    failing = [title for title, result in by_title(before).items() if result.as_expected is False]
+    if not any(claim.title == failing[-1] for claim in family.claims(config)):
+        return False
+    again = by_title(solve(Selection(family, config, (failing[-1],)), limits)).get(failing[-1])
+    return again is not None and again.is_promised and again.as_expected is False
 
 
 def has_edits(loaded: Loaded[Any]) -> bool:

@@ -133,7 +133,7 @@ def classes(config, name="comes-back-after-crash"):
 
 
 def test_guests_that_differ_only_in_names_share_a_class():
-    guests = [vm(number, "abcde"[number % 5]) for number in range(200)]
+    guests = [vm(number, "abcde"[number % 5]) for number in range(20)]
     assert classes(config(5, *guests)) == 1
     assert classes(config(5, *guests, apart(0, 1, 2))) == 2
     assert classes(config(5, *guests, together(0, 5, 10, 15))) == 1

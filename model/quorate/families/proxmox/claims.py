@@ -484,6 +484,10 @@ def not_checked(config: Config) -> Iterator[str]:
 
 
 def remedies(config: Config, claims: Sequence[Claim]) -> Iterator[str]:
+    rules = Rules.of(config)
+    guests = (config.guest[c.about] for c in claims if c.name.startswith("comes-back-after-"))
+    if len(rules.osd_hosts) < 3 and any(map(rules.pools, guests)):
+        yield "Ceph needs three nodes with a monitor and OSDs each, and size 3; a QDevice is none."
     if any(claim.name == "no-dual-activity" for claim in claims):
         yield "Proxmox VE has no other fencing, so only votes that allow one quorate ring help."
     elif not (config.cluster.is_two_node and any(c.name == "no-split-brain" for c in claims)):
