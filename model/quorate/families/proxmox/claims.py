@@ -266,10 +266,8 @@ def guest_claims(config: Config) -> Iterator[Claim]:
         if not rule.together and len(rules.started.intersection(rule.guests)) > 1:
             yield _never_together(config, rule)
     yield from _strict_rules(config, entangled=True)
-    # A setting that hides guests leaves open which nodes are armed.
-    is_unread = any(not (s.guests or s.only_recovery) for s in config.unmodelled)
     has_watchdogs = (rules.armed or rules.perhaps_armed) and not config.disarmed
-    if len(cluster.nodes) > 1 and (has_watchdogs or is_unread):
+    if len(cluster.nodes) > 1 and has_watchdogs:
         yield from _resets(config)
 
 
