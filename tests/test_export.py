@@ -18,7 +18,9 @@ from tests.spec_examples import FOLDER
 needs_tlc = pytest.mark.skipif(
     not os.environ.get("QUORATE_TLC"), reason="QUORATE_TLC does not name a tla2tools.jar"
 )
-EXAMPLES = [spec for path in sorted(FOLDER.glob("*.py")) for spec in load_specs(path)]
+# The spec of Windows has too many states to count them in CPython.
+PROTOCOLS = [path for path in sorted(FOLDER.glob("*.py")) if path.stem != "windows_2008"]
+EXAMPLES = [spec for path in PROTOCOLS for spec in load_specs(path)]
 Small = Annotated[int, q.Range(-2, 2)]
 
 

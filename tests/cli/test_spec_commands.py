@@ -9,6 +9,7 @@ from typing import Annotated
 import pytest
 
 import quorate as q
+from quorate.checker.claim_files import load_specs
 from tests.cli.running import quorate, refused
 from tests.spec_examples import FOLDER
 
@@ -96,7 +97,7 @@ def test_a_value_outside_its_type_ends_a_simulation():
 @pytest.mark.parametrize("suffix", [".jsonl", ".json"])
 @pytest.mark.parametrize("spec", sorted(FOLDER.glob("*.py")), ids=lambda path: path.stem)
 def test_a_simulated_run_is_allowed_as_a_log(spec, suffix, tmp_path):
-    name = re.search(r"class (\w+)\(q\.Spec\)", spec.read_text(encoding="utf-8"))[1]
+    name = load_specs(spec)[0].__name__
     path = tmp_path / f"run{suffix}"
     run = quorate("simulate", spec, "--spec", name, "--steps", 6, "-o", path, "--json")
     result = q.replay(spec, path, name=name)
