@@ -152,6 +152,7 @@ def test_damaged_text_is_read_or_refused_without_its_password(form):
         ("colocation c inf: ( p q ) r", "pr qr"),
         ("colocation c -inf: p q r", "qp rp rq"),
         ("colocation c 0: p q", ""),
+        ("tag t p q\ntag u r\ncolocation c inf: t u", ""),
     ],
 )
 def test_sets_become_the_pairs_of_the_scheduler(line, pairs):

@@ -225,6 +225,10 @@ class ConstraintReader:
 
         place = self.cib.place(element)
         if not element.all("resource_set"):
+            if all(element.get(key) not in self.resources for key in ("rsc", "with-rsc")):
+                text = f"Pacemaker ignores {written(element.id)}, which has two tags or templates"
+                self.cib.note(NoteKind.WARNING, element, f"{text}; write resource sets")
+                return
             keys = ("rsc-role", "with-rsc-role")
             roles: list[Role] = [options.choice(key, _ROLES, "Started") for key in keys]
             add(product(sets[0].names, sets[1].names), score, roles)

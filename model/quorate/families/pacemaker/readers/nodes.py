@@ -82,13 +82,13 @@ def _read_state(cib: Cib, state: Element, node: CibNode) -> None:
         name, role = history.id.partition(":")[0], ""
         for element, operation, code, expected in _operations(history):
             is_probe = operation == "monitor" and not _number(element.get("interval"))
+            has_left = code == _OK and operation in {"stop", "migrate_to"}
+            finds_nothing = is_probe and code in {_NOT_RUNNING, 2, 5}
             if code != expected and not (is_probe and code in {_OK, _NOT_RUNNING, _PROMOTED}):
                 node.failures[name].append(Failure(operation, code, element))
             if code in {_PROMOTED, _FAILED_PROMOTED} or (operation, code) == ("promote", _OK):
                 role = "Promoted"
-            elif (code == _OK and operation in {"stop", "migrate_to"}) or (
-                is_probe and code in {_NOT_RUNNING, 2, 5}
-            ):
+            elif code == expected == _NOT_RUNNING or has_left or finds_nothing:
                 role = ""
             elif operation != "monitor" or not role:
                 role = "Started"

@@ -1,0 +1,97 @@
+"""The Pacemaker model agrees with crm_simulate, and its readers with crm and pcs."""
+
+import os
+import shutil
+import subprocess
+from dataclasses import replace
+from pathlib import Path
+from xml.etree import ElementTree as ET
+
+import pytest
+
+from quorate.families.common.votequorum.conf_file import conf_text
+from quorate.families.pacemaker.placement import Key
+from quorate.families.pacemaker.readers.files import read_cib
+from quorate.families.pacemaker.simulation import Task
+from tests.oracles import scheduler
+
+pytestmark = pytest.mark.skipif(not scheduler.PROGRAM, reason="crm_simulate is not installed")
+
+SUITE = os.environ.get("QUORATE_PACEMAKER_SUITE")
+SHOP = Path(__file__).parents[1] / "families" / "pacemaker" / "testdata" / "shop.xml"
+
+
+@pytest.fixture
+def shop(tmp_path):
+    """The started cluster of the readers' tests."""
+    simulator = scheduler.Simulator(ET.parse(SHOP).getroot(), tmp_path)
+    config = read_cib(simulator.text)[0]
+    return config, simulator.boot(config, config.names)
+
+
+def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows():
+    totals, differences = scheduler.compare_all(scheduler.compare_seed, range(200))
+    assert not differences
+    assert totals["clusters"] > 180
+    assert min(totals["comes back"], totals["stays down"], totals["failed monitors"]) > 30
+
+
+def test_a_reversed_edge_is_noticed(shop):
+    config, simulator = shop
+    graph = simulator.graphs[0]
+    assert not [*scheduler.graph_differences(config, graph)]
+    vertex = {task: vertex for vertex, task in graph.nodes(data="task")}
+    first, then = (vertex[Task("start", name, "east")] for name in ("files", "server"))
+    graph.remove_edge(first, then)
+    graph.add_edge(then, first)
+    assert "start server east does not wait for start files east" in scheduler.graph_differences(
+        config, graph
+    )
+
+
+def test_a_resource_that_is_left_stopped_is_noticed(shop):
+    config, simulator = shop
+    comparison = scheduler.Comparison()
+    comparison.placement(config, simulator)
+    assert not comparison.differences
+    simulator.placed[Key("server")].clear()
+    comparison.placement(config, simulator)
+    assert "server" in comparison.differences[0]
+
+
+@pytest.mark.skipif(not SUITE, reason="QUORATE_PACEMAKER_SUITE does not name cts/scheduler/xml")
+def test_pacemakers_own_cases_are_read_and_agree():
+    files = sorted(Path(SUITE).glob("*.xml"))
+    totals, differences = scheduler.compare_all(scheduler.compare_file, files)
+    assert not differences
+    assert totals["modelled"] > len(files) / 3
+
+
+@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("tool", ["crm", "pcs"])
+def test_what_crm_and_pcs_print_is_read_as_the_xml(tmp_path, tool, seed):
+    if not (program := shutil.which(tool, path=scheduler.PATH)):
+        pytest.skip(f"{tool} is not installed")
+    cib = scheduler.generate(seed)
+    scheduler.add(cib, "status")
+    expected = read_cib(text := ET.tostring(cib, encoding="unicode"))[0]
+    (tmp_path / "cib.xml").write_text(text, encoding="utf-8")
+    (tmp_path / "conf").write_text(conf_text(expected.corosync, loopback=True), encoding="utf-8")
+    arguments = "configure show" if tool == "crm" else "-f cib.xml --corosync_conf conf config"
+    environment = {**os.environ, "PATH": scheduler.PATH, "CIB_file": str(tmp_path / "cib.xml")}
+    printed = subprocess.check_output(
+        [program, *arguments.split()], cwd=tmp_path, env=environment, text=True
+    )
+    config = read_cib(printed, tool)[0]
+    if tool == "pcs":
+        # It shows no node attributes, so rules about them become conditions.
+        open_ids = {location.id for location in config.locations if location.condition}
+        config, expected = (
+            replace(
+                c,
+                nodes=config.nodes,
+                locations=tuple(x for x in c.locations if x.id not in open_ids),
+            )
+            for c in (config, expected)
+        )
+    assert config == expected
