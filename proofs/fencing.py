@@ -9,7 +9,7 @@ from quorate.families.pacemaker.readers.files import read_cib
 
 HERE = Path(__file__).parent / "pacemaker"
 FAMILY = Pacemaker()
-SOUND, _ = read_cib(FAMILY.examples()["pacemaker-drbd"].text, "crm")
+SOUND, _ = read_cib(str(FAMILY.examples()["pacemaker-drbd"].text), "crm")
 
 REFUTED = {
     "ban-after-move.crm": {"comes-back-after-crash"},

@@ -68,6 +68,11 @@ def _claim(scenario: PacemakerScenario, method: str, topic: str, **parts: Any) -
     return spec_claim(scenario, method, sources=("docs/pacemaker.md",), **parts)
 
 
+def _broken(scenario: PacemakerScenario, rule: type) -> type:
+    whole: type = scenario.instance.spec
+    return combined(rule, whole)
+
+
 def _comes_back(config: Config, resource: Resource) -> Claim:
     scenario, scheduler = PacemakerScenario(config, "crash", resource.name), scheduler_of(config)
     cone, name = scheduler.cone(scenario.goals), written(resource.name)
@@ -110,7 +115,7 @@ def _no_dual_activity(config: Config, resource: Resource) -> Claim:
     elif any(("stop", "ignore") in member.on_fail for member in resource.members):
         provided = SideCondition("every stop succeeds, since on-fail=ignore hides a failed one")
     hosts = scenario.problem.constants["hosts"]
-    skips = combined(spec.SkipsFencing, scenario.instance.spec)
+    skips = _broken(scenario, spec.SkipsFencing)
     can_skip = hosts == set(config.names) and bool(fencing.quorate_after_crash)
     return _claim(
         scenario,
@@ -144,7 +149,7 @@ def _with_fencing(config: Config, claim: Claim) -> Claim:
     scenario = PacemakerScenario(config, "race", fault)
     is_race = fault == "partition" and not fencing.is_diskless
     is_delayed = is_race and (fencing.stagger or any(map(fencing.sooner, config.names)))
-    skips = combined(spec.SkipsDelays, scenario.instance.spec)
+    skips = _broken(scenario, spec.SkipsDelays)
     is_fenced = all(fencing.ways.values())
     return _claim(
         scenario,

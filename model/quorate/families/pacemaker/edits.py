@@ -61,7 +61,7 @@ def _edit(config: Config, decision: str, make: _Steps, undo: _Steps, **fields: A
 
 def _either(pcs: str, crm: str) -> _Steps:
     """A line that is pasted must do the change once, so the one for crmsh is a comment."""
-    return [Command(f"pcs {pcs}"), ByHand(f"Or with crmsh: crm {crm}")]
+    return [Command(f"pcs {pcs}"), Command(f"# or: crm {crm}")]
 
 
 def _property(name: str, value: str) -> _Steps:
@@ -262,7 +262,7 @@ def _adding(constraint: _Constraint) -> _Steps:
             pcs = f"location add {names} {score_text(constraint.score)}"
     crm = f"configure {shlex.join(constraint_line(constraint))}"
     if isinstance(constraint, Location) and constraint.role != "Started":
-        return [ByHand(f"Add the constraint again; with crmsh: crm {crm}")]
+        return [Command(f"crm {crm}")]
     return _either(f"constraint {pcs}", crm)
 
 
@@ -321,12 +321,16 @@ def _ordered(config: Config, need: Need, user: Resource, provider: Resource) -> 
     old = next((order for order in same if len(_parts(config, order.id)) == 1), None)
     name = _free_id(config, f"{action}-{provider.name}-then-{user.name}")
     new = Order(name, provider.name, user.name, action)
-    # The new one comes first, so that there is no moment without an order.
+    make = [_adding(new), _deleting(old.id) if old else ()]
+    undo = [_adding(old) if old else (), _deleting(name)]
+    # Adding first leaves no moment without an order, but pcs refuses two with the same actions.
+    if old and (old.first_action, old.then_action) == (action, "start"):
+        make, undo = make[::-1], undo[::-1]
     return _edit(
         config,
         f"order {written(user.name)} after {Operation(provider.name, action)}",
-        [*_adding(new), *(_deleting(old.id) if old else ())],
-        [*(_adding(old) if old else ()), *_deleting(name)],
+        [*make[0], *make[1]],
+        [*undo[0], *undo[1]],
         orders=(*(order for order in config.orders if order != old), new),
     )
 

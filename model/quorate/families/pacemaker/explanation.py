@@ -70,7 +70,8 @@ def _node_cell(
     config: Config, node: str, standing: Standing | None, state: SpecState, role: str
 ) -> Cell:
     if standing is None:
-        return Cell(("fenced" if _has(state, "fenced", node) else "down",), Look.DOWN)
+        is_fenced = _has(state, "fenced", node) or _has(state, "ordered", node)
+        return Cell(("fenced" if is_fenced else "down",), Look.DOWN)
     lines = ["quorate" if standing.is_quorate else "no quorum"] * standing.is_decided
     if standing.is_decided and len(standing.ring) < len(config.nodes):
         others = standing.ring - {node}

@@ -66,7 +66,7 @@ class Pacemaker(PacemakerFiles):
         from quorate.families.common.votequorum.claims import promising
 
         cluster = promising(config.corosync, name)
-        return cluster and replace(config, corosync=cluster)
+        return replace(config, corosync=cluster) if cluster else None
 
     def acceptances(self, config: "Config") -> Sequence[Acceptance]:
         from quorate.families.common.votequorum.claims import acceptances

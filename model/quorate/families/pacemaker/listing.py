@@ -70,7 +70,8 @@ def listing(config: Config) -> str:
         if clone := resource.clone:
             child = resource.group or resource.members[0].name
             lines.append(["clone", clone.name, child, *_settings(clone)])
-    lines += map(constraint_line, (*config.locations, *config.colocations, *config.orders))
+    for constraints in (config.locations, config.colocations, config.orders):
+        lines += (constraint_line(constraint) for constraint in constraints)
     lines += (["fencing-level", *_settings(level)] for level in config.levels)
     parts = [f.name for f in fields(config) if isinstance(getattr(config, f.name), tuple)]
     lines += (["property", option] for option in _settings(config, *parts, "corosync", "sbd"))

@@ -207,7 +207,7 @@ class Scheduler:
     def _not_modelled(self, units: Mapping[Key, Unit]) -> Iterator[tuple[str, str]]:
         """Resources, each with a reason."""
         config, top = self.config, self.config.resource
-        primaries = defaultdict(list)
+        primaries = defaultdict[str, list[str]](list)
         for c in config.colocations:
             primaries[top[c.resource].name] += [top[c.primary].name] * (c.score != 0)
         for key, unit in units.items():

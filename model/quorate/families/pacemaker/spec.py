@@ -151,7 +151,7 @@ class FenceRace(Fencing, Survival):
     """Random delays or priorities keep two requests apart."""
 
     ordered: set[Node] = set()
-    """Their device has the command, which outlives its sender (F9)."""
+    """Their device has the command, which outlives its sender (F8)."""
 
     def is_connected(self, node: Node) -> bool:
         """A node that is cut off reaches neither clients nor fence devices."""
