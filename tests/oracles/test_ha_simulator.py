@@ -182,10 +182,9 @@ def random_steps(draw, setup, model):
     return steps, courses
 
 
-def starts_against_a_rule(config):
-    kept = (rule for rule in config.resource_rules if not (rule.together or rule.dropped))
-    homes = ([config.guest[guest].node for guest in rule.guests] for rule in kept)
-    return any(len(set(nodes)) < len(nodes) for nodes in homes)
+def verdict(folder, claim):
+    (result,) = quorate.check(folder, claims=[claim], limits=quorate.Limits(300, 1)).results
+    return result.verdict
 
 
 def broken_claims(config, steps, outcome):
@@ -223,12 +222,34 @@ def test_resets_and_placement_are_an_outcome_of_the_model(tmp_path, seed):
     courses = [c for c in courses if [stage.reset for stage in c.stages] == outcome.resets]
     assert courses, case
     assert fates.keys() == model.guests.keys(), case
-    is_allowed = any(model.allows(course, fates) for course in courses)
-    if not is_allowed and starts_against_a_rule(config):
-        pytest.xfail("the manager moves both guests that are to be kept apart, and the spec one")
-    assert is_allowed, case
+    assert any(model.allows(course, fates) for course in courses), case
     for claim in broken_claims(config, steps, outcome):
-        (result,) = quorate.check(
-            tmp_path / "pve", claims=[claim], limits=quorate.Limits(processes=1)
-        ).results
-        assert result.verdict == "refuted", f"{claim}\n{case}"
+        assert verdict(tmp_path / "pve", claim) == "refuted", f"{claim}\n{case}"
+
+
+DATABASES = {f"vm:10{n}": {"node": node, "state": "started"} for n, node in enumerate(NODES[:3])}
+APART = "resource-affinity: apart\n\taffinity negative\n\tresources vm:100,vm:101,vm:102\n\n"
+RANKED = "node-affinity: home\n\tnodes oak:2,pine:1\n\tresources vm:100\n"
+
+
+@pytest.mark.parametrize(
+    ("rules", "broken", "proved"),
+    [
+        (APART, "comes-back-after-crash of vm:100", "never-together of apart"),
+        (APART + RANKED, "never-together of apart", "comes-back-after-crash of vm:100"),
+    ],
+    ids=["kept", "dropped"],
+)
+def test_a_negative_rule_keeps_a_guest_down_unless_it_is_dropped(tmp_path, rules, broken, proved):
+    setup, steps = Setup(NODES[:3], DATABASES, rules), [("crash", ["oak"])]
+    config = setup.load(tmp_path / "pve").config
+    assert [*broken_claims(config, steps, simulate(setup, steps, tmp_path / "run"))] == [broken]
+    assert [verdict(tmp_path / "pve", claim) for claim in (broken, proved)] == ["refuted", "proved"]
+
+
+def test_a_wrong_priority_is_noticed(tmp_path):
+    outcome = simulate(Setup(NODES[:3], DATABASES, RANKED), [("crash", ["oak"])], tmp_path / "run")
+    fates = {g: Fate(n, state, frozenset(runs)) for g, (n, state, runs) in outcome.fates.items()}
+    for rules, is_allowed in (RANKED, True), (RANKED.replace("pine", "yew"), False):
+        model = Simulator(Setup(NODES[:3], DATABASES, rules).load(tmp_path / "pve").config)
+        assert any(model.allows(course, fates) for course in model.run(["crash oak"])) == is_allowed
