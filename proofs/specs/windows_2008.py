@@ -288,6 +288,10 @@ class Windows2008(Quorum):
         return is_offline or self.all_are("online", node, self.providers(resource))
 
     @q.lemma
+    def needs_are_transitive(self, a: Resource, b: Resource, c: Resource) -> bool:
+        return (a, c) in self.needs or not ((a, b) in self.needs and (b, c) in self.needs)
+
+    @q.lemma
     def members_agree(self, a: Node, b: Node) -> bool:
         return (b in self.members[a]) == (a in self.running() and b in self.running())
 
