@@ -225,8 +225,8 @@ def _pool_of(section: Section, files: CephFiles) -> tuple[Pool | None, tuple[Not
     if section.type == "cephfs":
         return unknown("quorate does not model the metadata servers of CephFS")
     if not files.pools and len(names) == 1:
-        what = f"its pool is taken to have size {default.size} and min_size {default.min_size}"
-        return default, (NoteKind.ASSUMED, f"{what}, the defaults of ceph.conf")
+        sizes = f"size {default.size} and min_size {default.min_size}, the defaults of ceph.conf"
+        return default, (NoteKind.ASSUMED, f"the pool of {section.name} is taken to have {sizes}")
     pools = {files.pools.get(name) for name in names}
     if None in pools or len(pools) > 1:
         return unknown("quorate models only listed, replicated pools with the default CRUSH rule")
