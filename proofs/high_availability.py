@@ -9,11 +9,7 @@ from quorate.families.proxmox.family import Proxmox
 
 HOLDS, REFUTED = Expectation.HOLDS, Expectation.REFUTED
 ASKED = {
-    "kept-apart": {
-        "no-dual-activity": HOLDS,
-        "comes-back-after-crash": HOLDS,
-        "never-together": HOLDS,
-    },
+    "kept-apart": {"no-dual-activity": HOLDS, "comes-back-after-crash": HOLDS},
     "one-replica": {"comes-back-after-crash": REFUTED},
     "pair-without-qdevice": {"no-reset-after-crash": REFUTED},
     "pair-with-two-node": {"no-dual-activity": REFUTED},

@@ -101,6 +101,11 @@ CASES = {
         "PROVED",
     ),
     "pvecm expected": (config(3, vm(1, "b")), "no-dual-activity-if-forced of vm:1", "at once"),
+    "kept apart": (
+        config(3, vm(1, "a"), vm(2, "b"), apart(1, 2)),
+        "never-together of apart",
+        "PROVED",
+    ),
     "dropped rule": (
         config(3, vm(1, "a"), vm(2, "b"), prefers(1, strict=True, a=2, b=1), apart(1, 2)),
         "stays-on-its-nodes of vm:1",

@@ -37,7 +37,7 @@ class _System:
     """A scenario without its names. Claims about equal ones are decided once."""
 
     cut: Cut
-    own: tuple[type[spec.Watchdogs], ...]
+    own: tuple[Any, ...]
     faults: tuple[tuple[str, ...], ...]
     risk: str
 
@@ -161,10 +161,7 @@ class GuestScenario:
 
     @property
     def asked_rule(self) -> NodeRule | ResourceRule:
-        config = self.subject
-        return {_key(rule): rule for rule in (*config.node_rules, *config.resource_rules)}[
-            self.rule
-        ]
+        return {_key(rule): rule for rule in self.subject.rules}[self.rule]
 
     @cached_property
     def _anonymous(self) -> _System:
@@ -290,7 +287,8 @@ def _claim(scenario: GuestScenario, method: str, name: str, about: str, **parts:
 
 
 def _mutant(scenario: GuestScenario, name: str, sentence: str, rule: type) -> SpecMutant:
-    return SpecMutant(name, sentence, votes.combined(rule, scenario.instance.spec))
+    whole: type = scenario.instance.spec
+    return SpecMutant(name, sentence, votes.combined(rule, whole))
 
 
 def _no_dual_activity(config: Config, guest: str) -> Claim:
@@ -464,7 +462,7 @@ def promising(config: Config, name: str) -> Config | None:
     cluster = quorum.promising(config.cluster, name) or quorum.promising(
         config.cluster, f"{name}(1)"
     )
-    return cluster and replace(config, cluster=cluster)
+    return replace(config, cluster=cluster) if cluster else None
 
 
 def place_of(config: Config, claim: Claim) -> Place | None:

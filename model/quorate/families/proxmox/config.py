@@ -154,7 +154,7 @@ class Config:
                 yield guest.id, "the node of this guest is not in corosync.conf; move the guest"
             if not set(guest.storages) <= self.storage.keys():
                 yield guest.id, "a storage of this guest is not in storage.cfg; add it"
-        for rule in (*self.node_rules, *self.resource_rules):
+        for rule in self.rules:
             if not set(rule.guests) <= self.guest.keys():
                 yield f"rule.{rule.name}", "this rule names a guest that does not exist; remove it"
         pools = [storage.pool for storage in self.storages if storage.pool]
@@ -170,6 +170,10 @@ class Config:
     @property
     def name(self) -> str:
         return self.cluster.name
+
+    @property
+    def rules(self) -> tuple[NodeRule | ResourceRule, ...]:
+        return (*self.node_rules, *self.resource_rules)
 
     @cached_property
     def guest(self) -> Mapping[str, Guest]:

@@ -129,7 +129,11 @@ def _pinned(config: Config, guests: Sequence[str]) -> _Change:
             add = ("ha-manager", "rules", "add", "node-affinity", name)
             make += [_run(*add, "--resources", ",".join(members), *option, "--strict", "1")]
             undo += [_run("ha-manager", "rules", "remove", name)]
-    where = listed(config.cluster, *by_disks) if len(new) == 1 else "the nodes that have the disks"
+    where = (
+        listed(config.cluster, next(iter(by_disks)))
+        if len(new) == 1
+        else "the nodes that have the disks"
+    )
     kind = "a restricted group" if is_group else "a strict node affinity rule"
     decision = f"keep {called(config, guests)} on {where}, with {kind}"
     return decision, {"node_rules": (*config.node_rules, *new)}, make, undo

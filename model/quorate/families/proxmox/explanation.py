@@ -210,10 +210,13 @@ class GuestExplanation:
                 reset, "resets itself, with all its", "reset themselves, with all their"
             )
             return f"After 60 s without quorum, {they} guests."
+        manager = "The manager"
+        if "manager" in after and len({frozenset(after["ring"][n]) for n in after["quorate"]}) > 1:
+            manager += f" on {self._nodes([after['manager']])}"
         return {
-            "fence": f"The manager gets the lock of {node} after 120 s, and takes it for fenced.",
-            "recover": f"The manager recovers {guest} to {node}.",
-            "move": f"The manager migrates {guest} to {node}.",
+            "fence": f"{manager} gets the lock of {node} after 120 s, and takes it for fenced.",
+            "recover": f"{manager} recovers {guest} to {node}.",
+            "move": f"{manager} migrates {guest} to {node}.",
             "migrate": f"An operator migrates {guest} to {node}.",
             "take_over": f"{node} becomes the manager of its partition.",
             "go_idle": f"The agent of {node} goes idle, and closes its watchdog.",

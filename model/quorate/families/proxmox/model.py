@@ -261,7 +261,8 @@ class Cut:
         sets = [*self._sets()]
         if device:
             nodes = cluster.nodes[::-1] if device.tie_breaker == "highest" else cluster.nodes
-            preferred = max(nodes, key=lambda node: str(node.id) == device.tie_breaker).name
+            named = (node for node in nodes if str(node.id) == device.tie_breaker)
+            preferred = next(named, nodes[0]).name
             sets += map(frozenset, ([preferred], [device.on_node or ""], device.reached_by or ()))
         order = sorted(
             cluster.nodes, key=lambda n: ([n.name not in s for s in sets], n.votes, n.site or "")

@@ -44,8 +44,10 @@ def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatI
         return WhatIf(loaded, texts, reason=str(error))
     except TooManyStates:
         return WhatIf(loaded, texts, reason="the order of messages leaves too many states open")
-    for setting in (*config.cluster.unmodelled, *(s for s in config.unmodelled if not s.guests)):
-        return WhatIf(loaded, texts, reason=setting.reason)
+    reasons = [setting.reason for setting in config.cluster.unmodelled]
+    reasons += [setting.reason for setting in config.unmodelled if not setting.guests]
+    if reasons:
+        return WhatIf(loaded, texts, reason=reasons[0])
     titles = ["All nodes run.", *(f"{written(text.strip())}." for text in texts)]
     lines = []
     for number, title in enumerate(titles):
