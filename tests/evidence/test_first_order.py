@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.errors import EvidenceError
-from quorate.evidence.first_order import AnySizeChecker
+from quorate.evidence.first_order import AnySizeChecker, questions
 from quorate.system import first_order as fo
 from quorate.system.first_order import (
     FirstOrderSystem,
@@ -14,6 +14,7 @@ from quorate.system.first_order import (
     Symbol,
     Transition,
 )
+from quorate.system.free_solver import Solver, Unsatisfiable
 from tests.evidence.elections import NODE, ONE, ZERO, election, every, size
 
 
@@ -99,3 +100,34 @@ def test_an_action_that_leaves_the_bounds_is_rejected():
     system = FirstOrderSystem("counter", (), (counter,), fo.equal(counter(), ZERO), (step,))
     with pytest.raises(EvidenceError, match="the bounds of counter"):
         check(system, Invariant("small", fo.less(counter(), fo.number(4))))
+
+
+def test_a_second_proof_solves_only_its_new_obligations(monkeypatch):
+    system, claim = election()
+    checker, solved, solve = AnySizeChecker(system), [], Solver.check
+    first = checker.check(claim, system.lemmas, lambda: 60)
+    monkeypatch.setattr(Solver, "check", lambda *given: solved.append(given) or solve(*given))
+    assert checker.check(claim, system.lemmas, lambda: 60) == first
+    assert not solved
+    few = Invariant("few", fo.less(size(system.variables[2]), fo.number(5)))
+    checker.check(few, system.lemmas, lambda: 60)
+    assert len(solved) == 1
+
+
+@pytest.mark.parametrize("kept", [0, 1])
+def test_an_earlier_proof_does_not_make_up_for_a_missing_lemma(kept):
+    system, claim = election()
+    checker = AnySizeChecker(system)
+    checker.check(claim, [claim, *system.lemmas], lambda: 60)
+    with pytest.raises(EvidenceError, match="fails with"):
+        checker.check(claim, [claim, system.lemmas[kept]], lambda: 60)
+
+
+def test_hints_of_an_earlier_proof_fit_lemmas_in_another_order():
+    system, claim = election()
+    checker = AnySizeChecker(system)
+    checker.check(claim, system.lemmas, lambda: 60)
+    proof = checker.check(claim, system.lemmas[::-1], lambda: 60)
+    _, *obligations = questions(system, {}, claim, proof)
+    for obligation in obligations:
+        assert isinstance(Solver(system.sorts).check(obligation.formulas, 60), Unsatisfiable)

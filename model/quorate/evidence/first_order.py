@@ -7,6 +7,7 @@ from itertools import product
 from quorate.errors import EvidenceError
 from quorate.evidence.obligation import SAT, UNSAT, Role
 from quorate.system import first_order as fo
+from quorate.system.counting.laws import Law
 from quorate.system.first_order import FirstOrderSystem, Invariant, Sizes, StepInvariant, Term
 from quorate.system.free_solver import Model, Solver, Undecided, Unsatisfiable
 from quorate.system.free_sorts import (
@@ -106,11 +107,14 @@ def questions(
 
 @dataclass
 class AnySizeChecker:
-    """Checks proofs about `system`. The sorts in `fixed` have that size, and the others any."""
+    """Checks proofs about `system`. The sorts in `fixed` have that size, and the others any.
+    An obligation that one proof has discharged is not solved again for the next."""
 
     system: FirstOrderSystem
     fixed: Sizes = field(default_factory=dict)
     _start: Sizes | None = None
+    _cores: dict[Term, list[tuple[tuple[Term, ...], tuple[Law, ...]]]] = field(default_factory=dict)
+    """By the first formula of a goal: skolemized formulas that, with the laws, have no model."""
 
     def check(
         self,
@@ -125,12 +129,23 @@ class AnySizeChecker:
         try:
             start = self._sizes_with_start(remaining_seconds)
             hints = tuple(
-                _settled(solver, goal, remaining_seconds())
+                self._hint(solver, goal, remaining_seconds())
                 for goal in goals(self.system, claim, invariant)
             )
         except UntranslatableError as error:
             raise EvidenceError(f"this cannot be said of any size: {error}") from error
         return AnySizeProof(tuple(invariant), start, hints)
+
+    def _hint(self, solver: Solver, goal: Goal, seconds: float) -> Unsatisfiable:
+        """An earlier answer serves only if this goal has all the formulas that it needed."""
+        formulas = skolemized(goal.formulas)
+        cores = self._cores.setdefault(goal.formulas[0], [])
+        for core, laws in cores:
+            if set(formulas).issuperset(core):
+                return Unsatisfiable(tuple(sorted(set(map(formulas.index, core)))), laws)
+        hint = _settled(solver, goal, seconds)
+        cores.append((tuple(formulas[index] for index in hint.core), hint.laws))
+        return hint
 
     def _sizes_with_start(self, remaining_seconds: Callable[[], float]) -> Sizes:
         """Without an initial state, every claim would hold."""
