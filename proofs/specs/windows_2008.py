@@ -42,13 +42,11 @@ class Quorum(q.Spec):
 
     def has_quorum(self, nodes: set[Node], with_witness: bool) -> bool:
         """More than half of all votes (Q1), with the witness's for those who hold it (Q2)."""
-        match self.mode:
-            case "node majority":
-                return 2 * len(nodes) > len(Node)
-            case "node and disk" | "node and file share":
-                return 2 * (len(nodes) + with_witness) > len(Node) + 1
-            case "disk only":  # Q3
-                return with_witness
+        if self.mode == "node majority":
+            return 2 * len(nodes) > len(Node)
+        if self.mode == "disk only":  # Q3
+            return with_witness
+        return 2 * (len(nodes) + with_witness) > len(Node) + 1
 
     def running(self) -> set[Node]:
         return {n for n in Node if n in self.members[n]}
@@ -92,8 +90,6 @@ class Quorum(q.Spec):
     def stop_service(self, nodes: set[Node]) -> None:
         for n in nodes:
             self.members[n] = set()
-
-    # Faults, and repairs.
 
     @q.fault
     def crash(self, node: Node, winner: Node | None) -> None:
@@ -150,14 +146,13 @@ class Quorum(q.Spec):
 
     @q.action
     def witness_returns(self) -> None:
-        self.witness_works = self.mode != "node majority"
+        q.require(self.mode != "node majority")
+        self.witness_works = True
 
     @q.action
     def paths_return(self, nodes: set[Node]) -> None:
         q.require(self.mode != "node majority")
         self.paths |= nodes
-
-    # What the cluster does.
 
     @q.action
     def form(self, nodes: set[Node], winner: Node | None) -> None:
@@ -222,10 +217,9 @@ class Windows2008(Quorum):
         for r in self.dependents(resource) | {resource}:
             self.status[self.owner][r] = "offline"
 
-    # Step 1 of a failover (F1): resources go offline, dependents first (R3).
-
     @q.action
     def leave(self) -> None:
+        """Step 1 of a failover (F1): resources go offline, dependents first (R3)."""
         q.require(self.phase != "leaving" and self.members[self.owner] - {self.owner})
         self.phase = "leaving"
 
@@ -239,23 +233,22 @@ class Windows2008(Quorum):
     def go_offline(self, resource: Resource) -> None:
         self.change(resource, "stopping", "offline")
 
-    # Step 2: another member becomes the owner. If the owner is lost, there is no step 1 (F2).
-
     @q.action
     def transfer(self, node: Node) -> None:
+        """Step 2: another member becomes the owner."""
         q.require(self.phase == "leaving" and self.all_are("offline", self.owner, set(Resource)))
         q.require(node in (self.members[self.owner] - {self.owner} or {self.owner}))
         self.owner, self.phase = node, "arriving"
 
     @q.action
     def take_over(self, node: Node) -> None:
+        """Step 2 without step 1, if the owner is lost (F2)."""
         q.require(node in self.running() and self.owner not in self.members[node])
         self.owner, self.phase = node, "arriving"
 
-    # Step 3: resources come online, providers first (R3).
-
     @q.action
     def start(self, resource: Resource) -> None:
+        """Step 3: resources come online, providers first (R3)."""
         q.require(self.phase != "leaving")
         q.require(self.all_are("online", self.owner, self.providers(resource)))
         self.change(resource, "offline", "starting")
@@ -264,10 +257,9 @@ class Windows2008(Quorum):
     def come_online(self, resource: Resource) -> None:
         self.change(resource, "starting", "online")
 
-    # Step 4: the failover is complete.
-
     @q.action
     def finish(self) -> None:
+        """Step 4: the failover is complete."""
         q.require(self.phase == "arriving" and self.all_are("online", self.owner, set(Resource)))
         self.phase = "settled"
 
@@ -302,8 +294,7 @@ class Windows2008(Quorum):
 
     @q.lemma
     def running_nodes_have_quorum(self) -> bool:
-        running = self.running()
-        return not running or self.has_quorum(running, self.holder in running)
+        return not self.running() or self.has_quorum(self.running(), self.holder in self.running())
 
     @q.lemma
     def active_only_on_the_owner(self, node: Node) -> bool:
