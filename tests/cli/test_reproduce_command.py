@@ -9,6 +9,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.decide import Checker
+from quorate.checker.portfolio import Engines
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.trace_lines import trace_line
 from quorate.families.common.votequorum import daemons
@@ -30,7 +31,8 @@ def refutation(claim, mutant=None):
     model = claim.scenario.model()
     model = mutant.mutate(model) if mutant else model
     asked = claim.make_property(model)
-    answer = Checker(model.system, hour).decide(asked, claim.depth_bound, claim.shown_along)
+    checker = Checker(model.system, hour, model.engines(Engines()))
+    answer = checker.decide(asked, claim.depth_bound, claim.shown_along)
     query = Query(claim, QueryKind.MUTANT if mutant else QueryKind.CLAIM, mutant)
     return trace_line(query, answer.trace) if isinstance(answer, Refuted) else None
 

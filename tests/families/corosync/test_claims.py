@@ -9,6 +9,7 @@ import pytest
 
 import quorate
 from quorate.checker.decide import Checker
+from quorate.checker.portfolio import Engines
 from quorate.checker.specs import NO_ERRORS, SpecModel
 from quorate.errors import InputError
 from quorate.families.common.votequorum import proof, spec
@@ -16,10 +17,17 @@ from quorate.families.common.votequorum.claims import QuorumScenario, promising,
 from quorate.families.common.votequorum.cluster import Device, Link, Promises, Risk, Site
 from quorate.families.common.votequorum.edits import quorum_edits
 from quorate.families.common.votequorum.explanation import quorate_rings
-from quorate.families.common.votequorum.model import Simulation, instance_of, outage_of, standings
+from quorate.families.common.votequorum.model import (
+    Simulation,
+    instance_of,
+    outage_of,
+    standings,
+    survival_constants,
+)
 from quorate.families.common.votequorum.steps import read_steps
 from quorate.families.corosync.family import Corosync
 from quorate.system import Proved, Refuted
+from quorate.system.spec.interpreter import Interpreter
 from tests.cli import running
 from tests.families.corosync.clusters import FFSPLIT, LMS, cluster, status, write
 
@@ -31,7 +39,8 @@ def holds(config, name):
     (claim,) = (claim for claim in quorum_claims(config) if claim.name == name)
     model = claim.scenario.model()
     asked = claim.make_property(model)
-    verdict = Checker(model.system, lambda: 120).decide(asked, claim.depth_bound, claim.shown_along)
+    checker = Checker(model.system, lambda: 120, model.engines(Engines()))
+    verdict = checker.decide(asked, claim.depth_bound, claim.shown_along)
     assert isinstance(verdict, Proved | Refuted)
     if isinstance(verdict, Refuted):
         model.confirm(verdict.trace, asked)
@@ -52,6 +61,7 @@ def rooms(device_site, **more):
         (cluster([2, 1]), True),
         (cluster(3, device=FFSPLIT), True),
         (cluster(2, device=LMS), True),
+        (cluster(3, device=LMS, wait_for_all=True), True),
         (cluster(2, **TIE), True),
         (cluster(3, **STANDING), True),
         (cluster(2, has_provider=False), False),
@@ -89,6 +99,74 @@ def test_options_that_can_split_a_cluster_are_found_and_the_others_proved(config
 )
 def test_faults_are_survived_as_the_votes_say(config, name, expected):
     assert holds(config, name) == expected
+
+
+@pytest.mark.parametrize(
+    "config",
+    [
+        *(cluster(count, **STANDING) for count in (4, 5, 7)),
+        cluster(7, wait_for_all=True, **STANDING, **TIE),
+        cluster(6, auto_tie_breaker_node="highest", **TIE),
+        cluster(6, auto_tie_breaker_node="5 2", wait_for_all=True, **TIE),
+        cluster(7, auto_tie_breaker_node="3", wait_for_all=True, **TIE),
+        cluster(4, device=replace(LMS, tie_breaker="3")),
+        cluster(9, device=replace(LMS, tie_breaker="highest")),
+    ],
+    ids=lambda config: config.description,
+)
+def test_the_likely_run_splits_a_cluster_of_any_size(config):
+    python = Simulation(instance_of(config, spec.Membership))
+    states = python.after([python.initial()], proof.likely_run(config))
+    assert any(len(quorate_rings(standings(python.instance, state))) == 2 for state in states)
+
+
+@pytest.mark.parametrize("device", [FFSPLIT, LMS], ids=["ffsplit", "lms"])
+def test_the_rules_for_two_rings_agree_with_the_general_ones(device):
+    config, faults = cluster(4, device=device), [("crash", "path"), ("partition",), ("path",)]
+    assert proof.has_at_most_two_rings(faults)
+    assert not proof.has_at_most_two_rings([("isolation",), ("partition",)])
+    sizes, constants = survival_constants(config, faults)
+    general, short = (
+        Interpreter(instance_of(config, spec.Survival, *own, sizes=sizes, constants=constants))
+        for own in ((), (proof.AtMostTwoRings,))
+    )
+    rng, nodes, ended = random.Random(3), general.instance.members[spec.Node], 0
+    (fail,), (outage,) = general.instance.actions, general.instance.members[spec.Outage]
+    for _ in range(60):
+        state = next(general.initial_states())
+        for kinds in faults:
+            node, side = rng.choice(nodes), set(rng.sample(nodes, rng.randint(1, 2)))
+            order = spec.Order(node, frozenset(), frozenset(), frozenset())
+            arguments = {"kind": rng.choice(kinds), "node": node, "side": side, "order": order}
+            arguments |= {"both_reach": rng.random() < 0.7, "outage": outage}
+            after = general.step(fail, state, arguments)
+            assert short.step(fail, state, arguments) == after
+            state = after or state
+        ended += state["turn"] >= 2
+    assert ended > 30
+
+
+def test_a_split_is_told_with_what_it_takes_and_what_to_do(tmp_path):
+    run = running.quorate("check", write(tmp_path, 4, **TIE), "--claim", "no-split-brain")
+    assert "It takes two splits in a row, in which a node changes sides." in run.stdout
+    assert "To rule it out, set auto_tie_breaker_node to one node id" in run.stdout
+    edits = {edit.decision: edit.config for edit in quorum_edits(cluster(4, **TIE))}
+    assert holds(edits["let only node id 1 break ties"], "no-split-brain")
+
+
+def test_a_review_has_the_failure_and_the_change_that_repairs_it(tmp_path):
+    run = running.quorate("review", write(tmp_path, [2, 1, 1]), "-o", tmp_path / "out", "--jobs", 1)
+    page = (tmp_path / "out" / "lab.html").read_text(encoding="utf-8")
+    assert (run.returncode, "missing on the page" in run.stdout + run.stderr) == (1, False)
+    assert "2 of 4 expected votes, quorum is 3" in page
+    assert "give every node 1 vote" in page.lower()
+
+
+def test_compare_shows_the_claim_that_two_node_breaks(tmp_path):
+    before, after = write(tmp_path / "old", 3), write(tmp_path / "new", 3, two_node=True)
+    run = running.quorate("compare", before, after, "--jobs", 1)
+    assert run.returncode == 1
+    assert re.search(r"no-split-brain.*PROVED.*REFUTED", run.stdout)
 
 
 def test_no_method_of_the_spec_raises():

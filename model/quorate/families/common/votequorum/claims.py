@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from functools import cached_property, lru_cache
-from typing import Any
+from typing import Any, get_args
 
 from quorate.checker.claim import Acceptance, Claim, Expectation
 from quorate.checker.model import Context
@@ -13,6 +13,7 @@ from quorate.checker.naming import slug
 from quorate.checker.portfolio import Engines
 from quorate.checker.specs import SpecModel, SpecMutant, spec_claim
 from quorate.errors import Place
+from quorate.evidence.replay import first_state
 from quorate.families.common.votequorum import model, proof, spec
 from quorate.families.common.votequorum.cluster import (
     DEFAULT_PROMISES,
@@ -23,8 +24,10 @@ from quorate.families.common.votequorum.cluster import (
     from_json,
 )
 from quorate.families.common.votequorum.explanation import QuorumExplanation
-from quorate.families.common.votequorum.steps import read_steps, why_open
-from quorate.system import System, Trace
+from quorate.families.common.votequorum.steps import Event, read_steps, why_open
+from quorate.system import Always, Property, Refuted, Step, System, Trace, Unknown
+from quorate.system.evaluate import evaluator
+from quorate.system.interpreter import Interpreter
 from quorate.system.spec.instance import SpecInstance
 from quorate.text import enumerated, escaped, written
 
@@ -50,17 +53,56 @@ _FAULTS: Mapping[str, tuple[str, str]] = {
 @dataclass(frozen=True, eq=False)
 class QuorumModel(SpecModel):
     cluster: Cluster | None = None
+    faults: tuple[tuple[str, ...], ...] = ()
+    """The instance allows every kind, so that one compilation serves all claims about faults."""
+    likely: tuple[Event, ...] = ()
+    """A run that is tried before any search."""
 
     @cached_property
     def system(self) -> System:
         system = self.grounding.system
-        if not issubclass(self.instance.spec, spec.Survival):
+        if not self.faults:
             return system
-        return proof.with_survival_lemmas(system, self.instance.constants["faults"])
+        system = proof.with_faults(system, self.faults)
+        is_large_with_device = self.cluster and self.cluster.device and not self.adders
+        if is_large_with_device and self.faults == (("partition",),):
+            return proof.from_start(system, first_state(system, {}), "partition")
+        return system
 
     def engines(self, default: Engines) -> Engines:
-        """Lemmas from a smaller cluster do not hold, since the votes are those of this one."""
-        return default
+        """No lemmas are inferred from a smaller cluster, since the votes are those of this one."""
+        if not self.likely:
+            return default
+        engines = replace(default, searchers=(self._along_likely, *default.searchers))
+        if isinstance(self._along_likely(self.system, self.property_of("no_split_brain")), Refuted):
+            return replace(engines, invariants=lambda *_: (), provers=(), unbounded=None)
+        return engines
+
+    def _along_likely(self, _: System, claim: Property, *_limits: object) -> Refuted | Unknown:
+        """The shortest beginning of the likely run that breaks the claim."""
+        assert isinstance(claim, Always)
+        trace, holds = self._likely_trace, evaluator([claim.formula], self.system.definitions)
+        for length, state in enumerate(trace.states):
+            if not holds(state)[0]:
+                return Refuted(Trace(trace.initial, trace.steps[:length]), "explicit", False)
+        return Unknown("the likely run does not break the claim", "explicit")
+
+    @cached_property
+    def _likely_trace(self) -> Trace:
+        """As far as its steps are possible."""
+        system, state, steps = self.system, self.start, list[Step]()
+        interpreter, every = Interpreter(system), self.instance.members[spec.Node]
+        for action, names in self.likely:
+            nodes = {node for node in every if node.name in names}
+            quorate = {node for n, node in enumerate(every) if state["quorate"] >> n & 1}
+            order = spec.Order(min(nodes & quorate or nodes), *[frozenset[spec.Node]()] * 3)
+            arguments = {"members": nodes, "nodes": nodes, "node": min(nodes), "order": order}
+            inputs = self.grounding.encode(self.compiled.encode_arguments(action, arguments))
+            if interpreter.refusal(system.action[action], state, inputs) is not None:
+                break
+            state = interpreter.after(system.action[action], state, inputs)
+            steps.append(Step(action, inputs, state))
+        return Trace(self.start, tuple(steps))
 
     def explanation(self, trace: Trace, context: Context) -> QuorumExplanation:
         assert self.cluster is not None
@@ -118,7 +160,11 @@ class QuorumScenario:
         is_by_laws = issubclass(instance.spec, proof.Majority) or (
             bool(self.faults) and len(cluster.nodes) > _MOST_FOR_ADDERS
         )
-        return QuorumModel(instance, adders=not is_by_laws, cluster=cluster)
+        is_free = not (self.faults or self.steps or self.is_forced)
+        likely = tuple(proof.likely_run(cluster)) if is_free else ()
+        return QuorumModel(
+            instance, adders=not is_by_laws, cluster=cluster, faults=self.faults, likely=likely
+        )
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -138,10 +184,12 @@ class QuorumScenario:
 def _instance(scenario: QuorumScenario) -> SpecInstance:
     cluster = scenario.subject
     if scenario.faults:
-        sizes, constants = model.survival_constants(cluster, scenario.faults, scenario.risk)
-        constants["different"] = scenario.different
-        return model.instance_of(
-            cluster, spec.Survival, sizes=sizes, constants=constants, counts=False
+        return _survival_instance(
+            cluster,
+            len(scenario.faults),
+            scenario.risk,
+            different=scenario.different,
+            has_two_rings=bool(cluster.device) and proof.has_at_most_two_rings(scenario.faults),
         )
     if scenario.steps:
         steps = read_steps(scenario.steps, cluster)
@@ -158,7 +206,19 @@ def _instance(scenario: QuorumScenario) -> SpecInstance:
             if part is not proof.MajorityWithCounts
         ]
         return model.instance_of(cluster, *own, constants=lowest, counts=False)
+    if proof.has_one_winner(cluster):
+        return model.instance_of(cluster, proof.OneWinner)
     return model.instance_of(cluster, *proof.membership_with_lemmas(cluster))
+
+
+@lru_cache(maxsize=64)
+def _survival_instance(
+    cluster: Cluster, faults: int, risk: str, *, different: bool, has_two_rings: bool
+) -> SpecInstance:
+    sizes, constants = model.survival_constants(cluster, [get_args(spec.Kind)] * faults, risk)
+    constants["different"] = different
+    own = [spec.Survival, *[proof.AtMostTwoRings] * has_two_rings]
+    return model.instance_of(cluster, *own, sizes=sizes, constants=constants, counts=False)
 
 
 def _has_lowest_counts(cluster: Cluster) -> bool:
@@ -235,7 +295,6 @@ def _no_split_brain(cluster: Cluster) -> Claim:
         why="both would start the same services and write to the same data",
         violation="two rings are quorate at once",
         shown=f"corosync: {_first_option(cluster)}",
-        shown_along=proof.likely_split(cluster),
         mutants=(stays,) if has_several else (),
         sources=("docs/corosync.md",),
         topic=SPLIT_BRAIN,
@@ -380,6 +439,8 @@ def acceptances(cluster: Cluster) -> list[Acceptance]:
 def remedies(cluster: Cluster, claims: Sequence[Claim]) -> Iterator[str]:
     """What to write if these refuted claims of one question are not wanted."""
     names = [*dict.fromkeys(claim.name for claim in claims)]
+    if "no-split-brain" in names and (way := _way_to_prevent_split(cluster)):
+        yield f"To rule it out, {way}. Until then, only fencing keeps a service from running twice."
     defaults = [
         f"{fault} = 0"
         for fault in DEFAULT_PROMISES
@@ -395,6 +456,23 @@ def remedies(cluster: Cluster, claims: Sequence[Claim]) -> Iterator[str]:
     )
     entry = f'with claim = {first} and reason = "..."{more}'
     yield escaped(f"{when}, add [[accept]] to a file for --with, {entry}.")
+
+
+def _way_to_prevent_split(cluster: Cluster) -> str:
+    is_even = cluster.node_votes % 2 == 0
+    if cluster.is_two_node or not cluster.has_provider:
+        return ""
+    if cluster.starting_votes < cluster.node_votes:
+        return "remove expected_votes, and check again"
+    if cluster.stands_last:
+        return f"remove last_man_standing{' and auto_tie_breaker' * bool(cluster.tie_breaker)}"
+    if cluster.tie_breaker:
+        one_id = "set auto_tie_breaker_node to one node id, or use a QDevice instead"
+        return one_id if is_even else "remove auto_tie_breaker"
+    if cluster.device and cluster.device.algorithm == "lms":
+        without = "remove the QDevice, since an odd number of votes has no tie"
+        return "give the QDevice votes: 1 and algorithm: ffsplit" if is_even else without
+    return ""
 
 
 def not_checked(cluster: Cluster) -> Iterable[str]:

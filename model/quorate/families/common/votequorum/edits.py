@@ -56,6 +56,14 @@ def _options(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
             yield change(
                 f"remove {option}", option, type(value)(), f"{option}: {value:d}", adds=False
             )
+    if cluster.tie_breaker and len(cluster.tie_breaker) > 1 and cluster.all_votes % 2 == 0:
+        old = cluster.auto_tie_breaker_node
+        new = str(cluster.nodes[-1 if old == "highest" else 0].id)
+        make, undo = (
+            _by_hand(f"set auto_tie_breaker_node to {written(value)}", tool, restart=True)
+            for value in (new, old)
+        )
+        yield f"let only node id {new} break ties", {"auto_tie_breaker_node": new}, make, undo
     if cluster.wait_for_all is None and not cluster.waits_for_all:
         yield change("switch on wait_for_all", "wait_for_all", True, "wait_for_all: 1", adds=True)
 

@@ -12,6 +12,7 @@ from quorate.checker.explanation import Outline, OutlineStep, heading
 from quorate.checker.model import Context
 from quorate.families.common.votequorum.cluster import Cluster
 from quorate.families.common.votequorum.model import Standing, standings
+from quorate.families.common.votequorum.proof import likely_split
 from quorate.report.drawing.captions import box_meaning, captioned, fitted, titled
 from quorate.report.drawing.rows import Rows
 from quorate.system.spec.instance import SpecInstance
@@ -193,7 +194,8 @@ class QuorumExplanation:
         return (f"{when}: {votes}.",)
 
     def _why_split(self) -> Iterator[str]:
-        cluster, actions = self.cluster, {step.action for step in self.run.steps}
+        cluster, actions = self.cluster, tuple(step.action for step in self.run.steps)
+        is_likely = actions == likely_split(cluster)
         if self.context.mutant or not cluster.has_provider:
             return
         if "set_expected" in actions:
@@ -201,11 +203,19 @@ class QuorumExplanation:
         elif cluster.is_two_node:
             yield "two_node means this to happen; only fencing can stop one side (rule V6)."
         elif "window_ends" in actions:
-            yield "Quorum was lowered, although the nodes that had left may still run (rule V8)."
+            yield (
+                "It takes two changes: last_man_standing lowers quorum after the first, and the "
+                "second divides its ring while the nodes that had left are back (rule V8)."
+            )
         elif cluster.tie_breaker:
-            yield "Each node breaks a tie by the rings that it was in itself (rule V9)."
+            twice = "It takes two splits in a row, in which a node changes sides. " * is_likely
+            yield f"{twice}Each node breaks a tie by the rings that it was in itself (rule V9)."
         elif cluster.device and cluster.device.algorithm == "lms":
-            yield "The algorithm lms takes no vote back from a ring that does not ask (rule D4)."
+            three = "It takes three rings that all reach the QDevice, of which two then join. "
+            yield (
+                f"{three * is_likely}The algorithm lms takes no vote back from a ring that does "
+                "not ask (rule D4)."
+            )
         elif cluster.starting_votes < cluster.all_votes:
             yield f"A node that starts expects only {cluster.starting_votes} votes (rule V3)."
 

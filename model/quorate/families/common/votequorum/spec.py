@@ -357,6 +357,11 @@ class QDevice(Votequorum):
     def total_votes(self, node: Node, members: set[Node]) -> int:
         return self.votes_of(members) + (self.device_votes if node in self.voted else 0)  # D1
 
+    def suffices(self, node: Node, members: set[Node]) -> bool:
+        """V4 again, so that a proof compares numbers once for the ring and not for each node."""
+        votes, quorum = self.votes_of(members), self.quorum(node, members)
+        return votes >= quorum or (node in self.voted and votes + self.device_votes >= quorum)
+
     def disconnect(self, nodes: set[Node]) -> None:
         self.lost = self.lost | nodes
         self.voted = self.voted - nodes
@@ -407,6 +412,9 @@ class FiftyFifty(QDevice):
         if nodes & self.holder:
             self.holder = set()
 
+    def is_ring(self, nodes: set[Node]) -> bool:
+        return all(self.ring[n] == nodes for n in nodes)
+
     def beats(self, half: set[Node], other: set[Node]) -> bool:
         ours, theirs = self.clients(half), self.clients(other)
         if not theirs:
@@ -424,7 +432,7 @@ class FiftyFifty(QDevice):
     def count(self, members: set[Node], order: Order) -> None:
         rest = set(Node) - members
         is_half = 2 * len(members) == len(Node)
-        is_tie = is_half and all(self.ring[n] == rest for n in rest)
+        is_tie = is_half and self.is_ring(rest)
         wins = bool(self.clients(members)) and (
             2 * len(members) > len(Node) or (is_half and (not is_tie or self.beats(members, rest)))
         )
@@ -450,14 +458,18 @@ class LastManDevice(QDevice):
     asking: set[Node] = set()
     """Their ring or their connection is new. The others keep the answer that they have."""
 
+    def largest_rings(self, clients: set[Node]) -> tuple[int, bool]:
+        """The most of these clients in one ring, and whether only one ring has so many."""
+        size = {n: len(self.clients(self.ring[n])) for n in Node}
+        most = max(size[n] if n in clients else 0 for n in Node)
+        return most, len({n for n in clients if size[n] == most}) == most
+
     def winners(self, members: set[Node]) -> set[Node]:
         ours, others = self.clients(members), self.clients(set(Node) - members)
-        size = {n: len(self.clients(self.ring[n])) for n in Node}
-        most = max(size[n] if n in others else 0 for n in Node)
+        most, is_unique = self.largest_rings(others)
         if len(ours) > most:
             return ours
-        largest = {n for n in others if size[n] == most}
-        if len(ours) < most and len(largest) == most:
+        if len(ours) < most and is_unique:
             return set()
         if self.only_preferred:
             return {n for n in ours if self.preference[n] == len(Node)}
