@@ -105,6 +105,7 @@ def test_faults_are_survived_as_the_votes_say(config, name, expected):
     "config",
     [
         *(cluster(count, **STANDING) for count in (4, 5, 7)),
+        cluster(8, expected_votes=7),
         cluster(7, wait_for_all=True, **STANDING, **TIE),
         cluster(6, auto_tie_breaker_node="highest", **TIE),
         cluster(6, auto_tie_breaker_node="5 2", wait_for_all=True, **TIE),
@@ -136,7 +137,7 @@ def test_the_rules_for_two_rings_agree_with_the_general_ones(device):
         state = next(general.initial_states())
         for kinds in faults:
             node, side = rng.choice(nodes), set(rng.sample(nodes, rng.randint(1, 2)))
-            order = spec.Order(node, frozenset(), frozenset(), frozenset())
+            order = spec.taught_by(node)
             arguments = {"kind": rng.choice(kinds), "node": node, "side": side, "order": order}
             arguments |= {"both_reach": rng.random() < 0.7, "outage": outage}
             after = general.step(fail, state, arguments)
@@ -147,7 +148,7 @@ def test_the_rules_for_two_rings_agree_with_the_general_ones(device):
 
 
 def test_a_split_is_told_with_what_it_takes_and_what_to_do(tmp_path):
-    run = running.quorate("check", write(tmp_path, 4, **TIE), "--claim", "no-split-brain")
+    run = running.quorate("check", write(tmp_path, 4, **TIE), "--jobs", 1)
     assert "It takes two splits in a row, in which a node changes sides." in run.stdout
     assert "To rule it out, set auto_tie_breaker_node to one node id" in run.stdout
     edits = {edit.decision: edit.config for edit in quorum_edits(cluster(4, **TIE))}

@@ -95,7 +95,7 @@ class QuorumModel(SpecModel):
         for action, names in self.likely:
             nodes = {node for node in every if node.name in names}
             quorate = {node for n, node in enumerate(every) if state["quorate"] >> n & 1}
-            order = spec.Order(min(nodes & quorate or nodes), *[frozenset[spec.Node]()] * 3)
+            order = spec.taught_by(min(nodes & quorate or nodes))
             arguments = {"members": nodes, "nodes": nodes, "node": min(nodes), "order": order}
             inputs = self.grounding.encode(self.compiled.encode_arguments(action, arguments))
             if interpreter.refusal(system.action[action], state, inputs) is not None:

@@ -302,7 +302,7 @@ class Simulation:
 
 def _orders(take: Any, teacher: spec.Node, nodes: Sequence[spec.Node]) -> list[SpecStep | None]:
     """An order acts on each node by itself, so only choices with an effect are combined."""
-    plain = spec.Order(teacher, frozenset(), frozenset(), frozenset())
+    plain = spec.taught_by(teacher)
     fields = ("keep_expected", "keep_quorum", "keep_waiting")
     choices = [c for size in range(4) for c in itertools.combinations(fields, size)]
 

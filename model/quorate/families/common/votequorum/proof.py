@@ -256,6 +256,9 @@ def likely_run(cluster: Cluster) -> list[Event]:
 
     if cluster.is_two_node or len(nodes) < 3:
         return split(1)
+    if cluster.starting_votes < min(cluster.node_votes, 2 * half) and not device:
+        restarts = each("start", *([node] for node in nodes))
+        return [*each("crash", nodes), *restarts, *split(half)]
     if cluster.stands_last and len(nodes) >= 4:
         window = each("window_ends", nodes[:1])
         return [*split(cluster.quorum), *window, *split(cluster.quorum // 2 + 1)]

@@ -31,6 +31,11 @@ class Order:
     keep_waiting: frozenset[Node]
 
 
+def taught_by(teacher: Node) -> Order:
+    """The order in which every member learns, and none waits."""
+    return Order(teacher, frozenset(), frozenset(), frozenset())
+
+
 def more_than_half(votes: int) -> int:
     return votes // 2 + 1
 
@@ -55,7 +60,7 @@ class Votequorum(q.Spec):
     def boot(self) -> None:
         self.running = set(Node)
         self.regroup(set(Node))
-        self.count(set(Node), Order(min(Node), frozenset(), frozenset(), frozenset()))
+        self.count(set(Node), taught_by(min(Node)))
 
     def votes_of(self, members: set[Node]) -> int:
         return sum(self.votes[n] for n in members)
@@ -568,7 +573,7 @@ class Membership(Votequorum):
         q.require(node not in self.running and self.is_calm())
         self.happens("start", {node})
         self.running.add(node)
-        self.install({node}, Order(node, frozenset(), frozenset(), frozenset()))
+        self.install({node}, taught_by(node))
 
     @q.always
     def no_split_brain(self) -> bool:
