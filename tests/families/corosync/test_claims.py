@@ -281,6 +281,18 @@ def test_with_lms_a_node_keeps_its_answer_until_it_asks_itself():
         assert {"".join(sorted(n.name for n in s["quorate"])) for s in states} == {quorate_nodes}
 
 
+def test_a_half_that_needs_a_new_vote_of_the_qdevice_may_go_on_waiting_for_all():
+    simulation = Simulation.of(cluster(4, device=FFSPLIT, wait_for_all=True))
+    events = [
+        (action, frozenset(ring))
+        for rings in (("ac", "b", "d"), ("bc", "a"))
+        for action in ("form", "poll")
+        for ring in rings
+    ]
+    states = simulation.after([simulation.initial()], events)
+    assert {len(state["quorate"]) for state in states} == {0, 1, 2}
+
+
 def test_who_reconnects_first_is_not_guessed(tmp_path):
     path = write(tmp_path, 2, device=FFSPLIT)
     assert "first" in quorate.what_if(path, "lose-witness", "split a b", "repair-witness").reason

@@ -92,14 +92,17 @@ class Votequorum(q.Spec):
         """The members exchange their counts, and decide."""
         teachers = members & self.quorate
         # V7: the message of a quorate member ends the wait, but it begins again with a later one
-        # if the senders so far have too few votes.
+        # if the senders so far have too few votes. A new vote of a QDevice comes later still.
         excused = {
             n
             for n in members
             if teachers
             and (
                 n not in order.keep_waiting
-                or members - teachers <= {n}
+                or (
+                    members - teachers <= {n}
+                    and (n in teachers or self.total_votes(n, members) == self.votes_of(members))
+                )
                 or self.votes_of(teachers) + (0 if n in teachers else self.votes[n])
                 >= self.quorum(n, members)
             )
