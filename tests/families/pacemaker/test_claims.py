@@ -22,8 +22,8 @@ from quorate.families.pacemaker.fencing import fencing_of
 from quorate.families.pacemaker.notes import notes_on
 from quorate.families.pacemaker.placement import Key
 from quorate.families.pacemaker.readers.files import read_cib
-from quorate.families.pacemaker.scenarios import instance_of
 from quorate.families.pacemaker.simulation import Task, first_too_early, wrongly_placed
+from quorate.families.pacemaker.subsystems import instance_of
 from quorate.system import Proved, Refuted
 from tests.cli import running
 

@@ -11,8 +11,8 @@ from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing import fencing_of, seconds
 from quorate.families.pacemaker.ordering import RISING, Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
-from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.families.pacemaker.simulation import Placed, running
+from quorate.families.pacemaker.subsystems import Subsystem
 from quorate.families.pacemaker.table import Cell, Look, Row, RunTable
 from quorate.system.spec.instance import SpecInstance
 from quorate.system.spec.interpreter import SpecRun, SpecState, SpecStep
@@ -25,7 +25,7 @@ _MOST_CAUSES = 3
 
 
 def explain(
-    scenario: PacemakerScenario, instance: SpecInstance, run: SpecRun, context: Context
+    scenario: Subsystem, instance: SpecInstance, run: SpecRun, context: Context
 ) -> RunTable:
     match scenario.kind:
         case "takeover" | "race":
@@ -44,7 +44,7 @@ def explain(
     return RunTable(scenario.subject.name, columns, rows, ending, context)
 
 
-def _partitions(scenario: PacemakerScenario, instance: SpecInstance, run: SpecRun) -> _Told:
+def _partitions(scenario: Subsystem, instance: SpecInstance, run: SpecRun) -> _Told:
     config, is_race = scenario.subject, scenario.kind == "race"
     role = "" if is_race else "promoted" if scenario.resource.is_promotable else "runs"
     states = [run.initial, *(step.state for step in run.steps)]
@@ -84,7 +84,7 @@ def _node_cell(
     return Cell(tuple(lines), Look.WAITING if _has(state, "ordered", node) else Look.IDLE)
 
 
-def _fencing_event(scenario: PacemakerScenario, step: SpecStep) -> str:
+def _fencing_event(scenario: Subsystem, step: SpecStep) -> str:
     """Empty for an action of corosync."""
     config, fencing, name = scenario.subject, fencing_of(scenario.subject), written(scenario.about)
     if "node" not in step.arguments:
@@ -109,7 +109,7 @@ def _fencing_event(scenario: PacemakerScenario, step: SpecStep) -> str:
     }.get(step.action, "")
 
 
-def _why_twice(scenario: PacemakerScenario, run: SpecRun) -> Iterator[str]:
+def _why_twice(scenario: Subsystem, run: SpecRun) -> Iterator[str]:
     config, fencing, last = scenario.subject, fencing_of(scenario.subject), run.steps[-1].state
     state = "is promoted" if scenario.resource.is_promotable else "runs"
     yield f"{written(scenario.about)} {state} on {listed(config.corosync, last['owners'])} at once."
@@ -163,13 +163,13 @@ def _unit_name(config: Config, key: Key) -> str:
     return f"the promoted {written(resource.name)}" if key.is_promoted else written(key.primitive)
 
 
-def _placed(scenario: PacemakerScenario, state: SpecState) -> Placed:
+def _placed(scenario: Subsystem, state: SpecState) -> Placed:
     cut = scenario.cut
     hosts = {u.name: frozenset(cut.nodes[h.name] for h in hs) for u, hs in state["placed"].items()}
     return {key: hosts[unit] for key, unit in cut.unit.items()}
 
 
-def _shown(scenario: PacemakerScenario, placed: Placed) -> dict[str, frozenset[str]]:
+def _shown(scenario: Subsystem, placed: Placed) -> dict[str, frozenset[str]]:
     """The nodes of each resource, and of the promoted role; the one in question comes first."""
     config, shown = scenario.subject, dict[str, frozenset[str]]()
     for key, nodes in placed.items():
@@ -179,7 +179,7 @@ def _shown(scenario: PacemakerScenario, placed: Placed) -> dict[str, frozenset[s
     return shown
 
 
-def _placements(scenario: PacemakerScenario, run: SpecRun) -> _Told:
+def _placements(scenario: Subsystem, run: SpecRun) -> _Told:
     config, cluster = scenario.subject, scenario.subject.corosync
     idle = [Cell(("online",), Look.IDLE)] * len(config.nodes)
     rows, lost = [Row("All nodes are online.", idle)], ""
@@ -212,7 +212,7 @@ def _placements(scenario: PacemakerScenario, run: SpecRun) -> _Told:
     return config.names, rows, _why_down(scenario, placed, lost, run.steps[-1].state["phase"])
 
 
-def _why_apart(scenario: PacemakerScenario, placed: Placed) -> Iterator[str]:
+def _why_apart(scenario: Subsystem, placed: Placed) -> Iterator[str]:
     config = scenario.subject
     user, used = next((a, b) for a, b in scenario.uses if placed[b] and placed[a] - placed[b])
     there = listed(config.corosync, placed[user] - placed[used])
@@ -229,7 +229,7 @@ def _why_apart(scenario: PacemakerScenario, placed: Placed) -> Iterator[str]:
     )
 
 
-def _why_down(scenario: PacemakerScenario, placed: Placed, lost: str, phase: str) -> Iterator[str]:
+def _why_down(scenario: Subsystem, placed: Placed, lost: str, phase: str) -> Iterator[str]:
     config, fencing = scenario.subject, fencing_of(scenario.subject)
     name, node = written(scenario.about), written(lost)
     down = "is not promoted" if scenario.resource.is_promotable else "stays stopped"
@@ -240,6 +240,9 @@ def _why_down(scenario: PacemakerScenario, placed: Placed, lost: str, phase: str
         more = "; and more" * (len(causes) > _MOST_CAUSES)
         yield f"{when}: {'; '.join(causes[:_MOST_CAUSES])}{more}."
         yield from [*dict.fromkeys(_remedies(config, placed, lost))][:_MOST_CAUSES]
+        scheduler = scheduler_of(config)
+        if all(len(scheduler.possible(key) - {lost}) > 1 for key in placed):
+            yield "Only scores choose among these nodes, and quorate allows every choice (rule P1)."
     elif fencing.resets_after_crash(lost):
         yield f"After the crash of {node}, {name} {down}: SBD resets the nodes that are left."
         yield "Without a disk, SBD needs quorum, and with two_node both nodes (rules B1 and B2)."
@@ -278,10 +281,10 @@ def causes_of(
             elif near:
                 other, by = _unit_name(config, near[0]), written(unit.avoids[near[0]])
                 reasons.append(f"{by} keeps {name} away from {other}, on {written(node)}")
-        resource = config.resource[key.primitive]
+        resource, reasons = config.resource[key.primitive], [*dict.fromkeys(reasons)]
         if reasons and resource is not config.resource[goals[0].primitive]:
             reasons[0] = f"it needs {written(resource.name)}, and {reasons[0]}"
-        yield from dict.fromkeys(reasons)
+        yield from reasons
         return
 
 
@@ -301,7 +304,7 @@ def _remedies(config: Config, placed: Placed, lost: str) -> Iterator[str]:
             yield f"To reset the fail count: pcs resource cleanup {name} (or crm resource cleanup)."
 
 
-def _failback(scenario: PacemakerScenario, run: SpecRun) -> _Told:
+def _failback(scenario: Subsystem, run: SpecRun) -> _Told:
     (scores, stickiness), name = scenario.preferences, written(scenario.about)
     nodes = [*scores]
     first, second, third = (nodes[step.state["owner"].index] for step in run.steps)
@@ -337,7 +340,7 @@ def _failback(scenario: PacemakerScenario, run: SpecRun) -> _Told:
     )
 
 
-def _transition(scenario: PacemakerScenario, run: SpecRun) -> _Told:
+def _transition(scenario: Subsystem, run: SpecRun) -> _Told:
     operations = {task: operation for operation, task in scenario.tasks.items()}
     done = [operations[step.arguments["task"].name] for step in run.steps]
     primitives = [*dict.fromkeys(operation.primitive for operation in scenario.tasks)]
@@ -363,7 +366,7 @@ def _transition(scenario: PacemakerScenario, run: SpecRun) -> _Told:
     return primitives, rows, _why_too_early(scenario, done)
 
 
-def _why_stuck(scenario: PacemakerScenario, done: Sequence[Operation]) -> Iterator[str]:
+def _why_stuck(scenario: Subsystem, done: Sequence[Operation]) -> Iterator[str]:
     ordering = ordering_of(scenario.subject)
     waiting = [operation for operation in scenario.tasks if operation not in done]
     first = next(o for o in waiting if o in closure(ordering.before(o), ordering.before))
@@ -374,7 +377,7 @@ def _why_stuck(scenario: PacemakerScenario, done: Sequence[Operation]) -> Iterat
     yield "Remove or reverse one of these." if ids[1:] else "Remove or reverse it."
 
 
-def _why_too_early(scenario: PacemakerScenario, done: Sequence[Operation]) -> Iterator[str]:
+def _why_too_early(scenario: Subsystem, done: Sequence[Operation]) -> Iterator[str]:
     config = scenario.subject
     first, then = next((a, b) for a, b in scenario.demands if b in done and a not in done)
     yield f"Nothing makes {then} wait for {first}."
