@@ -365,9 +365,17 @@ class Comparison:
         scheduler = scheduler_of(config)
         units = scheduler.units
         seen = {key: frozenset(simulator.placed.get(key, ())) for key in units}
+        one_way = {order.id for order in config.orders if not order.symmetrical}
         self.counts["placements"] += 1
         for key in wrongly_placed(config, lost, seen):
-            if is_comparable(scheduler, [key]):
+            # Under symmetrical=false, what runs already goes on without what it was started after.
+            if any(
+                not seen[first] and by in one_way
+                for other in scheduler.required([key])
+                for first, by in units[other].after.items()
+            ):
+                self.counts["outlives its first"] += 1
+            elif is_comparable(scheduler, [key]):
                 self.differences.append(f"{key} cannot be on {sorted(seen[key])} without {lost}")
 
     def status(self, simulator):

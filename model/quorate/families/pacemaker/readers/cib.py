@@ -294,12 +294,14 @@ class Options:
         return self.choice(name, TRUTH, default)
 
     def score(self, name: str, default: T) -> int | T:
-        return self._checked(name, score_of(self.text(name)), default)
+        score = self._checked(name, score_of(self.text(name)), None)
+        return default if score is None else score
 
     def time(self, name: str, default: T) -> int | T:
         if name not in self.settings:
             return default
-        return self._checked(name, milliseconds(self.text(name)), default)
+        time = self._checked(name, milliseconds(self.text(name)), None)
+        return default if time is None else time
 
     def expect(self, name: str, *values: str | bool) -> None:
         """Only these values are modelled."""
