@@ -51,7 +51,9 @@ def test_a_wrong_rule_is_noticed():
 
 
 def test_every_shipped_counterexample_of_up_to_five_nodes_is_reproduced():
-    files = [ROOT / "proofs" / f"{name}.py" for name in ("votequorum", "high_availability", "fencing")]
+    files = [
+        ROOT / "proofs" / f"{name}.py" for name in ("votequorum", "high_availability", "fencing")
+    ]
     claims = [claim for file in files for claim in load_claims(file)]
     lines = {
         refutation(claim)
