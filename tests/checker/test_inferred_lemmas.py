@@ -8,11 +8,13 @@ import pytest
 
 import quorate as q
 from quorate.checker.claim_files import load_specs
+from quorate.checker.decide import Checker
 from quorate.checker.inferred import LemmaFinder
 from quorate.checker.portfolio import Engines
 from quorate.checker.specs import SpecModel
 from quorate.engines.inference.atoms import Cube, Literal, Vocabulary
 from quorate.evidence.first_order import AnySizeChecker
+from quorate.system import Proved
 from quorate.system import first_order as fo
 from quorate.system.first_order import Invariant
 from quorate.system.free_solver import Solver, Unsatisfiable
@@ -147,3 +149,49 @@ def test_a_spec_with_a_quorum_of_seven_is_not_studied_with_fewer_nodes():
     default = Engines()
     assert SpecModel(SpecInstance(FixedQuorum)).engines(default) == default
     assert SpecModel(SpecInstance(FixedQuorum, constants={"quorum": 1})).engines(default) != default
+
+
+FOLLOWER = """\
+import quorate as q
+
+
+class Follower(q.Spec):
+    x: int = 0
+    y: int = 0
+    limit: int
+
+    @q.action
+    def step(self) -> None:
+        q.require(self.x < self.limit and self.limit <= 50)
+        self.x += 1
+
+    @q.action
+    def follow(self) -> None:
+        self.y = self.x
+
+    @q.lemma
+    def x_is_small(self) -> bool:
+        return {lemma}
+
+    @q.always
+    def y_is_small(self) -> bool:
+        return self.y <= {most}
+"""
+
+
+@pytest.mark.parametrize(
+    ("lemma", "most", "is_proved"),
+    [
+        ("self.x <= 50", 50, True),
+        ("self.x <= 50 or self.y > 50", 50, True),
+        ("self.x <= 49", 49, False),
+    ],
+)
+def test_a_lemma_may_rely_on_a_guard_about_other_variables(tmp_path, lemma, most, is_proved):
+    """The second lemma is inductive only together with the property."""
+    path = tmp_path / "follower.py"
+    path.write_text(FOLLOWER.format(lemma=lemma, most=most), encoding="utf-8")
+    model = SpecModel(SpecInstance(*load_specs(path), {}, {}))
+    engines = model.engines(Engines(searchers=(), unbounded=None))
+    verdict = Checker(model.system, lambda: 60, engines).decide(model.property_of("y_is_small"), 0)
+    assert isinstance(verdict, Proved) == is_proved

@@ -3,13 +3,14 @@
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import islice
 from typing import Any, TypeAlias
 
 from quorate.checker.parallel.race import announce
 from quorate.checker.portfolio import Engines
 from quorate.engines import induction
-from quorate.engines.contract import Remaining
+from quorate.engines.contract import Houdini, Remaining
 from quorate.engines.inference.atoms import constants, formulas, subterms
 from quorate.engines.inference.search import ENGINE, Inference
 from quorate.engines.inference.sets import reading_everything
@@ -109,6 +110,32 @@ class LemmaFinder:
         return _INFERENCES[key]
 
 
+def _with_all_guards(system: System, lemmas: Sequence[Lemma]) -> tuple[Lemma, ...]:
+    """Proofs leave out guards about variables that no lemma reads, which the author of a spec
+    need not know. A tautology in the first stage reads them all."""
+    read = frozenset[str]().union(*(lemma.reads for lemma in lemmas))
+    if all(variable.name in read for variable in system.variables):
+        return tuple(lemmas)
+    return (*lemmas, replace(reading_everything(system, ()), name="lemmas may use all guards"))
+
+
+def _invariants_with_all_guards(
+    houdini: Houdini, system: System, offered: Sequence[Lemma], remaining_seconds: Remaining
+) -> tuple[Lemma, ...]:
+    """Tries again if a lemma was dropped."""
+    kept, more = houdini(system, offered, remaining_seconds), _with_all_guards(system, offered)
+    if len(kept) == len(offered) or len(more) == len(offered):
+        return kept
+    again = houdini(system, more, remaining_seconds)
+    return again if len(again) > len(kept) + 1 else kept
+
+
+def _induction_with_all_guards(
+    system: System, claim: Always, known: Sequence[Lemma], remaining_seconds: Remaining
+) -> Proved | Unknown:
+    return induction.prove(system, claim, _with_all_guards(system, known), remaining_seconds)
+
+
 @dataclass(frozen=True)
 class OneSize:
     """Finds lemmas for the `grounding` of a system, on smaller instances where it can."""
@@ -118,6 +145,12 @@ class OneSize:
 
     def engines(self, default: Engines) -> Engines:
         """In a small instance, IC3 comes first. In a large one it is often slow, or fails."""
+        if self.finder.system.lemmas:
+            default = replace(
+                default,
+                invariants=partial(_invariants_with_all_guards, default.invariants),
+                provers=(*default.provers, _induction_with_all_guards),
+            )
         sizes = self.grounding.sizes
         free = self.finder.reducible(sizes)
         largest = max((size for sort, size in sizes.items() if sort not in free), default=0)
