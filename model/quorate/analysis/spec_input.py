@@ -11,6 +11,7 @@ from quorate.errors import InputError, Place
 from quorate.system.spec.instance import MISSING, SpecInstance, place_of
 from quorate.system.spec.interpreter import Interpreter
 from quorate.system.spec.language import ANY, Spec
+from quorate.system.spec.slips import refuse_slips
 from quorate.system.spec.types import UnsupportedType
 from quorate.text import enumerated
 
@@ -39,6 +40,7 @@ def instance_of(
     settings.check_names([spec], place)
     instance = settings.instance(spec)
     instance = replace(instance, sizes={**instance.sizes, **names})
+    refuse_slips(instance)
     for attribute in (a for a in instance.attributes if a.start is not MISSING):
         try:
             Interpreter(instance).start(attribute)

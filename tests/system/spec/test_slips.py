@@ -2,6 +2,7 @@
 
 import pytest
 
+import quorate as q
 from quorate.checker.claim_files import load_claims
 from quorate.errors import InputError
 
@@ -99,3 +100,12 @@ def test_fairness_names_the_parameters_that_it_does_not_tell_apart(load):
         "    @q.leads_to\n    def shuts(self): return True, self.is_shut"
     )
     assert load(END, END + more)[1].assuming == "turn (for some to, not for each) is weakly fair"
+
+
+@pytest.mark.parametrize("command", ["simulate", "replay", "state_graph", "export"])
+def test_every_command_about_one_spec_refuses_a_forgotten_decorator(tmp_path, command):
+    path, log = tmp_path / "lock.py", tmp_path / "log.jsonl"
+    path.write_text(LOCK + "    def steal(self): self.held.clear()\n", encoding="utf-8")
+    log.write_text('{"action": "take", "node": "a"}\n', encoding="utf-8")
+    with pytest.raises(InputError, match="steal is never used"):
+        getattr(q, command)(path, *[log] * (command == "replay"))
