@@ -97,7 +97,7 @@ class Settings:
 
     def _sizes(self, sort: type[Sort]) -> Sequence[int | Size]:
         given = self.sizes.get(sort.__name__, sort.sizes)
-        sizes = given if isinstance(given, tuple | list) else [given]
+        sizes: Sequence[Any] = given if isinstance(given, tuple | list) else [given]
         if sizes and all(n is ANY or (type(n) is int and 1 <= n <= MOST_MEMBERS) for n in sizes):
             return sizes
         is_given = sort.__name__ in self.sizes

@@ -106,10 +106,10 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
 
 def _verdict(name: str, answer: bytes, system: System, known: Sequence[Lemma]) -> Verdict:
     try:
-        verdict: Verdict
-        verdict, found = pickle.loads(answer)
+        loaded: tuple[Verdict, Any] = pickle.loads(answer)
     except (EOFError, pickle.UnpicklingError):
         return Unknown(f"{name} crashed", name)
+    verdict, found = loaded
     if not isinstance(verdict, Proved):
         return verdict
     try:

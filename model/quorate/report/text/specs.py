@@ -1,7 +1,7 @@
 """What `check` and `verify` print about specs: a line for each property, then what went wrong."""
 
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TypeVar
 
 from quorate.checker.notes import Note
@@ -13,7 +13,7 @@ from quorate.report.text.table import flowing
 from quorate.system.spec.language import Role
 from quorate.text import enumerated, escaped, number_of
 
-_Key = TypeVar("_Key", bound=Hashable)
+_Key = TypeVar("_Key")
 
 
 def are_of_specs(results: Sequence[Result]) -> bool:
@@ -135,7 +135,7 @@ def _answer(results: Sequence[Result]) -> str:
     """The verdicts of one property, the worst first, each with the sizes that it is about."""
     results = _without_covered(results)
     worst_first = sorted(results, key=lambda r: (r.as_expected is not False, r.is_undecided))
-    parts = []
+    parts: list[str] = []
     for verdict, same in _grouped(worst_first, _verdict).items():
         word, _, condition = verdict.partition(" if ")
         is_rest = parts and same[0].is_undecided and _scenario(same[-1]).is_for_any_size
