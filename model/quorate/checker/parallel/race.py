@@ -45,7 +45,10 @@ serve()
 """
 
 _TICK = 0.2
-"""Seconds between two looks at the clock and at the memory."""
+"""Seconds between two looks at the clock."""
+
+_MEMORY_TICK = 1.0
+"""Seconds between two looks at the memory. Each reads the list of all processes."""
 
 _SHARE = 0.9
 """Of the time, engines are told this share, so that they can still say how far they got."""
@@ -83,10 +86,13 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
                 yield Unknown(f"no process could be started for {name}: {error.strerror}", name)
         LOG.info("%s: started %s", claim.name, ", ".join(running))
         announce(*running)
+        measured = time.monotonic()
         while running and remaining_seconds() > 0:
-            for name in [name for name in running if running[name].megabytes() > megabytes]:
-                running.pop(name).end()
-                yield Unknown(f"{name} needed more than {megabytes} MB of memory", name)
+            if time.monotonic() > measured + _MEMORY_TICK:
+                for name in [name for name in running if running[name].megabytes() > megabytes]:
+                    running.pop(name).end()
+                    yield Unknown(f"{name} needed more than {megabytes} MB of memory", name)
+                measured = time.monotonic()
             try:
                 name, answer = answers.get(timeout=_TICK)
             except queue.Empty:
