@@ -1,5 +1,4 @@
-"""A view service names a primary and a backup. Servers hear of a new view late, and the service
-changes the view again only when the primary has copied its data to the backup."""
+"""A view names a primary and a backup. Servers hear of it late; it stays until data is copied."""
 
 import quorate as q
 
@@ -26,12 +25,9 @@ class PrimaryBackup(q.Spec):
     data: dict[Server, set[Write]] = q.each(set())
     acknowledged: set[Write] = set()
 
-    def may_change(self) -> bool:
-        return self.copied
-
     @q.action
     def change_view(self, view: View, primary: Server, backup: Server) -> None:
-        q.require(self.may_change() and view > self.view)
+        q.require(self.copied and view > self.view)
         q.require(primary in (self.primary, self.backup) and backup != primary)
         self.view, self.primary, self.backup, self.copied = view, primary, backup, False
 
@@ -48,8 +44,7 @@ class PrimaryBackup(q.Spec):
 
     @q.action
     def write(self, primary: Server, backup: Server, write: Write) -> None:
-        q.require(self.forwards_to[primary] == backup)
-        q.require(self.knows[backup] == self.knows[primary])
+        q.require(self.forwards_to[primary] == backup and self.knows[backup] == self.knows[primary])
         self.data[primary].add(write)
         self.data[backup].add(write)
         self.acknowledged.add(write)
@@ -67,5 +62,6 @@ class PrimaryBackup(q.Spec):
 class DoesNotWait(PrimaryBackup, violates="nothing_lost"):
     """The view service may promote a backup that has no data yet."""
 
-    def may_change(self) -> bool:
-        return True
+    def change_view(self, view: View, primary: Server, backup: Server) -> None:
+        self.copied = True
+        super().change_view(view, primary, backup)

@@ -1,5 +1,5 @@
 """Leader election in a ring, after Chang and Roberts: a node passes on only higher identifiers, and
-leads when its own comes back."""
+leads when its own comes back. The order of the nodes is that of the ring."""
 
 from dataclasses import dataclass
 
@@ -7,8 +7,6 @@ import quorate as q
 
 
 class Node(q.OrderedSort):
-    """In the order of the ring."""
-
     sizes = (3, 4, q.ANY)
 
 
