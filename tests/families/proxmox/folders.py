@@ -1,6 +1,6 @@
 """Writes folders that are laid out like /etc/pve."""
 
-from quorate.families.proxmox.readers import ProxmoxFiles
+from quorate.families.proxmox.readers.files import ProxmoxFiles
 
 NODES = ("oak", "pine", "yew")
 STORAGE = """\

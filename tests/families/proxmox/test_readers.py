@@ -14,7 +14,7 @@ from quorate.analysis.check import load, load_all
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.proxmox.config import Ceph, Guest, NodeRule, Pool, Replication, ResourceRule
-from quorate.families.proxmox.readers import ProxmoxFiles
+from quorate.families.proxmox.readers.files import ProxmoxFiles
 from quorate.families.proxmox.rules import with_dropped
 from tests.families.proxmox.folders import FILES, NODES, STATUS, STORAGE, corosync_conf, read, write
 

@@ -8,6 +8,7 @@ from typing import Any, Literal, TypeAlias
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.model import Context
 from quorate.checker.naming import slug
+from quorate.checker.portfolio import Engines
 from quorate.checker.specs import SpecModel, SpecMutant, spec_claim
 from quorate.errors import Place
 from quorate.families.common.votequorum import claims as quorum
@@ -80,7 +81,14 @@ class GuestModel(SpecModel):
 
     @cached_property
     def system(self) -> System:
-        return self.grounding.system
+        system = self.grounding.system
+        if self.scenario and issubclass(self.instance.spec, proof.AfterFaults):
+            return quorum_proof.with_faults(system, self.scenario.faults)
+        return system
+
+    def engines(self, default: Engines) -> Engines:
+        """No lemmas are inferred from a smaller cluster, since the constants name these nodes."""
+        return default
 
     def explanation(self, trace: Trace, context: Context) -> GuestExplanation:
         assert self.scenario is not None
@@ -130,7 +138,8 @@ class GuestScenario:
         cut, faults = rules.cut(self.guests), self.faults
         own: tuple[type[Any], ...]
         if self.setting == "faults":
-            own = (spec.Recovery,) if self.guests else (spec.Faults,)
+            recovery = proof.AfterCrashes if {*faults} == {("crash",)} else spec.Recovery
+            own = (recovery if self.guests else proof.AfterFaults,)
             if not self.guests or _can_disagree(cluster):
                 cut = replace(cut, watched=rules.armed | rules.perhaps_armed)
         elif self.setting == "placement":

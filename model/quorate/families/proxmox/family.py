@@ -11,7 +11,7 @@ from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.family import Chapter, Edit, Example, Loaded
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
-from quorate.families.proxmox.readers import ProxmoxFiles
+from quorate.families.proxmox.readers.files import ProxmoxFiles
 from quorate.report.text.what_if import WhatIf
 
 if TYPE_CHECKING:

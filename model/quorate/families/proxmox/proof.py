@@ -25,11 +25,47 @@ class OneManager(Majority, spec.AnyFaults):
         return node not in self.runs[guest] or (is_home and node in self.watched)
 
 
-class OneRing(spec.Placement):
+class AfterFaults(spec.Faults):
+    """Lemmas that hold if the faults only take nodes down, and leave quorum. Otherwise they are
+    dropped."""
+
+    @q.lemma
+    def a_crash_leaves_all_quorate(self) -> bool:
+        return self.last != "crash" or self.quorate == self.running
+
+    @q.lemma
+    def watched_nodes_run(self) -> bool:
+        return self.watched <= self.running and self.quorate <= self.running
+
+
+class InOneRing(spec.Recovery):
+    @q.lemma
+    def there_is_one_ring(self, node: Node) -> bool:
+        ring = self.running if node in self.running else set()
+        is_whole = self.main == self.running and self.quorate == self.running
+        return is_whole and self.ring[node] == ring and self.watched <= self.running
+
     @q.lemma
     def a_guest_runs_where_it_is(self, guest: Guest, node: Node) -> bool:
         is_home = self.located[guest] == node and self.status[guest] == "placed"
         return node not in self.runs[guest] or (is_home and node in self.main)
+
+
+class AfterCrashes(InOneRing):
+    @q.lemma
+    def each_fault_takes_one_node(self) -> bool:
+        return len(set(Node) - self.running) <= self.turn
+
+    @q.lemma
+    def no_start_fails(self, guest: Guest) -> bool:
+        is_active = self.status[guest] in {"placed", "recovery"}
+        return is_active and self.located[guest] in self.disks[guest]
+
+
+class OneRing(InOneRing, spec.Placement):
+    @q.lemma
+    def rivals_are_on_different_nodes(self, a: Guest, b: Guest) -> bool:
+        return a == b or not {a, b} <= self.asked or self.located[a] != self.located[b]
 
 
 class NoWatchdog(spec.Guests):
