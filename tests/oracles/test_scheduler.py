@@ -36,6 +36,12 @@ def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows():
     assert min(totals["comes back"], totals["stays down"], totals["failed monitors"]) > 30
 
 
+def test_a_promoted_role_that_follows_a_clone_gives_no_difference():
+    comparison = scheduler.compare_seed(202)
+    assert comparison.counts["clusters"] == 1
+    assert not comparison.differences
+
+
 def test_a_reversed_edge_is_noticed(shop):
     config, simulator = shop
     graph = simulator.graphs[0]

@@ -260,6 +260,10 @@ class Scheduler:
             return "adds a finite score to a mandatory colocation" if score and is_bound else ""
         if "Unpromoted" in roles or any(r in roles and not top[n].is_promotable for n, r in sides):
             return "is about a role other than that of a promoted instance"
+        is_whole_clone = top[colocation.primary].clone and colocation.primary_role == "Started"
+        if colocation.role == "Promoted" and is_whole_clone:
+            # The scheduler then keeps the unpromoted instances with that clone too.
+            return "ties a promoted role to the instances of a clone"
         if score < 0 and (roles or top[colocation.resource].clone):
             return "keeps a clone or a role away from another resource"
         return ""
