@@ -159,7 +159,7 @@ def test_a_review_has_the_failure_and_the_change_that_repairs_it(tmp_path):
     run = running.quorate("review", write(tmp_path, [2, 1, 1]), "-o", tmp_path / "out", "--jobs", 1)
     page = (tmp_path / "out" / "lab.html").read_text(encoding="utf-8")
     assert (run.returncode, "missing on the page" in run.stdout + run.stderr) == (1, False)
-    assert "2 of 4 expected votes, quorum is 3" in page
+    assert "If a crashes, no node is quorate: b and c have 2 of 4 expected votes" in page
     assert "give every node 1 vote" in page.lower()
 
 

@@ -190,8 +190,24 @@ class QuorumExplanation:
         if quorate := [name for ring in rings for name in ring]:
             only = f"Only {listed(cluster, quorate)} {agreeing(quorate, 'is', 'are')} quorate"
             return (f"{only}, cut off from the rest: {votes}.",)
-        when = "No node is quorate" if self.run.steps else "Even while all run, no node is quorate"
-        return (f"{when}: {votes}.",)
+        return (f"{self._when()}, no node is quorate: {votes}.",)
+
+    def _when(self) -> str:
+        """The conclusion is also a headline, which must not read as the present state."""
+        match self.run.steps:
+            case ():
+                return "Even while all run"
+            case (step,) if step.action == "fail":
+                given = step.arguments
+                outage = written(given["outage"].name)
+                words = {
+                    "partition": "the network splits",
+                    "witness": "the QDevice fails",
+                    "site": f"the site {outage} fails",
+                    "risk": f"{outage} fails",
+                }
+                return f"If {words.get(given['kind'], self.moments[1].event.removesuffix('.'))}"
+        return "In the end"
 
     def _why_split(self) -> Iterator[str]:
         cluster, actions = self.cluster, tuple(step.action for step in self.run.steps)
