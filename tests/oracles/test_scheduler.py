@@ -36,8 +36,9 @@ def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows():
     assert min(totals["comes back"], totals["stays down"], totals["failed monitors"]) > 30
 
 
-def test_a_promoted_role_that_follows_a_clone_gives_no_difference():
-    comparison = scheduler.compare_seed(202)
+@pytest.mark.parametrize("seed", [202, 344, 353, 356])
+def test_clusters_at_the_limits_of_the_model_give_no_difference(seed):
+    comparison = scheduler.compare_seed(seed)
     assert comparison.counts["clusters"] == 1
     assert not comparison.differences
 

@@ -432,6 +432,12 @@ class Scheduler:
             return None
         members = [member for other in companions for member in other.members]
         keys = [Key(member.name) for member in members]
+        # What an order holds back has no stickiness, and the scores of a group's followers may not
+        # reach the group's own primary (P4).
+        if not {*self.required(keys)} <= {*keys} or any(
+            config.resource[name].group and self._partners[name][1:] for name in dependents
+        ):
+            return None
         locations = {location for key in keys for location in self.units[key].locations}
         scores = {
             node: add_scores(*(location.score for location in locations if location.node == node))
