@@ -89,6 +89,8 @@ def test_options_that_can_split_a_cluster_are_found_and_the_others_proved(config
         (cluster(2, device=FFSPLIT), "survives-witness-then-reboot", False),
         (cluster(3, device=LMS), "survives-crash(2)", True),
         (rooms("East"), "survives-site(1)", False),
+        (cluster(12, device=FFSPLIT), "survives-partition(1)", True),
+        (cluster(12, device=Device(reached_by=("a",))), "survives-partition(1)", False),
         (
             cluster(3, promises=Promises(what_if=(("x", ("crash a", "crash b")),))),
             "survives-steps(x)",

@@ -3,7 +3,7 @@
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any, get_args
 
@@ -73,8 +73,10 @@ class QuorumModel(SpecModel):
         """No lemmas are inferred from a smaller cluster, since the votes are those of this one."""
         if not self.likely:
             return default
-        engines = replace(default, searchers=(self._along_likely, *default.searchers))
-        if isinstance(self._along_likely(self.system, self.property_of("no_split_brain")), Refuted):
+        along: Any = self._along_likely
+        engines = replace(default, searchers=(along, *default.searchers))
+        if isinstance(along(self.system, self.property_of("no_split_brain")), Refuted):
+            # Looking for a proof would only delay the answer.
             return replace(engines, invariants=lambda *_: (), provers=(), unbounded=None)
         return engines
 
@@ -167,9 +169,7 @@ class QuorumScenario:
         )
 
     def to_json(self) -> dict[str, Any]:
-        return {
-            "corosync": {**asdict(replace(self, subject=None)), "subject": self.subject.to_json()}
-        }  # type: ignore[arg-type]
+        return {"corosync": {**vars(self), "subject": self.subject.to_json()}}
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> "QuorumScenario":
@@ -228,7 +228,8 @@ def _has_lowest_counts(cluster: Cluster) -> bool:
 
 
 def _mutant(scenario: QuorumScenario, name: str, sentence: str, rule: type) -> SpecMutant:
-    return SpecMutant(name, sentence, model.combined(rule, scenario.instance.spec))
+    whole: type = scenario.instance.spec
+    return SpecMutant(name, sentence, model.combined(rule, whole))
 
 
 def quorum_claims(cluster: Cluster) -> Iterator[Claim]:
