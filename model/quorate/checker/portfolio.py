@@ -43,8 +43,8 @@ MOST_BITS, MOST_STATES = 80, 5_000
 """A search of all states of a system up to this size takes a few seconds."""
 
 
-_QUICK_BITS, _QUICK_EFFORT, _QUICK_TERMS = 600, 6_000_000, 2_000
-"""Within these limits, an attempt takes about two seconds at most."""
+_QUICK_BITS, _QUICK_EFFORT, _QUICK_TERMS = 600, 8_000_000, 2_000
+"""Within these limits, an attempt takes about three seconds at most."""
 
 _QUICK_SETS, _MOST_SETS = 12, 32
 """IC3 over counts has predicates for each two sets."""
