@@ -135,7 +135,7 @@ def _asked(model: Model, query: Query) -> Property | Sometimes:
     takes longer than some answers. Raises `TypeError` for the one in place of the other, which
     would mean the opposite."""
     if query.kind is QueryKind.COVER:
-        cover = query.claim.make_cover(model)
+        cover = query.claim.cover(model)
         if not isinstance(cover, Sometimes):
             raise TypeError(f"make_cover must return a Sometimes, not {type(cover).__name__}")
         return cover

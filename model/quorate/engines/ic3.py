@@ -21,7 +21,18 @@ from quorate.engines.aig import Signal, Word, dimacs
 from quorate.engines.circuit import Circuit
 from quorate.engines.contract import Remaining, strengthened
 from quorate.engines.predicates import counts
-from quorate.system import Always, HoldsTo, Lemma, Proved, Refuted, System, Trace, Unknown, Verdict
+from quorate.system import (
+    Always,
+    Formula,
+    HoldsTo,
+    Lemma,
+    Proved,
+    Refuted,
+    System,
+    Trace,
+    Unknown,
+    Verdict,
+)
 from quorate.system.connectives import And, Not, Or
 
 ENGINE, OVER_COUNTS = "ic3", "ic3 over counts"
@@ -91,7 +102,8 @@ def over_counts(
     except TypeError as error:
         return Unknown(str(error), OVER_COUNTS)
     literal = {signal: number for number, signal in problem.signal.items()}
-    formulas, weaker = {}, {}
+    formulas: dict[int, Formula] = {}
+    weaker: dict[int, int] = {}
     for chain, meanings in zip(chains, predicates, strict=True):
         kept = {literal[x]: meaning for x, meaning in zip(chain, meanings, strict=True) if x > 1}
         formulas |= kept | {-number: Not(meaning) for number, meaning in kept.items()}

@@ -120,7 +120,8 @@ class _InBooleans:
         """The inputs, the guard and the next state of each action."""
 
     def formula(self, formula: Formula) -> Formula:
-        root, plain = TermNode.of(expanded(self._system.definitions, formula)), {}
+        root = TermNode.of(expanded(self._system.definitions, formula))
+        plain: dict[TermNode, Formula] = {}
         for node in root.parts(plain):
             plain[node] = _without_conversion(node, [plain[child] for child in node.children])
         blasted = _blasted()(replaced(plain[root], self._words))

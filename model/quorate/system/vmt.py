@@ -134,7 +134,7 @@ class _Reader:
         }
 
     def refuse(self, node: _Node | None, reason: str) -> NoReturn:
-        raise InputError(reason, Place(self.source, node and node.line))
+        raise InputError(reason, Place(self.source, node.line if node else None))
 
     def parsed(self, text: str) -> list[_Node]:
         line, open_lists = 1, [_Node(1)]
@@ -449,7 +449,7 @@ class _Steps:
         guard = fo.and_(*conjuncts)
         used = guard.symbols.union(*(value.symbols for value in shift.values()))
         parameters = {old: self._parameter(name, old) for old in unknown if old in used}
-        renaming = {old: new(*new.parameters) for old, new in (self.state | parameters).items()}
+        renaming = {old: new(*new.parameters) for old, new in {**self.state, **parameters}.items()}
         return fo.Transition(
             name,
             tuple(parameters.values()),

@@ -67,7 +67,8 @@ def _atoms(system: System, variables: Sequence[Variable], claim: Formula) -> lis
     if not kinds:
         return []
     [(nodes, _)] = Counter(kinds).most_common(1)
-    sets, atoms = [], []
+    sets: list[Formula] = []
+    atoms: list[Formula] = []
     for variable in variables:
         term, sort = variable.term, variable.sort
         if isinstance(sort, Bits | Single) and sort.names == nodes:
@@ -165,14 +166,15 @@ class _CircuitInstance(Instance):
         self.latches = list(circuit.latch.values())
         self.state = tuple((latch ^ 1, latch) for latch in self.latches)
         for action, guard in zip(circuit.system.actions, circuit.guards, strict=True):
-            scalars, entries = [], []
+            scalars: list[tuple[int, ...]] = []
+            entries: list[tuple[int, ...]] = []
             for variable in action.inputs:
                 word = circuit.word(variable.term)
                 if isinstance(variable.sort, Single):
                     scalars.append((*word, self.graph.free()))
                 else:
                     entries += ((bit ^ 1, bit) for bit in word)
-            writes = {}
+            writes: dict[int, int] = {}
             for name, term in action.updates.items():
                 latches = circuit.word(circuit.system.variable[name].term)
                 writes.update(zip(latches, circuit.word(term), strict=True))

@@ -131,9 +131,9 @@ class AbstractSets(Sets):
 
 def first_order(system: System) -> fo.FirstOrderSystem:
     """A system with all runs that one over abstract sets has, for each number of nodes. It has
-    more, if a step asks whether a set is `odd` or has `exactly_two` nodes: it then gets either answer. That a state variable has at most one node is true at
-    the start, and is proposed as a lemma. Raises `ValueError` for an operation that has no meaning
-    for any number of nodes."""
+    more, if a step asks whether a set is `odd` or has `exactly_two` nodes: it then gets either
+    answer. That a state variable has at most one node is true at the start, and is proposed as a
+    lemma. Raises `ValueError` for an operation that has no meaning for any number of nodes."""
     meaning = Meaning(system.variables)
     single = [
         fo.Invariant(f"the values of {v.name}", meaning.of(v.term.at_most_one()))

@@ -264,7 +264,7 @@ def _read_union(data: Any, options: tuple[Type, ...], member: MemberNamed) -> An
         for option in options:
             if _tag(option, options) == data["tag"]:
                 return from_json(data["value"], option, member)
-    readings = []
+    readings: list[Any] = []
     # Any name can be a member, so sorts are tried only if nothing else fits.
     for option in sorted(options, key=lambda option: isinstance(option, SortType)):
         if not (readings and isinstance(option, SortType)):

@@ -95,7 +95,8 @@ def instance_of(
             "keeps_active": device.keeps_active,
             "only_preferred": device.tie_breaker not in {"lowest", "highest"},
         }
-    whole = combined(*own, *_options(cluster, own, counts=counts))
+    parts: tuple[type, ...] = (*own, *_options(cluster, own, counts=counts))
+    whole = combined(*parts)
     declared = {name for base in whole.__mro__ for name in vars(base).get("__annotations__", ())}
     values = {name: value for name, value in values.items() if name in declared}
     return SpecInstance(whole, {"Node": names, **(sizes or {})}, {**values, **(constants or {})})

@@ -103,7 +103,9 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
             )
     _check_options(cib, options, members, is_old=is_old)
     # Before 2.1.9, fence is an unknown value, which means stop.
-    fence = {"fence": "suicide" if version >= (2, 1, 9) else "stop"} if version else {}
+    fence: Mapping[str, Any] = (
+        {"fence": "suicide" if version >= (2, 1, 9) else "stop"} if version else {}
+    )
     levels = [level for level in constraints.levels() if level.node in corosync.names]
     locations = [*_exclusive(cib, constraints.locations, named, corosync.names)]
     try:

@@ -14,11 +14,11 @@ from quorate.families.common.votequorum.cluster import Cluster, Node
 from quorate.families.common.votequorum.reading import read_cluster
 from quorate.families.common.votequorum.supplement import KEYS, Table, supplemented
 from quorate.families.pacemaker.config import Config, Sbd
-from quorate.families.pacemaker.readers import CIB_FORMS, Form, cibs_in, form_of, forms_of
 from quorate.families.pacemaker.readers.cib import TRUTH, Cib, milliseconds
 from quorate.families.pacemaker.readers.convert import cluster_options, convert
 from quorate.families.pacemaker.readers.crm import parse_crm
 from quorate.families.pacemaker.readers.elements import MOST_BYTES, Element, parse_xml
+from quorate.families.pacemaker.readers.forms import CIB_FORMS, Form, cibs_in, form_of, forms_of
 from quorate.families.pacemaker.readers.nodes import CibNode, read_nodes
 from quorate.families.pacemaker.readers.pcs import parse_pcs
 from quorate.text import enumerated, written

@@ -176,7 +176,7 @@ class ResourceReader:
                 name, dict(on_fail), is_cloned=any(p.tag != "group" for p in parents)
             )
         self.has_priorities |= meta.score("priority", 0) > 0
-        role = meta.choice("target-role", _TARGET_ROLES, "Started")
+        role: Any = meta.choice("target-role", _TARGET_ROLES, "Started")
         threshold = meta.score("migration-threshold", INFINITY)
         scores = ((n.name, n.setting(f"master-{name}")) for n in self.nodes if promotable)
         cib.spend(len(self.nodes))

@@ -1,0 +1,67 @@
+"""Tells the forms of Pacemaker's files apart, and finds them in a folder."""
+
+import re
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Literal, TypeAlias
+
+from quorate.checker.family import head_of
+from quorate.checker.files import beginning
+from quorate.families.common.votequorum import is_conf, is_status
+
+Form: TypeAlias = Literal["xml", "crm", "pcs", "sbd", "corosync", "votes"]
+CIB_FORMS: tuple[Form, ...] = ("xml", "crm", "pcs")
+"""The one that tells most is first."""
+
+_SIGNS: dict[Form, str] = {
+    "pcs": r"Corosync Nodes:|Stonith Devices:|Resource: \S++ \(class=",
+    "crm": r"node (?:\$id=\S++ |\d++: )\S|node \S++ \\|primitive [\w.-]++ [\w@:.-]++(?: \\| "
+    r"params | op | meta |$)|property (?:\$id=|cib-bootstrap-options:)",
+    "xml": r"(?:<\?xml[^>]*+>\s*+)?<(?:!DOCTYPE )?cib[\s>]|<configuration>\s*+<crm_config",
+    "sbd": r"(?:export )?SBD_[A-Z_]++=|==Dumping header on disk",
+}
+_OTHER_SUFFIXES = {".toml", ".json", ".csv", ".md", ".py", ".sh", ".html", ".yml", ".yaml"}
+_USUAL_PATHS = (
+    "cib.xml",
+    "cib.txt",
+    "var/lib/pacemaker/cib/cib.xml",
+    "sos_commands/pacemaker/crm_report/cib.xml",
+    "sos_commands/pacemaker/crm_report/*/cib.xml",
+    "sos_commands/pacemaker/pcs_config*",
+    "sos_commands/cluster/crm_report/*/cib.xml",
+)
+
+
+def form_of(path: Path, head: bytes) -> Form | None:
+    if path.suffix.lower() in _OTHER_SUFFIXES:
+        return None
+    text = beginning(head, len(head)).replace("\r", "\n")
+    for form, sign in _SIGNS.items():
+        if re.search(rf"(?m)^[ \t]*+(?:{sign})", text):
+            return form
+    if is_status(head):
+        return "votes"
+    if is_conf(path, text.encode("utf-8", "replace")):
+        return "corosync"
+    names: dict[str, Form] = {"cib.xml": "xml", "sbd": "sbd"}
+    return names.get(path.name) if path.is_file() else None
+
+
+def forms_of(paths: Iterable[Path]) -> dict[Path, Form]:
+    return {path: form for path in paths if (form := form_of(path, head_of(path)))}
+
+
+def cibs_in(folder: Path) -> list[Path]:
+    """The forms of the CIB in a folder, or where crm_report and sos put them; the best first."""
+    try:
+        usual = [path for pattern in _USUAL_PATHS for path in sorted(folder.glob(pattern))]
+        if any((folder / name).exists() for name in ("analysis.txt", "description.txt")):
+            usual += sorted(folder.glob("*/cib.xml"))
+        forms = forms_of([*usual, *sorted(folder.iterdir())])
+    except OSError:
+        return []
+    # The copy on disk has no status.
+    return sorted(
+        (path for path, form in forms.items() if form in CIB_FORMS),
+        key=lambda path: (CIB_FORMS.index(forms[path]), path.match("lib/pacemaker/cib/*")),
+    )
