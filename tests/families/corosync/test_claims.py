@@ -24,7 +24,7 @@ from quorate.families.common.votequorum.model import (
     standings,
     survival_constants,
 )
-from quorate.families.common.votequorum.steps import read_steps
+from quorate.families.common.votequorum.steps import read_steps, why_open
 from quorate.families.corosync.family import Corosync
 from quorate.system import Proved, Refuted
 from quorate.system.spec.interpreter import Interpreter
@@ -268,6 +268,15 @@ def test_ffsplit_still_counts_the_node_that_it_drops_until_the_next_change():
     ):
         states = simulation.after(states, [(a, frozenset(nodes)) for a, nodes in events + polls])
         assert {"".join(sorted(n.name for n in s["quorate"])) for s in states} == {quorate_nodes}
+
+
+def test_with_lms_and_wait_for_all_a_divided_network_is_unknown():
+    config = cluster(3, device=LMS, wait_for_all=True)
+    family = Corosync()
+    unknown = {c.name for c in quorum_claims(config) if family.why_unknown(config, c)}
+    assert unknown == {"survives-isolation(1)", "survives-partition(1)"}
+    assert "stay blocked" in why_open(config, read_steps(["isolate a"], config))
+    assert why_open(config, read_steps(["crash a"], config)) is None
 
 
 def test_with_lms_a_node_keeps_its_answer_until_it_asks_itself():

@@ -24,7 +24,7 @@ from quorate.families.common.votequorum.cluster import (
     from_json,
 )
 from quorate.families.common.votequorum.explanation import QuorumExplanation
-from quorate.families.common.votequorum.steps import Event, read_steps, why_open
+from quorate.families.common.votequorum.steps import Event, read_steps, why_open, why_rings_are_open
 from quorate.system import Always, Property, Refuted, Step, System, Trace, Unknown
 from quorate.system.evaluate import evaluator
 from quorate.system.interpreter import Interpreter
@@ -401,6 +401,9 @@ def why_unknown(cluster: Cluster, claim: Claim) -> str | None:
             return setting.reason
     if scenario and scenario.steps:
         return why_open(cluster, read_steps(scenario.steps, cluster))
+    may_divide = scenario and any(proof.DIVIDING.intersection(kinds) for kinds in scenario.faults)
+    if may_divide and (reason := why_rings_are_open(cluster)):
+        return reason
     for risk in cluster.risks:
         if (
             scenario

@@ -154,9 +154,12 @@ class AtMostTwoRings(spec.QDevice):
         return len(clients), True
 
 
+DIVIDING = frozenset({"isolation", "partition", "site", "risk"})
+"""The faults that can leave several rings."""
+
+
 def has_at_most_two_rings(faults: Sequence[Collection[str]]) -> bool:
-    dividing = {"isolation", "partition", "site", "risk"}
-    return sum(not dividing.isdisjoint(kinds) for kinds in faults) <= 1
+    return sum(not DIVIDING.isdisjoint(kinds) for kinds in faults) <= 1
 
 
 def membership_with_lemmas(cluster: Cluster) -> list[type[spec.Membership]]:

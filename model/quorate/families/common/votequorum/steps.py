@@ -71,10 +71,19 @@ def read_steps(texts: Sequence[str], cluster: Cluster) -> tuple[Step, ...]:
     return tuple(steps)
 
 
+def why_rings_are_open(cluster: Cluster) -> str | None:
+    """Why the spec does not say who stays quorate once there are several rings."""
+    if cluster.device and cluster.device.algorithm == "lms" and cluster.waits_for_all:
+        return "with lms and wait_for_all, a node that the QDevice refuses briefly may stay blocked"
+    return None
+
+
 def why_open(cluster: Cluster, steps: Sequence[Step]) -> str | None:
     """Why the events of these steps are only one of the ways in which they can go."""
     for step in steps:
         rings, is_lms = step.after.rings, cluster.device and cluster.device.algorithm == "lms"
+        if len(rings) > 1 and (reason := why_rings_are_open(cluster)):
+            return reason
         rivals = [ring for ring in rings if is_lms or 2 * len(ring) == len(cluster.nodes)]
         if len(rivals) > 1 and any(action == "reach_device" for action, _ in step.events):
             return "which ring gets the vote depends on who reaches the QDevice first"
