@@ -1,7 +1,8 @@
-"""Proves that a failover cluster cannot split its brain, or refutes it with a picture.
+"""A model checker for protocols in Python and for the configurations of failover clusters.
 
-The names here are the Python API (docs/api.md). They are imported when they are first used, so that
-`quorate --help` and the pytest plugin do not load the solver.
+The names here are the Python API (docs/api.md) and the spec language (docs/specs.md). They are
+imported when they are first used, so that `quorate --help` and the pytest plugin do not load the
+solver.
 """
 
 from importlib import import_module

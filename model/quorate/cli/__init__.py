@@ -15,16 +15,16 @@ from quorate.version import __version__
 
 COMMANDS = {
     "advise": "List changes of the cluster in FILE after which no promise fails.",
-    "availability": "Estimate how much of the time the cluster in FILE runs, and what stops it.",
+    "availability": "Estimate how much of the time a Windows cluster runs, and what stops it.",
     "audit": "Check every cluster below DIRECTORY, and list the worst first.",
-    "check": "Check the cluster in each FILE.",
+    "check": "Check the cluster, specs or claims in each FILE.",
     "compare": "Compare the verdicts about two clusters.",
     "completion": "Print the completion script of SHELL.",
-    "convert": "Convert the cluster in FILE to a cluster file that you can edit.",
+    "convert": "Convert the Windows export in FILE to a cluster file that you can edit.",
     "export": "Write SPEC as TLA+ or AIGER, for other model checkers.",
     "export-script": "Print a script that exports the configuration of a cluster.",
     "graph": "Count the reachable states of SPEC, or draw them.",
-    "init": "Write a cluster file of the recommended design NAME, to edit and check.",
+    "init": "Write the configuration of the example cluster NAME, to edit and check.",
     "recheck": "Confirm every certificate in DIRECTORY and below it.",
     "replay": "Check that SPEC allows the steps in the LOG of a program.",
     "reproduce": "Play TRACE on real corosync daemons (Linux, as root).",
@@ -32,7 +32,7 @@ COMMANDS = {
     "schema": "Print a JSON Schema, for editors and programs.",
     "show": "Replay TRACE and explain it.",
     "simulate": "Print random runs of SPEC, and check its safety properties on them.",
-    "verify": "Check the claims in PATH, a claim file or a folder of them.",
+    "verify": "Check the specs and claims in PATH, with their mutants and covers.",
     "what-if": "Show every outcome of some steps, such as crashes, for the cluster in FILE.",
 }
 """The commands, in the order of the help. Each is a function of `commands` or `spec_commands`."""
@@ -76,10 +76,13 @@ class _Group(click.Group):
 @click.group(cls=_Group, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(__version__, package_name="quorate", message="quorate %(version)s")
 def main() -> None:
-    """Proves that a failover cluster cannot split its brain, or refutes it with a picture.
+    """Proves that a distributed system cannot go wrong, or draws a run in which it does.
+
+    Checks protocols written in Python (specs), and the configurations of Windows, corosync, Proxmox
+    VE and Pacemaker clusters. Start with quorate check FILE; quorate init lists example clusters.
 
     \b
     Exit codes: 0 everything is as expected, 1 something is not, 2 the input cannot
     be used or the output cannot be written, 3 something could not be decided,
-    4 a claim is about something that never happens in this cluster.
+    4 a claim is about something that never happens.
     """

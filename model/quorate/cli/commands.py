@@ -208,10 +208,17 @@ def check(
     quiet: bool,
     verbose: bool,
 ) -> None:
-    """Check the cluster in each FILE, or the specs or claims in a Python file.
+    """Check the cluster, specs or claims in each FILE.
 
-    Prints a line for each question, then each failure step by step. The last line begins with PASS,
-    FAIL or UNDECIDED. Failures are drawn if you name a folder with -o.
+    \b
+    protocol     a Python file with specs or CLAIMS, or a .vmt file
+    Windows      an export, or a cluster file (.toml)
+    corosync     corosync.conf
+    Proxmox VE   /etc/pve, or a copy of it
+    Pacemaker    the CIB, together with corosync.conf
+
+    Prints a line for each question or property, then each failure step by step. The last line
+    begins with PASS, FAIL or UNDECIDED. Failures are drawn if you name a folder with -o.
     """
     inputs = [*files, *filter(None, [supplement])]
     if watched and as_json:
@@ -293,11 +300,12 @@ def check(
 def verify(
     path: Path, formats: Formats, settings: Settings, *, as_json: bool, quiet: bool, **options: Any
 ) -> None:
-    """Check the claims in PATH, a claim file or a folder of them (default: proofs).
+    """Check the specs and claims in PATH, with their mutants and covers.
 
-    Three things are asked about each claim: does it hold, is it refuted if a rule is broken on
-    purpose (its mutants), and can the situation that it is about happen (its cover). Of a
-    file with specs, the guards that no property needs are named.
+    PATH is a Python file or a folder of them (default: proofs). Three things are asked about each
+    claim: does it hold, is it refuted if a rule is broken on purpose (its mutants), and can the
+    situation that it is about happen (its cover). For a single file of specs, the guards that no
+    property needs are named.
     """
     formats.ready([path])
     with _publishing_errors(formats):
@@ -367,9 +375,9 @@ def advise(
 ) -> None:
     """List changes of the cluster in FILE after which no promise fails.
 
-    Tries a witness, more nodes, manual failover, and the settings of groups. Every option is
-    proved, and comes with its reason, its cost, a diff of the file, and the commands that make and
-    undo it on the cluster.
+    Tries changes to the quorum and to what the cluster runs, such as a witness or more nodes. Every
+    option is proved, and comes with a diff and with the commands that make and undo it on the
+    cluster. Several files may describe the one cluster.
     """
     advice = checking.advise(*files, supplement=supplement, limits=limits)
     _finish(_json(advice.to_json()) if as_json else advice_lines(advice), advice.exit_code)
@@ -383,9 +391,9 @@ def advise(
 def compare(before: Path, after: Path, limits: Limits, *, as_json: bool) -> None:
     """Compare the verdicts about two clusters.
 
-    BEFORE and AFTER are cluster files or exports of any format. Also shows the lines of the cluster
-    file that differ. The exit code is 1 if a claim that is as expected before is not, or is
-    unknown, after.
+    BEFORE and AFTER are each a file or folder that check reads. Also shows the lines of the
+    configuration that differ. The exit code is 1 if a claim that is as expected before is not, or
+    is unknown, after.
     """
     comparison = checking.compare(before, after, limits=limits)
     text = map(flowing, comparison_lines(comparison))
@@ -424,7 +432,7 @@ def audit(folder: Path, output: Path, limits: Limits, *, as_json: bool, quiet: b
     multiple=True,
     type=PATH,
     metavar="FILE",
-    help="Accept only claims that FILE makes: a cluster file, claim file or folder; repeatable.",
+    help="Accept only claims that FILE makes: a cluster, spec, claim file or folder; repeatable.",
 )
 @click.option(
     "--complete",
@@ -462,7 +470,7 @@ def recheck(
 @click.option("--shiviz", "form", flag_value="shiviz", help="A log for ShiViz.")
 @click.option("--json", "form", flag_value="json", help="The explanation and the states as JSON.")
 @click.option("--itf", "form", flag_value="itf", help="The states in the Informal Trace Format.")
-@click.option("--claims", type=PATH, help="The claim file, or folder, that a run of it comes from.")
+@click.option("--claims", type=PATH, help="The spec, claim file or folder that the run comes from.")
 @click.option(
     "--pytest",
     "driver",
@@ -515,7 +523,7 @@ def reproduce(trace: str, as_json: bool) -> None:
 @click.command()
 @file_argument
 @click.argument("steps", nargs=-1, metavar="STEP...")
-@click.option("--now", is_flag=True, help="Start from the state in the export.")
+@click.option("--now", is_flag=True, help="Start from the state in a Windows export.")
 @_path_option("-o", "--output", text="Folder for a picture of each outcome.")
 @supplement_option
 @json_option
@@ -529,6 +537,9 @@ def what_if(file: Path, steps: Sequence[str], *, as_json: bool, **options: Any) 
     "crash A"  "crash A,B"  "shutdown A"  "stop A"  "start A,B"  "force A"
     "start-prevented A"  "isolate A"  "split A,B C,D"  "lose-site S"
     lose-witness  repair-witness  heal
+
+    start-prevented is for Windows only. Proxmox VE also has "reboot A", "maintenance A" and
+    "end-maintenance A".
     """
     answer = outcomes_of(file, steps, **options)
     printer = Printer(leaves_files=options["output"] is not None)
@@ -544,7 +555,7 @@ def what_if(file: Path, steps: Sequence[str], *, as_json: bool, **options: Any) 
 @supplement_option
 @json_option
 def availability(file: Path, supplement: Path | None, *, as_json: bool) -> None:
-    """Estimate how much of the time the cluster in FILE runs, and what stops it.
+    """Estimate how much of the time a Windows cluster runs, and what stops it.
 
     The figures follow exactly from how reliable each part is, and from the risks that parts share,
     as the file says them. Values that the file does not give are assumed, and marked.
@@ -559,7 +570,7 @@ def availability(file: Path, supplement: Path | None, *, as_json: bool) -> None:
 @supplement_option
 @click.option("--replace", is_flag=True, help="Replace the file if it exists.")
 def convert(file: Path, output: Path | None, supplement: Path | None, *, replace: bool) -> None:
-    """Convert the cluster in FILE to a cluster file that you can edit.
+    """Convert the Windows export in FILE to a cluster file that you can edit.
 
     The notes about the original are in it as comments. Settings that an export does not contain are
     lines for you to fill in.
@@ -579,11 +590,11 @@ def convert(file: Path, output: Path | None, supplement: Path | None, *, replace
 
 @click.command()
 @click.argument("name", required=False)
-@_path_option("-o", "--output", text="The file to write.  [default: NAME.toml]")
+@_path_option("-o", "--output", text="The file or folder to write.  [default: named after NAME]")
 def init(name: str | None, output: Path | None) -> None:
-    """Write a cluster file of the recommended design NAME, to edit and check.
+    """Write the configuration of the example cluster NAME, to edit and check.
 
-    Without NAME, list the designs. An existing file is never replaced.
+    Without NAME, list the examples. An existing file is never replaced.
     """
     offered = dict(pair for family in families().values() for pair in family.examples().items())
     examples = {key: offered[key] for key in sorted(offered)}
@@ -608,8 +619,9 @@ def init(name: str | None, output: Path | None) -> None:
 def export_script(kind: str | None) -> None:
     """Print a script that exports the configuration of a cluster.
 
-    KIND is windows (the default), corosync, or another installed family. Save the script, and run
-    it on a node of the cluster, as its first lines say. It writes the export and changes nothing.
+    KIND is windows (the default), corosync, proxmox, pacemaker, or another installed family. Save
+    the script, and run it on a node of the cluster, as its first lines say. It writes the export
+    and changes nothing.
     """
     if kind is not None and kind not in families():
         raise InputError(f"there is no script for {kind!r}; use one of {', '.join(families())}")
@@ -622,8 +634,8 @@ def export_script(kind: str | None) -> None:
 def schema(what: str) -> None:
     """Print a JSON Schema, for editors and programs.
 
-    WHAT is cluster for the cluster file (the default), or results for what commands print with
-    --json.
+    WHAT is cluster for the Windows cluster file (the default), or results for what commands print
+    with --json.
     """
     document = results_schema() if what == "results" else default_family().config_schema()
     click.echo(json_text(document), nl=False)
