@@ -524,3 +524,36 @@ def test_the_export_has_the_same_cluster_and_no_secret(tmp_path):
     assert all((export / name).read_text() == text for name, text in answers.items())
     assert before == {path: path.read_bytes() for path in pve.rglob("*") if path.is_file()}
     assert run().returncode != 0
+
+
+def test_a_template_outside_ha_is_no_guest(tmp_path):
+    config = read(tmp_path, {"nodes/oak/qemu-server/900.conf": "template: 1\n"}).config
+    assert [*config.guest] == ["vm:200", "vm:201", "ct:300"]
+
+
+def with_cephfs(servers, monitors=NODES, **more):
+    sections = [*(f"[mon.{node}]" for node in monitors), *(f"[mds.{n}]" for n in servers)]
+    return on_storage("cephfs: extra\n\tfs-name iso", **{"ceph.conf": "\n".join(sections)}) | more
+
+
+def test_cephfs_is_a_pool_if_every_majority_of_monitors_has_a_metadata_server(tmp_path):
+    loaded = read(tmp_path, with_cephfs(["oak", "second]\nhost = yew\n[client"]))
+    assert (loaded.config.storage["extra"].pool, loaded.config.unmodelled) == (Pool(3, 2), ())
+    assert any("need one metadata server" in note for note in notes(loaded))
+    line = "pool 1 'iso_{}' replicated size 2 min_size 2 crush_rule 0\n"
+    pools = {"ceph-pools.txt": line.format("data") + line.format("metadata")}
+    assert read(tmp_path, with_cephfs(NODES, **pools)).config.storage["extra"].pool == Pool(2, 2)
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        with_cephfs(["oak"]),
+        with_cephfs(["oak", "oak-2]\nhost = oak\n[client"]),
+        with_cephfs(["oak"], monitors=["oak"]),
+        with_cephfs(NODES, **on_storage("cephfs: extra\n\ncephfs: two\n\tfs-name two")),
+    ],
+)
+def test_cephfs_that_may_lack_a_metadata_server_is_not_modelled(tmp_path, files):
+    [setting] = read(tmp_path, files).config.unmodelled
+    assert (setting.guests, "only one CephFS" in setting.reason) == (("vm:200",), True)

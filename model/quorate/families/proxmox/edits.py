@@ -154,6 +154,7 @@ def _replicated(config: Config, jobs: Sequence[Replication]) -> _Change:
 def _to_shared_storage(config: Config, guests: Sequence[str]) -> Iterator[_Change]:
     """Only a storage that has disks of guests is known to take them."""
     used = {name for guest in config.guests for name in guest.storages}
+    used -= {storage.name for storage in config.storages if storage.type == "cephfs"}
     shared = (s for s in config.storages if s.shared and s.nodes is None and s.name in used)
     replicated = {job.guest for job in config.replications}
     moving = dict.fromkeys(guest for guest in guests if guest not in replicated)

@@ -46,7 +46,7 @@ copy ha/manager_status '{ keep() }'
 copy datacenter.cfg '/^[ \t]*(ha|crs|fencing):/ { keep() }'
 copy storage.cfg '
     !inside && /^[^ \t]+:[ \t]*[^ \t]+[ \t\r]*$/ { inside = 1; keep() }
-    /^[ \t]+(nodes|shared|disable|server2?|portal|monhost|pool|data-pool|base)([ \t\r]|$)/ { keep() }'
+    /^[ \t]+(nodes|shared|disable|server2?|portal|monhost|pool|data-pool|base|fs-name)([ \t\r]|$)/ { keep() }'
 copy ceph.conf '
     { sub(/[#;].*/, ""); name = $0; sub(/[ \t]*=.*/, "", name); sub(/^[ \t]*/, "", name) }
     { gsub(/[ \t-]+/, "_", name) }

@@ -163,8 +163,9 @@ def read_config(named: Sequence[Path], supplement: Path | None) -> tuple[Config,
     guests = {}
     for bare, file in _guest_files(paths, cluster.names, report):
         guest = ha.managed(bare, resources.get(bare.id), groups)
-        guests[guest.id] = read_guest(guest, file, storages, report)
-        report.places.setdefault(guest.id, Place(file.source))
+        if complete := read_guest(guest, file, storages, report):
+            guests[guest.id] = complete
+            report.places.setdefault(guest.id, Place(file.source))
     _report_missing(paths, resources, guests, report)
     # Without these guests there would be no claim about them, and so none that is UNKNOWN.
     for name in [name for name in resources if name not in guests]:

@@ -92,12 +92,17 @@ class _Needs:
                 self.unknown.append((place, reason))
 
 
-def read_guest(guest: Guest, file: File, storages: Mapping[str, Storage], report: Report) -> Guest:
-    """Adds what the file says. Only for a guest that HA may start is anything reported."""
+def read_guest(
+    guest: Guest, file: File, storages: Mapping[str, Storage], report: Report
+) -> Guest | None:
+    """Adds what the file says. Only for a guest that HA may start is anything reported. None for a
+    template outside HA, which never runs."""
     needs, name = _Needs(storages), ""
     report = report if guest.state in {"started", "stopped"} else Report()
     settings = [*_settings(guest, file, report)]
     for key, value, place in settings:
+        if key == "template" and is_true(value) and guest.state is None:
+            return None
         needs.add(key, value, place)
         if key in {"name", "hostname"} and re.fullmatch(r"[\w.-]{1,255}", value, re.ASCII):
             name = value

@@ -29,7 +29,7 @@ _KEYS = {
     "nodes": list_of(NODE, "ash,birch"),
     "shared": SWITCH,
     "disable": SWITCH,
-    **dict.fromkeys((*_SERVERS, "pool", "data-pool", "base"), Key()),
+    **dict.fromkeys((*_SERVERS, "pool", "data-pool", "base", "fs-name"), Key()),
     # These are not read, but would pass for misspellings of the others.
     **dict.fromkeys(("share", "port", "export"), Key()),
 }
@@ -59,13 +59,15 @@ def hosts_in(text: str) -> list[str]:
 @dataclass
 class CephFiles:
     """`addresses` are those of the monitors. `pools` has the listed pools, and None for those that
-    are not modelled. `doubt` is why no guest on this Ceph can be checked, if so."""
+    are not modelled. `doubt` is why no guest on this Ceph can be checked, if so. With
+    `has_metadata_servers`, every majority of the monitors has a node with one."""
 
     ceph: Ceph | None = None
     addresses: set[str] = field(default_factory=set)
     default: Pool = field(default_factory=Pool)
     pools: dict[str, Pool | None] = field(default_factory=dict)
     doubt: str = ""
+    has_metadata_servers: bool = False
 
 
 def read_ceph(
@@ -106,6 +108,14 @@ def read_ceph(
         with_osds = tuple(sorted(set(osd_hosts) - {""})) or None
         others = [*hosts, *placed].count(None)
         files.ceph = Ceph(tuple(dict.fromkeys(monitors)), others, with_osds)
+        serving = {
+            node_at.get((values["host"][0] if "host" in values else name[4:]).lower())
+            for name, values in settings.items()
+            if name.startswith("mds.")
+        }
+        # To fewer than three monitors, advise may add some that have no metadata server.
+        every, covered = len(monitors) + others, len(serving.intersection(monitors))
+        files.has_metadata_servers = every >= 3 and 2 * covered >= every
         report.places["ceph"] = common["mon_host"][1] if listed else Place(conf.source)
     files.default, files.pools = _default_pool(common), dict(_pools(pools))
     return files
@@ -179,6 +189,7 @@ def read_storages(
     storages, remarks = {"local": Storage("local", "dir")}, {}
     name = matching(STORAGE, "a name has two or more letters, digits, dots, - or _")
     read = {section.name: section for section in sections(file, report, {"*": _KEYS}, name)}
+    file_systems = {_file_system(section) for section in read.values() if section.type == "cephfs"}
     for section in read.values():
         kind, values = section.type, section.values
         if section.name == "local" and kind != "dir":
@@ -197,7 +208,7 @@ def read_storages(
         servers = {host for key in _SERVERS for host in hosts_in(base.values.get(key, ""))}
         pool, remark = None, None
         if kind in {"rbd", "cephfs"} and (not servers or servers & ceph.addresses):
-            pool, remark = _pool_of(section, ceph)
+            pool, remark = _pool_of(section, ceph, len(file_systems))
         elif kind not in _MODELLED:
             remark = NoteKind.UNSUPPORTED, "quorate does not model this type of storage"
         elif any(host in node_at or host in {"localhost", "127.0.0.1"} for host in servers):
@@ -212,7 +223,13 @@ def read_storages(
     return storages, remarks
 
 
-def _pool_of(section: Section, files: CephFiles) -> tuple[Pool | None, tuple[NoteKind, str] | None]:
+def _file_system(section: Section) -> str:
+    return section.values.get("fs-name", "cephfs")
+
+
+def _pool_of(
+    section: Section, files: CephFiles, file_systems: int
+) -> tuple[Pool | None, tuple[NoteKind, str] | None]:
     def unknown(reason: str) -> tuple[None, tuple[NoteKind, str]]:
         return None, (NoteKind.UNSUPPORTED, reason)
 
@@ -222,15 +239,23 @@ def _pool_of(section: Section, files: CephFiles) -> tuple[Pool | None, tuple[Not
         return unknown(files.doubt)
     values, default = section.values, files.default
     names = [values.get("pool", "rbd"), *filter(None, [values.get("data-pool")])]
+    assumed = []
     if section.type == "cephfs":
-        return unknown("quorate does not model the metadata servers of CephFS")
-    if not files.pools and len(names) == 1:
-        sizes = f"size {default.size} and min_size {default.min_size}, the defaults of ceph.conf"
-        return default, (NoteKind.ASSUMED, f"the pool of {section.name} is taken to have {sizes}")
+        if file_systems > 1 or not files.has_metadata_servers:
+            return unknown(
+                f"an ISO image or other file is on {section.name}, and quorate models only one "
+                "CephFS, with metadata servers beside at least half of three or more monitors"
+            )
+        names = [f"{_file_system(section)}_{part}" for part in ("data", "metadata")]
+        assumed.append(f"{section.name} is taken to need one metadata server, and any will do")
     pools = {files.pools.get(name) for name in names}
+    if not files.pools and "data-pool" not in values:
+        sizes = f"size {default.size} and min_size {default.min_size}, the defaults of ceph.conf"
+        assumed.append(f"the pool of {section.name} is taken to have {sizes}")
+        pools = {default}
     if None in pools or len(pools) > 1:
         return unknown("quorate models only listed, replicated pools with the default CRUSH rule")
-    return pools.pop(), None
+    return pools.pop(), (NoteKind.ASSUMED, "; ".join(assumed)) if assumed else None
 
 
 def read_replications(
