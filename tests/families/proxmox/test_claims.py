@@ -211,3 +211,10 @@ def test_advice_quotes_names_and_revives_dropped_rules():
     ]
     assert not any(rule.dropped for rule in (*edit.config.node_rules, *edit.config.resource_rules))
     assert edit.commands.undo[0].text.endswith("node-affinity 'x; y' --nodes a:2,b:1 --strict 1")
+
+
+def test_advice_adds_a_qdevice_only_after_the_votes_are_equal():
+    edits = decisions(config(cluster([2, 1])))
+    assert "add a QDevice" not in edits
+    assert "add a QDevice" in decisions(edits["give every node 1 vote"].config)
+    assert "add another node" in decisions(edits["add a node"].config)

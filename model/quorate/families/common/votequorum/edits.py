@@ -84,7 +84,9 @@ def _device(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
         "Install corosync-qnetd outside the cluster, and corosync-qdevice on each node"
     )
     if device is None:
-        if cluster.has_provider and len(cluster.nodes) % 2 == 0:
+        # S4: unequal votes have to be changed first, or the QDevice does not start.
+        has_single_votes = all(node.votes == 1 for node in cluster.nodes)
+        if cluster.has_provider and len(cluster.nodes) % 2 == 0 and has_single_votes:
             add, remove = _device_commands(cluster, Device(), tool)
             where = " in a site of its own" * bool(cluster.sites)
             decision = f"add a QDevice{where}{', in place of two_node' * cluster.two_node}"
@@ -135,5 +137,6 @@ def _nodes(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
     if cluster.device is None and not (cluster.two_node and tool == "pvecm"):
         # pcs removes two_node with the third node.
         where = " in a site of its own" * bool(cluster.sites)
-        decision = f"add a node{where}{', in place of two_node' * cluster.two_node}"
+        which = "a" if name == "new-node-1" else "another"
+        decision = f"add {which} node{where}{', in place of two_node' * cluster.two_node}"
         yield decision, {"nodes": nodes, "two_node": False}, [*first, *add], [Command(remove)]
