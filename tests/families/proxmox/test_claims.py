@@ -218,3 +218,21 @@ def test_advice_adds_a_qdevice_only_after_the_votes_are_equal():
     assert "add a QDevice" not in edits
     assert "add a QDevice" in decisions(edits["give every node 1 vote"].config)
     assert "add another node" in decisions(edits["add a node"].config)
+
+
+def test_advice_replaces_the_qdevice_of_two_ceph_nodes_by_a_third():
+    pair = config(
+        cluster(2, device=FFSPLIT), vm(1, "a", "ceph"), storages=on_ceph(), ceph=Ceph(("a", "b"))
+    )
+    edit = decisions(pair)["add a node with a Ceph monitor and OSDs, in place of the QDevice"]
+    assert edit.commands.make[0].text == "pvecm qdevice remove"
+    assert ending(edit.config, BACK) == "PROVED"
+
+
+def test_a_guest_without_quorum_is_told_with_the_armed_node_that_resets_itself():
+    claim = claim_of(config(2, vm(1, "a"), vm(2, "b")), BACK)
+    model = claim.scenario.model()
+    checker = Checker(model.system, lambda: 300)
+    verdict = checker.decide(claim.make_property(model), claim.depth_bound, claim.shown_along)
+    conclusion = model.explanation(verdict.trace, claim.frame(None)).conclusion
+    assert conclusion[-1] == "After 60 s, b resets itself, with all its guests (rule W8)."

@@ -24,7 +24,7 @@ _Change: TypeAlias = tuple[str, dict[str, Any], _Steps, _Steps]
 
 def edits(config: Config) -> Iterator[Edit[Config]]:
     """One decision covers all guests with the same fault, so that a pair can repair a cluster."""
-    for changes in (_modes, _disks, _rules, _quorum, _ceph):
+    for changes in (_modes, _disks, _rules, _quorum, _ceph, _third_ceph_node):
         for decision, fields, make, undo in changes(config):
             with suppress(Refused):
                 changed = with_dropped(replace(config, **fields))
@@ -226,3 +226,27 @@ def _ceph(config: Config) -> Iterator[_Change]:
             [setting(name, Pool()) for name in thin],
             [setting(name, pool) for name, pool in thin.items()],
         )
+
+
+def _third_ceph_node(config: Config) -> Iterator[_Change]:
+    """Ceph on two nodes needs all of this at once, which is more than a pair of other changes."""
+    ceph, cluster = config.ceph, config.cluster
+    if ceph is None or len(cluster.nodes) != 2 or not any(s.pool for s in config.storages):
+        return
+    if len(ceph.monitors) != 2 or ceph.other_monitors:
+        return
+    remove, setup = _run("pvecm", "qdevice", "remove"), Command("pvecm qdevice setup <address>")
+    before, after = ([remove], [setup]) if cluster.device else ([], [])
+    install = [_run("pveceph", "install"), _run("pveceph", "mon", "create")]
+    leave = ByHand("Take its OSDs out, wait for Ceph, and destroy them and its monitor")
+    for edit in quorum_edits(replace(cluster, device=None), "pvecm"):
+        for node in set(edit.config.names) - set(cluster.names):
+            hosts = (*(ceph.osd_hosts or cluster.names), node)
+            larger = replace(ceph, monitors=(*ceph.monitors, node), osd_hosts=hosts)
+            yield (
+                f"{edit.decision} with a Ceph monitor and OSDs"
+                + ", in place of the QDevice" * bool(cluster.device),
+                {"cluster": edit.config, "ceph": larger},
+                [*before, *edit.commands.make, *install, Command("pveceph osd create <device>")],
+                [leave, *edit.commands.undo, *after],
+            )

@@ -266,6 +266,10 @@ class GuestExplanation:
             best, names = max(quorum.alike(now).items(), key=lambda pair: pair[0].total)
             votes = quorum.arithmetic(self.config.cluster, best)
             yield f"{self._nodes(names, 'has', 'have')} {votes}."
+            armed = Rules.of(self.config).armed & now.keys()
+            if armed and not self.config.disarmed:
+                verb = "resets itself, with all its", "reset themselves, with all their"
+                yield f"After 60 s, {self._nodes(armed, *verb)} guests (rule W8)."
         elif any(state["status"][g] == "error" for g in state["asked"]):
             yield "The manager chooses by load and name, not by where the disks are (rule S2)."
 
