@@ -6,9 +6,9 @@ from random import Random
 from typing import Any
 
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
+from quorate.checker.drawing.state_graph import state_graph_picture
 from quorate.checker.spec_explanation import SpecExplanation, explain_run, subject_of
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, InputError
-from quorate.report.drawing.state_graph import state_graph_picture
 from quorate.system.spec.debugger import Debugger, Violation
 from quorate.system.spec.instance import MISSING, SpecInstance, place_of
 from quorate.system.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep, key
