@@ -19,14 +19,15 @@ FOREIGN = [
 
 
 @pytest.mark.parametrize(("name", "text", "format_name"), FOREIGN)
-def test_a_format_that_is_not_read_yet_is_named(tmp_path, name, text, format_name):
+def test_the_windows_reader_names_a_linux_format(tmp_path, name, text, format_name):
     path = tmp_path / name
     path.write_text(text, encoding="utf-8")
     with pytest.raises(InputError) as caught:
         read_cluster(path)
     assert caught.value.where == str(path)
     assert caught.value.reason == (
-        f"{format_name} is not read yet; describe the cluster in quorate's own TOML format"
+        f"{format_name} is read only from a file of its own; save it, and name that file "
+        "to quorate check"
     )
 
 

@@ -137,8 +137,8 @@ def not_read(file_format: Format, source: str) -> InputError:
     """The error for a file in a format that is not read."""
     if file_format in {Format.PACEMAKER, Format.COROSYNC}:
         return InputError(
-            f"{file_format.value} is not read yet; describe the cluster in quorate's own TOML "
-            "format",
+            f"{file_format.value} is read only from a file of its own; save it, and name that file "
+            "to quorate check",
             source,
         )
     other = {
