@@ -557,3 +557,19 @@ def test_cephfs_is_a_pool_if_every_majority_of_monitors_has_a_metadata_server(tm
 def test_cephfs_that_may_lack_a_metadata_server_is_not_modelled(tmp_path, files):
     [setting] = read(tmp_path, files).config.unmodelled
     assert (setting.guests, "only one CephFS" in setting.reason) == (("vm:200",), True)
+
+
+@pytest.mark.parametrize(
+    ("line", "named"),
+    [
+        ("ide2: local:iso/setup.iso,media=cdrom", "the ISO image of ide2 on local"),
+        ("hookscript: local:snippets/pin.sh", "the snippet of hookscript on local"),
+        ("ide2: nas:iso/setup.iso,media=cdrom", None),
+    ],
+)
+def test_a_local_file_that_is_no_disk_is_named_with_its_line(tmp_path, line, named):
+    warned = [
+        note.partition(" to start")[0]
+        for note in notes(read(tmp_path, {VM: f"{FILES[VM]}{line}\n"}))
+    ]
+    assert warned == ([f"200.conf:3: vm:200 needs {named}"] if named else [])

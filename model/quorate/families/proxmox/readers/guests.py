@@ -25,12 +25,14 @@ _ON_EVERY_NODE = {"/dev/net", "/dev/net/tun", "/dev/fuse", "/dev/kmsg", "/dev/nu
 
 @dataclass
 class _Needs:
-    """`unknown` has the reasons why nothing can be said about the guest's start."""
+    """`unknown` has the reasons why nothing can be said about the guest's start. `local_files` are
+    the settings that need a local storage for something other than a disk."""
 
     known: Mapping[str, Storage]
     storages: list[str] = field(default_factory=list)
     tied_by: list[str] = field(default_factory=list)
     unknown: list[tuple[Place, str]] = field(default_factory=list)
+    local_files: list[tuple[Place, str]] = field(default_factory=list)
     cloud_init: list[tuple[Place, str]] = field(default_factory=list)
 
     def add(self, key: str, value: str, place: Place) -> None:
@@ -45,7 +47,8 @@ class _Needs:
                 self.tied_by.append(key)
         elif key in {"hookscript", "cicustom"}:
             for volume in properties(value).values():
-                self._storage(volume, place)
+                if (storage := self._storage(volume, place)) and not storage.shared:
+                    self.local_files.append((place, f"the snippet of {key} on {storage.name}"))
         elif key == "args" or (
             key.startswith(("lxc.mount", "lxc.hook", "lxc.rootfs"))
             and key != "lxc.mount.auto"
@@ -66,6 +69,8 @@ class _Needs:
         elif re.search(r"[:/]vm-[0-9]+-cloudinit(\.\w+)?$", volume):
             self.cloud_init.append((place, volume))
         elif storage := self._storage(volume, place):
+            if options.get("media") == "cdrom" and not storage.shared:
+                self.local_files.append((place, f"the ISO image of {key} on {storage.name}"))
             is_left_out = not is_true(options.get("replicate", "1"))
             if is_left_out and storage.type == "zfspool":
                 self.tied_by.append(f"{key} (replicate=0)")
@@ -111,6 +116,9 @@ def read_guest(
         needs.unknown.append((Place(file.source), "the file of a guest is empty; copy it again"))
     for place, reason in needs.unknown:
         report.unknown(place, reason, guest.id, recovery=True)
+    for place, what in needs.local_files[:1]:
+        text = f"{guest.id} needs {what} to start, and other nodes are taken to lack it"
+        report.note(NoteKind.WARNING, place, f"{text}; remove it, or put it on shared storage")
     used = tuple(sorted(set(needs.storages)))
     return replace(guest, name=name, storages=used, tied_by=tuple(sorted(needs.tied_by)))
 
