@@ -285,6 +285,77 @@ def test_the_first_edit_repairs_the_claim_and_can_be_undone(config, title):
     assert Pacemaker().dump(config) != Pacemaker().dump(edit.config)
 
 
+def test_two_nodes_without_fencing_are_offered_fencing_devices_and_a_delay_as_one_edit():
+    *_, edit = edits_of(cluster("ab", APP, "property stonith-enabled=false"))
+    assert [cause(edit.config, title) for title in (TWICE, BACK, SPLIT)] == ["", "", ""]
+    assert "stonith-enabled=true" in edit.commands.make[-1].text
+    assert "stonith-enabled=false" in edit.commands.undo[0].text
+
+
+def test_isolation_beside_an_sbd_disk_names_its_assumption():
+    isolation = "survives-isolation(1)"
+    assert "loses the SBD disk" in claim_of(cluster("ab", DISK, APP), isolation).assuming
+    assert not claim_of(cluster("abc", DISK, APP), isolation).assuming
+
+
+@pytest.mark.parametrize(("delay", "condition"), [(30, "higher priority"), (15, "happen to be")])
+def test_a_priority_decides_a_race_only_if_its_delay_is_the_longest(delay, condition):
+    lines = (f"{PDU} pcmk_delay_max=15", f"{APP} meta priority=1")
+    config = cluster("ab", *lines, f"property priority-fencing-delay={delay}")
+    assert condition in claim_of(config, SPLIT).provided.what
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "is_unknown"),
+    [
+        ("192.0.2.1", "192.0.2.1", True),
+        ("192.0.2.1", "192.0.2.2", False),
+        ("192.0.2.1", "192.0.2.1 ipport=6231", False),
+        ("removed", "removed", False),
+        ("10.x.x.x", "10.x.x.x", False),
+    ],
+)
+def test_one_ipmi_address_for_two_nodes_is_unknown(first, second, is_unknown):
+    boards = (
+        f"primitive f{node} stonith:fence_ipmilan params pcmk_host_list={node} ip={address}"
+        for node, address in (("a", first), ("b", second))
+    )
+    config = cluster("ab", *boards, APP)
+    assert (
+        "one IPMI address" in (why_unknown(config, claim_of(config, TWICE)) or "")
+    ) == is_unknown
+
+
+PING_RULE = "location net app rule -inf: not_defined pingd or pingd lte 0"
+HANA = ("primitive db ocf:suse:SAPHana", "clone both db meta promotable=true")
+
+
+@pytest.mark.parametrize(
+    ("lines", "repair", "note"),
+    [
+        ([PING_RULE], "primitive ping ocf:pacemaker:ping", "no ping resource"),
+        (HANA, "colocation near 2000: app both:Promoted", "no address is colocated"),
+    ],
+)
+def test_a_missing_ping_resource_or_hana_colocation_gets_a_note(lines, repair, note):
+    for more, expected in (([], True), ([repair], False)):
+        notes = notes_on(cluster("ab", PDU, APP, *lines, *more), "crm")
+        assert any(note in each.text for each in notes) == expected
+
+
+def test_what_if_in_maintenance_mode_says_that_nothing_is_fenced(tmp_path):
+    lines = (PDU, APP, "property maintenance-mode=true")
+    (path := tmp_path / "lab.crm").write_text(text("ab", *lines), encoding="utf-8")
+    assert "neither fences nor recovers" in quorate.what_if(path, "crash a").reason
+
+
+def test_an_assumption_of_two_proofs_is_printed_once(tmp_path):
+    lines = (PDU, *MOUNT, WITH_PROMOTED, PING_RULE)
+    (path := tmp_path / "lab.crm").write_text(text("ab", *lines), encoding="utf-8")
+    run = running.quorate("check", path, "--jobs", 1)
+    assert " ".join(run.stdout.split()).count("replicas are in sync") == 1
+
+
 def test_a_name_stays_one_word_in_commands():
     location = replace(BANNED.locations[0], id="cli-ban-x; reboot")
     commands = next(edits_of(replace(BANNED, locations=(location,)))).commands
@@ -336,6 +407,8 @@ def test_python_accepts_the_runs_of_the_model_and_no_others():
         ("ab", [PDU], "split a b", ["runs on a", "runs on b", "stopped"]),
         ("ab", [f"{PDU} pcmk_delay_base=b:9s"], "split a b", ["runs on b"]),
         ("ab", [PDU], "isolate a", ["runs on b"]),
+        ("ab", [f"{DISK} params pcmk_delay_base=a:9s"], "isolate a", ["runs on a"]),
+        ("ab", [f"{DISK} params pcmk_delay_max=9s"], "isolate a", ["runs on a", "runs on b"]),
         ("ab", ["property stonith-enabled=false"], "split a b", ["at the same time runs on b"]),
         ("abc", [PDU.replace(" c'", "'")], "crash c", ["while c cannot be fenced"]),
         ("abc", [PDU.replace(" c'", "'")], "shutdown c", ["runs on a or b"]),

@@ -122,7 +122,8 @@ def _no_dual_activity(config: Config, resource: Resource) -> Claim:
         "no_dual_activity",
         _ONCE,
         cover="owner_is_apart" if hosts else "",
-        sentence=f"{name} never {state} on two nodes at once",
+        sentence=f"{name} {'is never promoted' if resource.is_promotable else 'never runs'} on two "
+        "nodes at once",
         why="both would write to the same data, or answer at the same address",
         violation=f"{name} {state} on two nodes",
         assuming=assuming,
@@ -144,8 +145,13 @@ def _with_fencing(config: Config, claim: Claim) -> Claim:
     is_ignored = config.no_quorum_policy == "ignore"
     both_act = is_ignored or config.corosync.is_two_node or not config.corosync.has_provider
     differs = is_ignored or fencing.is_diskless or fault == "partition"
+    cut_off = (
+        "a node that is cut off also loses the SBD disk; otherwise it may fence the others"
+        if fault == "isolation" and both_act and any(map(fencing.by_disk, config.names))
+        else ""
+    )
     if not (fault and both_act and differs and len(config.nodes) > 1):
-        return claim
+        return replace(claim, assuming=cut_off) if cut_off else claim
     scenario = PacemakerScenario(config, "race", fault)
     is_race = fault == "partition" and not fencing.is_diskless
     is_delayed = is_race and (fencing.stagger or any(map(fencing.sooner, config.names)))
@@ -163,7 +169,8 @@ def _with_fencing(config: Config, claim: Claim) -> Claim:
         else claim.sentence,
         why="nodes that fence each other or reset themselves leave nothing running",
         violation="no node is left to run resources",
-        assuming="a fencing delay, where one is set, is longer than fencing takes" * is_race,
+        assuming=cut_off
+        or "a fencing delay, where one is set, is longer than fencing takes" * is_race,
         provided=SideCondition(fencing.stagger) if is_race and fencing.stagger else None,
         expectation=Expectation.HOLDS if is_race and len(config.nodes) == 2 else claim.expectation,
         mutants=(SpecMutant("SKIPS_DELAYS", "fencing has no delay", skips),)

@@ -27,6 +27,12 @@ PARAMETERS = frozenset(
 )
 """They tell what a resource needs of another."""
 
+BOARDS = (
+    *("fence_ipmi", "fence_idrac", "fence_drac", "fence_ilo", "fence_imm", "fence_redfish"),
+    *("external/ipmi", "external/riloe"),
+)
+"""How the names of fence agents begin whose device is part of one machine."""
+
 Action: TypeAlias = Literal["start", "stop", "promote", "demote"]
 Role: TypeAlias = Literal["Started", "Promoted", "Unpromoted"]
 OnFail: TypeAlias = Literal["ignore", "block", "stop", "restart", "fence", "standby", "demote"]

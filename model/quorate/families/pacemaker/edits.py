@@ -33,16 +33,19 @@ _DELAY = 15_000
 
 def edits_of(config: Config) -> Iterator[Edit[Config]]:
     """Those that undo a plain mistake come first. `advise` combines two at most, so more of them
-    are also offered as one."""
+    are also offered as one, with those that they call for: fencing needs devices, and these a
+    delay."""
     corrections = [*_corrections(config)]
     yield from corrections
-    if len(corrections) > 2:
-        chain = corrections[:1]
-        while len(chain) < 20 and (edit := next(_corrections(chain[-1].config), None)):
-            chain.append(edit)
-        make = tuple(step for edit in chain for step in edit.commands.make)
-        undo = tuple(step for edit in reversed(chain) for step in edit.commands.undo)
-        decision = enumerated([edit.decision for edit in chain])
+    chain = corrections[:1]
+    while 0 < len(chain) < 20 and (edit := next(_corrections(chain[-1].config), None)):
+        chain.append(edit)
+    if len(chain) > 1 and (max(len(chain), len(corrections)) > 2 or not config.stonith_enabled):
+        # Fencing is switched on last: without its devices, Pacemaker would start nothing.
+        typed = chain if config.stonith_enabled else [*chain[1:], chain[0]]
+        make = tuple(step for edit in typed for step in edit.commands.make)
+        undo = tuple(step for edit in reversed(typed) for step in edit.commands.undo)
+        decision = ", then ".join(edit.decision for edit in typed)
         yield Edit(chain[-1].config, decision, Commands(make=make, undo=undo))
     yield from _loosened(config)
     for change in quorum_edits(config.corosync) if config.has_corosync_conf else ():
@@ -115,10 +118,10 @@ def _leftovers(config: Config) -> Iterator[Edit[Config]]:
                 config,
                 f"reset the fail count of {written(member.name)}",
                 [
-                    ByHand("Find out first why it failed."),
+                    ByHand("Find out first why it failed"),
                     *_either(*[f"resource cleanup {name}"] * 2),
                 ],
-                [ByHand("A fail count cannot be put back.")],
+                [ByHand("A fail count cannot be put back")],
                 resources=_with_member(config, member, fail_counts=()),
             )
         is_single = config.resource[member.name].clone is None and not member.is_fence_device
@@ -156,7 +159,7 @@ def _devices(config: Config) -> Iterator[Edit[Config]]:
         hosts = (*(host for host in device.hosts or () if host.casefold() in folded), node)
         check = ByHand(
             f"Make sure that {device.name} really switches {node} off. If it has a pcmk_host_map, "
-            "correct the name there instead."
+            "correct the name there instead"
         )
         yield _edit(
             config,
@@ -225,7 +228,7 @@ def _sbd_times(config: Config) -> Iterator[Edit[Config]]:
 
     def in_file(time: int) -> _Steps:
         line = f"SBD_WATCHDOG_TIMEOUT={time // 1000}"
-        text = f"On every node, write {line} in /etc/sysconfig/sbd; then restart the cluster."
+        text = f"On every node, write {line} in /etc/sysconfig/sbd; then restart the cluster"
         return [ByHand(text)] * (watchdog != sbd.watchdog_timeout)
 
     def wait(time: int) -> _Steps:
@@ -280,7 +283,7 @@ def _parts(config: Config, name: str) -> list[_Constraint]:
 def _without(config: Config, name: str) -> Edit[Config]:
     first, *others = _parts(config, name)
     has_rule = others or (isinstance(first, Location) and first.condition)
-    undo = [ByHand(f"Add {name} again, as it is in the CIB now.")] if has_rule else _adding(first)
+    undo = [ByHand(f"Add {name} again, as it is in the CIB now")] if has_rule else _adding(first)
     fields = {
         field: tuple(c for c in getattr(config, field) if c.id != name)
         for field in ("locations", "colocations", "orders")
@@ -307,7 +310,8 @@ def _missing_constraints(config: Config) -> Iterator[Edit[Config]]:
                 name = _free_id(config, f"{user.name}-with-{provider.name}")
                 role: Any = "Promoted" if used.is_promoted else "Started"
                 new = Colocation(name, user.name, provider.name, primary_role=role)
-                decision = f"colocate {written(user.name)} with {written(provider.name)}"
+                primary = "the promoted " * used.is_promoted + written(provider.name)
+                decision = f"colocate {written(user.name)} with {primary}"
                 colocations = (*config.colocations, new)
                 yield _edit(
                     config, decision, _adding(new), _deleting(name), colocations=colocations

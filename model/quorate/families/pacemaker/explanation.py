@@ -9,6 +9,7 @@ from quorate.families.common.votequorum.explanation import listed, moments
 from quorate.families.common.votequorum.model import Standing
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing import fencing_of, seconds
+from quorate.families.pacemaker.listing import score_text
 from quorate.families.pacemaker.ordering import RISING, Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.simulation import Placed, running
@@ -187,19 +188,22 @@ def _placements(scenario: Subsystem, run: SpecRun) -> _Told:
         placed, phase = _placed(scenario, step.state), step.state["phase"]
         lost = next((scenario.cut.nodes[host.name] for host in step.state["lost"]), "")
         shown = {} if phase == "stopped" else _shown(scenario, running(config, placed))
-        where = [f"{name} on {listed(cluster, nodes)}" for name, nodes in shown.items() if nodes]
+        rest = {
+            name: nodes - shown.get(f"{name} (promoted)", set()) for name, nodes in shown.items()
+        }
+        where = [f"{name} on {listed(cluster, nodes)}" for name, nodes in rest.items() if nodes]
         where[4:] = [f"{len(where) - 4} more"] * (len(where) > 4)
         fenced = "is fenced" if config.stonith_enabled else "is assumed to be off"
+        fenced = "is not fenced in maintenance-mode" if config.maintenance_mode else fenced
         event = {"crash": f"{written(lost)} crashes.", "fence": f"{written(lost)} {fenced}."}.get(
             step.action,
             f"Pacemaker runs {enumerated(where)}." if where else "Pacemaker starts nothing.",
         )
         cells = []
         for node in config.names:
-            names = [name for name, nodes in shown.items() if node in nodes]
-            names = [name for name in names if f"{name} (promoted)" not in names]
+            names = [name for name, nodes in rest.items() if node in nodes]
             if node == lost:
-                is_clean = phase in {"clean", "recovered"}
+                is_clean = phase in {"clean", "recovered"} and not config.maintenance_mode
                 cells.append(
                     Cell(("offline",), Look.DOWN) if is_clean else Cell(("UNCLEAN",), Look.WAITING)
                 )
@@ -306,11 +310,11 @@ def _remedies(config: Config, placed: Placed, lost: str) -> Iterator[str]:
 
 def _failback(scenario: Subsystem, run: SpecRun) -> _Told:
     (scores, stickiness), name = scenario.preferences, written(scenario.about)
-    nodes = [*scores]
+    nodes, texts = [*scores], {node: score_text(score) for node, score in scores.items()}
     first, second, third = (nodes[step.state["owner"].index] for step in run.steps)
 
     def row(event: str, owner: str, down: str = "") -> Row:
-        cells = {node: Cell((f"score {score}",), Look.IDLE) for node, score in scores.items()}
+        cells = {node: Cell((f"score {text}",), Look.IDLE) for node, text in texts.items()}
         cells |= {owner: Cell((name,), Look.ACTIVE), down: Cell(("offline",), Look.DOWN)}
         return Row(event, [cells[node] for node in nodes])
 
@@ -332,9 +336,9 @@ def _failback(scenario: Subsystem, run: SpecRun) -> _Told:
         nodes,
         rows,
         [
-            f"{name} moves back to {written(third)}: its score there is {scores[third]} "
+            f"{name} moves back to {written(third)}: its score there is {texts[third]} "
             f"({enumerated([*map(written, ids or ['no constraint'])])}), against "
-            f"{scores[second]} and a stickiness of {stickiness} on {written(second)}.",
+            f"{texts[second]} and a stickiness of {score_text(stickiness)} on {written(second)}.",
             *moved,
         ],
     )

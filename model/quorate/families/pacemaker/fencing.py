@@ -6,7 +6,7 @@ from functools import cached_property, lru_cache
 
 from quorate.families.common.votequorum.model import Simulation, has_plain_votes, standings
 from quorate.families.common.votequorum.steps import Situation, events_between
-from quorate.families.pacemaker.config import Config, FenceDevice, add_scores
+from quorate.families.pacemaker.config import BOARDS, Config, FenceDevice, add_scores
 from quorate.text import enumerated, written
 
 WATCHDOG = "watchdog"
@@ -16,10 +16,6 @@ _SBD_AGENTS = {"fence_sbd", "external/sbd"}
 _PRETENDING = {"fence_dummy", "null"}
 _NOT_FENCING = {"fence_kdump", "fence_heuristics_ping", "ssh", "external/ssh", "meatware"}
 """They need a kernel panic, a node that answers or a person, or only let another device go on."""
-_BOARDS = (
-    *("fence_ipmi", "fence_idrac", "fence_drac", "fence_ilo", "fence_imm", "fence_redfish"),
-    *("external/ipmi", "external/riloe"),
-)
 
 
 def seconds(milliseconds: int) -> str:
@@ -40,7 +36,7 @@ class Fencing:
 
     def is_board(self, device: FenceDevice) -> bool:
         """It is part of the one machine that it switches off."""
-        return self.agent(device).startswith(_BOARDS)
+        return self.agent(device).startswith(BOARDS)
 
     @cached_property
     def devices(self) -> Sequence[FenceDevice]:
@@ -136,6 +132,10 @@ class Fencing:
         """Those that can take part. The devices of a level may be used by different nodes."""
         devices = (device for way in self.ways[target] for device in way)
         return {node for device in devices for node in self.users[device.name]} - {target}
+
+    def by_disk(self, target: str) -> bool:
+        """Fencing it needs no network."""
+        return any({*map(self.agent, way)} <= _SBD_AGENTS for way in self.ways[target])
 
     def by_watchdog(self, target: str) -> bool:
         """B3: once no device is left to try, or where a fencing level says so."""
@@ -236,6 +236,12 @@ class Fencing:
         """The condition on which delays that are not fixed settle a race; empty if none do."""
         config = self.config
         if config.priority_fencing_delay and config.has_priorities:
+            least, most = zip(*map(self.delay, config.names), strict=True)
+            if config.priority_fencing_delay <= max(most) - min(least):
+                return (
+                    "the delays happen to be far enough apart; priority-fencing-delay does not "
+                    "ensure that, since it is no longer than the delays of the devices"
+                )
             return "one side runs resources with a higher priority (priority-fencing-delay)"
         is_fixed = len(config.nodes) == 2 and any(map(self.sooner, config.names))
         if not is_fixed and any(least < most for least, most in map(self.delay, config.names)):

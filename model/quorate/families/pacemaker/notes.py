@@ -31,7 +31,7 @@ def _some(names: list[str], last: str = "and") -> str:
 def _fencing(config: Config) -> Iterator[_Remark]:
     fencing, option = fencing_of(config), config.places.get
     if not config.stonith_enabled:
-        text = "stonith-enabled is false: nothing stops a lost node, and no vendor supports that"
+        text = "with stonith-enabled=false nothing stops a lost node, and no vendor supports that"
         yield NoteKind.WARNING, option("stonith-enabled"), text
     if fencing.why_nothing_starts:
         yield NoteKind.WARNING, option("stonith-enabled"), fencing.why_nothing_starts
@@ -61,7 +61,7 @@ def _fencing(config: Config) -> Iterator[_Remark]:
     used = [device for device in fencing.devices if config.stonith_enabled]
     is_sbd = {device: "sbd" in fencing.agent(device) for device in used}
     if unlisted := [device for device in used if device.hosts is None and not is_sbd[device]]:
-        text = f"{_some([d.name for d in unlisted])} can fence every node; no host list says so"
+        text = f"without a host list, {_some([d.name for d in unlisted])} can fence every node"
         yield NoteKind.ASSUMED, unlisted[0].place, text
     if fabric := [device for device in used if fencing.agent(device) in _FABRIC]:
         text = (
@@ -85,15 +85,15 @@ def _sbd(config: Config) -> Iterator[_Remark]:
     if 0 < fencing.wait < 2 * sbd.watchdog_timeout and not sbd.disks:
         times = f"{seconds(fencing.wait)} against {seconds(sbd.watchdog_timeout)}"
         text = (
-            f"stonith-watchdog-timeout is less than twice SBD_WATCHDOG_TIMEOUT ({times}); a node "
+            f"with stonith-watchdog-timeout below twice SBD_WATCHDOG_TIMEOUT ({times}), a node "
             "that notices a split late is still running when the others take over"
         )
         yield NoteKind.DOUBTFUL, place, text
     if sbd.msgwait and config.stonith_timeout < 1.2 * sbd.msgwait:
         times = f"{seconds(config.stonith_timeout)} against {seconds(sbd.msgwait)}"
         text = (
-            f"stonith-timeout is not 20% above msgwait ({times}); fencing that times out is tried "
-            "again, and nothing takes over meanwhile"
+            f"the stonith-timeout is not 20% above msgwait ({times}); fencing that times out is "
+            "tried again, and nothing takes over meanwhile"
         )
         yield NoteKind.DOUBTFUL, config.places.get("stonith-timeout"), text
 
@@ -102,19 +102,31 @@ def _resources(config: Config) -> Iterator[_Remark]:
     for node in config.nodes:
         if node.standby or node.maintenance:
             state = "standby" if node.standby else "maintenance"
-            text = f"{written(node.name)} is in {state}, so the verdicts let it take over nothing"
-            yield NoteKind.NOW, node.place, text
+            text = f"the node {written(node.name)} stays in {state}, so it takes over nothing"
+            yield NoteKind.ASSUMED, node.place, text
     for location in {c.id: c for c in config.locations if c.id.startswith("cli-")}.values():
         clear = f"pcs resource clear {written(shlex.quote(location.resource))}"
         text = f"a move or ban left {written(location.id)} behind; to remove it: {clear}"
         yield NoteKind.DOUBTFUL, location.place, text
+    has_ping = any(
+        member.type in {"ping", "pingd"} and member.target_role != "Stopped"
+        for member in config.primitive.values()
+    )
+    for rule in {c.id: c for c in config.locations if c.score < 0 and not has_ping}.values():
+        if "not_defined pingd" in rule.condition:
+            text = (
+                f"no ping resource runs to set pingd, so the rule of {written(rule.id)} bans "
+                f"{written(rule.resource)} from every node, unless something else sets it"
+            )
+            yield NoteKind.WARNING, rule.place, text
     for colocation in config.colocations:
         is_for_any = colocation.primary_role == "Started" and colocation.score > 0
         is_single = config.resource[colocation.resource].clone is None
         if is_for_any and is_single and config.resource[colocation.primary].is_promotable:
             text = (
-                f"{written(colocation.id)} puts {written(colocation.resource)} beside any instance "
-                f"of {written(colocation.primary)}; to follow the primary, name the role Promoted"
+                f"the constraint {written(colocation.id)} puts {written(colocation.resource)} "
+                f"beside any instance of {written(colocation.primary)}; to follow the primary, "
+                "name the role Promoted"
             )
             yield NoteKind.DOUBTFUL, colocation.place, text
     members = [member for member in config.primitive.values() if not member.is_fence_device]
@@ -127,15 +139,20 @@ def _resources(config: Config) -> Iterator[_Remark]:
         is_local = member.type == "Filesystem" and member.parameter("fstype") in _LOCAL
         if is_local and unit.instances > 1:
             text = (
-                f"{name} is cloned, but {member.parameter('fstype')} is no cluster file system: "
-                "if the nodes share the device, mounting it twice destroys it"
+                f"the mount {name} is cloned, but {member.parameter('fstype')} is no cluster file "
+                "system: if the nodes share the device, mounting it twice destroys it"
             )
             yield NoteKind.WARNING, member.place, text
         if unfit := [node for node, score in member.promotion_scores if score < 0]:
-            text = f"{name} has a negative promotion score on {_some(unfit)}: it cannot take over"
+            text = f"on {_some(unfit)}, {name} has a negative promotion score and cannot take over"
             yield NoteKind.WARNING, member.place, text
         registers = member.parameter("AUTOMATED_REGISTER").lower() in {"true", "yes", "1"}
-        if member.type in {"SAPHana", "SAPHanaController"} and not registers:
+        is_hana = member.type in {"SAPHana", "SAPHanaController"}
+        primaries = (c.primary for c in config.colocations if c.score > 0)
+        if is_hana and config.resource[member.name] not in map(config.resource.get, primaries):
+            text = f"no address is colocated with the promoted {name}, so none follows a takeover"
+            yield NoteKind.DOUBTFUL, member.place, text
+        if is_hana and not registers:
             text = (
                 f"without AUTOMATED_REGISTER=true, {name} fails over once, and not again until "
                 "somebody has registered the former primary"

@@ -21,6 +21,7 @@ from quorate.text import agreeing, written
 _ASSUMED = (
     "the steps follow each other before Pacemaker acts",
     "fence devices work, a fenced node stays off, and a delay is longer than fencing takes",
+    "an isolated node reaches no fence device but an SBD disk",
     "replicas are in sync, and every start and stop succeeds",
 )
 
@@ -44,6 +45,8 @@ def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatI
     reasons = [setting.reason for setting in config.unmodelled if not setting.resources]
     if config.stonith_enabled and any(step.after.rings[1:] for step in steps[:-1]):
         reasons.append("fencing ends a split at once, so quorate follows one only as the last step")
+    if config.maintenance_mode:
+        reasons.append("in maintenance-mode, Pacemaker neither fences nor recovers anything")
     if reasons:
         return WhatIf(loaded, texts, reason=reasons[0])
     outcomes = [
@@ -81,9 +84,9 @@ def _endings(config: Config, steps: Sequence[Step], quorate: Sequence[Nodes]) ->
 
     def victims(ring: Nodes) -> Nodes:
         lost = (last.running | missing) - ring
-        return frozenset(
-            n for n in lost if not ring <= last.isolated and fencing.can_fence(ring, n)
-        )
+        is_cut_off = ring <= last.isolated
+        reachable = (n for n in lost if not is_cut_off or fencing.by_disk(n))
+        return frozenset(n for n in reachable if fencing.can_fence(ring, n))
 
     def delay(ring: Nodes) -> tuple[int, int]:
         """Until all other rings are gone."""

@@ -94,7 +94,8 @@ def _of_topic(
         verdict, sentence, relevant = "Yes", f"proved: {worst.sentence}", ranked
     if outcome is Outcome.AS_EXPECTED and not _is_plain(worst):
         outcome = Outcome.OPEN
-    given = dict.fromkeys(result.claim.assuming for result in relevant if result.claim.assuming)
+    parts = (part for result in relevant for part in result.claim.assuming.split(", and that "))
+    given = dict.fromkeys(filter(None, parts))
     more = [f"This assumes that {text}." for text in given]
     if others := [r.title for r in ranked[1:] if _urgency(r) == _urgency(worst)]:
         more.append(f"The same for {some(others)}.")
@@ -102,7 +103,12 @@ def _of_topic(
         more.insert(0, f"{capital(sentence)}.")
         sentence = "this is proved" + "".join(f", and assumes that {text}" for text in given)
         sentence = sentence if len(sentence) <= SHORT else "this is proved, under an assumption"
-    text = escaped(f"{capital(sentence).removesuffix('.')}.")
+    # A whole sentence may begin with a name, which keeps its case.
+    text = escaped(
+        sentence
+        if verdict == "No" and sentence[-1:] == "."
+        else f"{capital(sentence).removesuffix('.')}."
+    )
     return Answer(question, verdict, outcome, text, link, (*map(escaped, more),), tuple(same))
 
 

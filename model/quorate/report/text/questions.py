@@ -159,7 +159,8 @@ def _line(
         sentences += [f"And {len(reasons) - FEW} more (-v)."] if len(reasons) > FEW else []
     new = [*dict.fromkeys("As above." if text in told else text for text in sentences)]
     told.update(sentences)
-    own = [text for text, topics in assumed.items() if topics == {question.text}]
+    texts = (text for text, topics in assumed.items() if topics == {question.text})
+    own = [*dict.fromkeys(part for text in texts for part in text.split(", and that "))]
     if own and question.mark is not Mark.FAIL:
         family, config = checked.loaded.family, checked.loaded.config
         limits = [family.wording(config, escaped(text)) for text in own[:FEW]]

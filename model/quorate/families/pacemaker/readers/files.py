@@ -95,7 +95,7 @@ def read_cib(
         root = parse_crm(text, source) if form == "crm" else parse_xml(text, source)
     cib = Cib(root, source)
     if form == "pcs":
-        what = "pcs config may leave out node attributes such as standby, and shows no fail counts"
+        what = "the text of pcs config may lack node attributes such as standby, and fail counts"
         cib.note(NoteKind.ASSUMED, root, f"{what}; cibadmin --query has them")
     if form == "crm" and not cib.configuration.all("crm_config"):
         what = "this text has no property statement, so it may be cut short"

@@ -8,6 +8,7 @@ from typing import Any, get_args
 
 from quorate.checker.notes import NoteKind
 from quorate.families.pacemaker.config import (
+    BOARDS,
     INFINITY,
     PARAMETERS,
     Clone,
@@ -74,6 +75,7 @@ class ResourceReader:
     derived: dict[str, list[str]] = field(default_factory=dict)
     has_priorities: bool = False
     _names: set[str] = field(default_factory=set)
+    _boards: dict[tuple[str, ...], tuple[str, tuple[str, ...]]] = field(default_factory=dict)
 
     def read(self) -> list[Resource]:
         elements = [e for s in self.cib.configuration.all("resources") for e in s.children]
@@ -307,6 +309,8 @@ class ResourceReader:
             options.expect(key, "reboot", "off", "poweroff")
         options.expect("pcmk_host_check", "static-list", "dynamic-list", "status", "none")
         hosts = self._hosts(options, agent)
+        if agent.startswith(BOARDS) and hosts:
+            self._check_address(element, options, hosts)
         targets = [node.name for node in self.nodes if hosts is None or node.name in hosts]
         most = options.time("pcmk_delay_max", 0) // 1000 * 1000
         bases = {node: min(_base_delay(options, node), most or 2**62) for node in targets}
@@ -320,6 +324,18 @@ class ResourceReader:
             options.time("pcmk_off_timeout" if is_off else "pcmk_reboot_timeout", None),
             place=cib.place(element),
         )
+
+    def _check_address(self, element: Element, options: Options, hosts: tuple[str, ...]) -> None:
+        """A board switches one machine off, so a copied address fences the wrong one."""
+        address = options.text("ip") or options.text("ipaddr")
+        is_masked = not re.search(r"\d", address) or re.search(r"[*<]|\bx+\b", address.lower())
+        if not is_masked:
+            board = (address, *map(options.text, ("ipport", "target", "plug", "port")))
+            other, others = self._boards.setdefault(board, (element.id, hosts))
+            if {*map(str.casefold, others)}.isdisjoint(map(str.casefold, hosts)):
+                names = f"{written(other)} and {written(element.id)}"
+                what = f"one IPMI address for different nodes, as in {names}"
+                self.cib.leave_out(what, element, [other, element.id])
 
     def _hosts(self, options: Options, agent: str) -> tuple[str, ...] | None:
         is_listed = bool({"pcmk_host_list", "pcmk_host_map"} & options.settings.keys())
