@@ -1,11 +1,12 @@
 """Finds every outcome of given steps."""
 
+import os
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import count, takewhile
 from pathlib import Path
 
-from quorate.analysis.check import AnyPath, load
+from quorate.analysis.check import AnyPath, load_all
 from quorate.errors import InputError
 from quorate.report.drawing.layout import svg
 from quorate.report.files.labels import always
@@ -24,16 +25,20 @@ def what_if(
     output: AnyPath | None = None,
 ) -> WhatIf:
     """Every outcome of the steps, such as "crash A", for the cluster in a file; a list counts as
-    its steps. With `now`, they start from the state in an export. A picture of each outcome is
-    written into the folder `output`. Raises `InputError` if the input cannot be used."""
+    its steps. Further files of the cluster may come before the first step. With `now`, the steps
+    start from the state in an export. A picture of each outcome is written into the folder
+    `output`. Raises `InputError` if the input cannot be used."""
     texts = [text for step in steps for text in ([step] if isinstance(step, str) else step)]
     if output is not None:
         refuse_unwritable(Path(output))
-    loaded = load(path, supplement)
+    more = [*takewhile(os.path.isfile, texts)]
+    loaded, *other_clusters = load_all([path, *more], supplement)
+    if other_clusters:
+        raise InputError("this file is of another cluster; name only one", other_clusters[0].source)
     if not isinstance(loaded.family, Simulator):
         reason = f"there are no what-if steps for {loaded.family.name}; use quorate check"
         raise InputError(reason, loaded.source)
-    answer = loaded.family.what_if(loaded, texts, now=now)
+    answer = loaded.family.what_if(loaded, texts[len(more) :], now=now)
     if output is None:
         return answer
     folder = Path(output)

@@ -343,3 +343,13 @@ def test_an_audit_mixes_families_and_reads_a_conf_with_its_status_once(tmp_path)
     run = running.quorate("audit", fleet, "-o", tmp_path / "out", "--jobs", 1, "--json")
     files = sorted(entry["file"] for entry in json.loads(run.stdout))
     assert files == ["corosync.conf", "w.toml"]
+
+
+def test_what_if_takes_several_files_of_one_cluster_but_not_of_two(tmp_path):
+    conf, votes = write(tmp_path, 3), tmp_path / "status.txt"
+    votes.write_text(status(), encoding="utf-8")
+    alone = quorate.what_if(conf, "crash a")
+    assert quorate.what_if(conf, str(votes), "crash a").course == alone.course
+    (tmp_path / "other").mkdir()
+    with pytest.raises(InputError, match="another cluster"):
+        quorate.what_if(conf, str(write(tmp_path / "other", 2)), "crash a")
