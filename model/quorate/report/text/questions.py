@@ -14,7 +14,7 @@ from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED
 from quorate.report.reports import Checked, CheckReport
 from quorate.report.text.check import Problem, ending, not_checked, problems
 from quorate.report.text.notes import state_lines, supplement_lines
-from quorate.report.text.results import FEW, NAMED, is_shown_by, some
+from quorate.report.text.results import FEW, NAMED, Folded, is_shown_by, some
 from quorate.report.text.table import flowing, wrapped
 from quorate.text import capital, enumerated, escaped, number_of
 
@@ -295,7 +295,8 @@ def _failure(
     problem = shown[index]
     result, loaded = problem.result, checked.loaded
     family, claim = loaded.family, result.claim
-    more = f" (and {problem.others} more like it)" if problem.others else ""
+    others = problem.others or len(Folded(refuted).folded_into(result))
+    more = f" (and {others} more like it)" if others else ""
     heading = _heading(checked, problem)
     siblings = [other for other in shown if _heading(checked, other) == heading]
     if problem is siblings[0]:

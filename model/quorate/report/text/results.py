@@ -78,10 +78,14 @@ class Folded:
         """The results that are shown, in order."""
         return [result for result in self.results if not self._is_folded(result)]
 
+    def folded_into(self, shown: Result) -> list[str]:
+        """The parts whose results are left out for this one."""
+        folded = filter(self._is_folded, self.results)
+        return [result.claim.about for result in folded if result.decided_as == shown.query]
+
     def others(self, shown: Result) -> Iterator[str]:
         """A sentence that names the parts whose runs are folded into this one."""
-        folded = filter(self._is_folded, self.results)
-        names = [result.claim.about for result in folded if result.decided_as == shown.query]
+        names = self.folded_into(shown)
         if shown.counterexample is not None and names:
             title = f"{shown.claim.name} of {names[0]}"
             yield flowing(
