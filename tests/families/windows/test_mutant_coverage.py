@@ -8,7 +8,6 @@ from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim
 from quorate.checker.claim_files import load_claims
 from quorate.checker.query import Query, QueryKind, queries_about
-from quorate.checker.spec_files import SpecScenario
 from quorate.families.windows import groups, membership
 from quorate.families.windows.catalogue import claims_about
 from quorate.families.windows.groups.assumptions import in_any_reading
@@ -20,8 +19,9 @@ PROOFS = Path(__file__).resolve().parents[3] / "proofs"
 
 @cache
 def claims() -> tuple[Claim, ...]:
-    """All that `make verify` asks about clusters."""
-    return tuple(c for c in load_claims(PROOFS) if not isinstance(c.scenario, SpecScenario))
+    """All that `make verify` asks about Windows clusters."""
+    windows = membership.MembershipScenario | groups.GroupsScenario
+    return tuple(claim for claim in load_claims(PROOFS) if isinstance(claim.scenario, windows))
 
 
 def mutants() -> list[Query]:
