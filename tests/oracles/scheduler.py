@@ -192,7 +192,8 @@ def add_constraints(rng, configuration, kinds, targets, *, is_opt_in):
 
 
 def read_graph(path):
-    """A vertex has a `task` if something is really carried out. Live migrations have none."""
+    """A vertex has a `task` if something is really carried out. Live migrations have none. What
+    waits for a loop, or for an action that the graph lacks, is left out."""
     graph = networkx.DiGraph()
     for synapse in ET.parse(path).getroot():
         action = synapse.find("action_set")[0]
@@ -207,6 +208,9 @@ def read_graph(path):
                 (action.find("primitive").get("id"), node)
             )
         graph.add_edges_from((t[0].get("id"), action.get("id")) for t in synapse.iter("trigger"))
+    stuck = {vertex for vertex, data in graph.nodes(data=True) if not data}
+    stuck.update(*(part for part in networkx.strongly_connected_components(graph) if len(part) > 1))
+    graph.remove_nodes_from(stuck.union(*(networkx.descendants(graph, v) for v in stuck)))
     return graph
 
 
@@ -231,10 +235,13 @@ class Run:
         self.interpreter = Interpreter(instance)
         self.start = next(self.interpreter.initial_states())
         self.member = {str(m): m for members in instance.members.values() for m in members}
-        self.actions = {method.name: method for method in instance.actions}
+        self.methods = {method.name: method for method in instance.methods}
 
     def after(self, state, action, **arguments):
-        return self.interpreter.step(self.actions[action], state, arguments)
+        return self.interpreter.step(self.methods[action], state, arguments)
+
+    def holds(self, state, name):
+        return self.interpreter.evaluate(self.methods[name], {}, state)
 
 
 @dataclass
@@ -259,9 +266,11 @@ class Simulator:
         before.write_text(self.text, encoding="utf-8")
         command = [PROGRAM, "-Q", "-S", "-x", before, "-O", after, "-G", plan, *arguments]
         environment = {**os.environ, "CIB_shadow_dir": str(self.folder)}
-        if subprocess.run(
+        result = subprocess.run(
             command, capture_output=True, timeout=120, check=False, env=environment
-        ).returncode:
+        )
+        # After an invalid transition a cluster schedules again, and what cannot start stays down.
+        if result.returncode and b"invalid transition" not in result.stderr:
             raise Unsettled
         self.cib, graph = ET.parse(after).getroot(), read_graph(plan)
         self.cib.set("validate-with", "none")  # Validating again would take most of the time.
@@ -319,10 +328,7 @@ def scheduled(run, state, scenario, simulator):
     choices = {}
     for key, unit in cut.unit.items():
         real = simulator.placed.get(key, set())
-        is_held = not real and any(
-            not simulator.runs(scheduler.required(scheduler.units[other].after))
-            for other in scheduler.required([key])
-        )
+        is_held = not real and not simulator.runs(held_back_by(scheduler, key))
         own = [n for n in every if len(n) <= scheduler.units[key].instances] if is_held else [real]
         choices[unit] = [nodes for nodes in choices.get(unit, every) if nodes in own]
     for plan in product(*choices.values()):
@@ -339,6 +345,22 @@ def is_comparable(scheduler, goals):
     return not any(unit.unmanaged or any(c.condition for c in unit.locations) for unit in units)
 
 
+def runs_without_its_primary(scheduler, key, seen):
+    """A clone that it requires runs on the node of a primary that an order holds back."""
+    units = scheduler.units
+    return any(
+        not seen[primary] and not all(seen[k] for k in held_back_by(scheduler, primary))
+        for other in scheduler.required([key])
+        if seen[other] and scheduler.config.resource[other.primitive].clone
+        for primary in units[other].follows
+    )
+
+
+def held_back_by(scheduler, key):
+    firsts = (first for k in scheduler.required([key]) for first in scheduler.units[k].after)
+    return scheduler.required(firsts)
+
+
 def is_proved(claim):
     model = claim.scenario.model()
     checker, asked = Checker(model.system, lambda: 120), claim.make_property(model)
@@ -349,6 +371,8 @@ def is_proved(claim):
 class Comparison:
     counts: Counter = field(default_factory=Counter)
     differences: list = field(default_factory=list)
+    always_solves: bool = True
+    """Otherwise a claim is not decided if the cluster's own run is a counterexample in its spec."""
 
     def claims(self, config, name):
         for claim in claims_of(config):
@@ -375,6 +399,8 @@ class Comparison:
                 for first, by in units[other].after.items()
             ):
                 self.counts["outlives its first"] += 1
+            elif seen[key] and runs_without_its_primary(scheduler, key, seen):
+                self.counts["outlives its primary"] += 1
             elif is_comparable(scheduler, [key]):
                 self.differences.append(f"{key} cannot be on {sorted(seen[key])} without {lost}")
 
@@ -393,15 +419,16 @@ class Comparison:
         if keeps_quorum and fencing_of(config).can_fence(frozenset(config.names) - {node}, node):
             self.placement(config, after, [node])
         for claim in self.claims(config, "comes-back-after-crash"):
-            self.claimed_run(claim, before, node, after)
+            is_refuted = self.claimed_run(claim, before, node, after) and not self.always_solves
             goals = claim.scenario.goals
             self.counts["comes back" if after.runs(goals) else "stays down"] += 1
-            if not after.runs(goals) and is_proved(claim):
+            if not after.runs(goals) and not is_refuted and is_proved(claim):
                 self.differences.append(f"PROVED, but {claim.about} stays down without {node}")
         return after
 
     def claimed_run(self, claim, before, node, after):
-        """The same in the spec that the claim is decided on, through the crash."""
+        """The same in the spec that the claim is decided on, through the crash. True if that run
+        violates the claim."""
         scenario = claim.scenario
         run, keys = Run(scenario.instance), [*scenario.cut.unit]
 
@@ -419,11 +446,15 @@ class Comparison:
         crashed = (run.after(state, "crash", host=host) for state in states)
         for state in [*filter(None, crashed)][:1]:
             if fenced := run.after(state, "fence"):
-                is_reached = any(scheduled(run, fenced, scenario, after))
+                last = next(scheduled(run, fenced, scenario, after), None)
             else:
                 is_reached = state["phase"] != "recovered" or after.runs(scenario.goals)
-            if not is_reached:
+                last = state if is_reached else None
+            if last:
+                states.append(last)
+            else:
                 differ(after, f"after the crash of {node}")
+        return not all(run.holds(state, "comes_back") for state in states)
 
     def failback(self, config, before, node, crashed):
         claims = [
@@ -489,8 +520,8 @@ class Comparison:
         self.counts["clusters"] += 1
 
 
-def compare_seed(seed):
-    comparison = Comparison()
+def compare_seed(seed, *, always_solves=True):
+    comparison = Comparison(always_solves=always_solves)
     with tempfile.TemporaryDirectory() as folder:
         try:
             comparison.cluster(generate(seed), Path(folder), random.Random(seed))
@@ -531,7 +562,8 @@ def compare_all(compare, cases, workers=2):
 
 if __name__ == "__main__":
     if sys.argv[1].isdigit():
-        totals, different = compare_all(compare_seed, range(int(sys.argv[1])))
+        quickly = partial(compare_seed, always_solves=False)
+        totals, different = compare_all(quickly, range(int(sys.argv[1])))
     else:
         totals, different = compare_all(compare_file, sorted(Path(sys.argv[1]).glob("*.xml")))
     for name, texts in different.items():

@@ -231,6 +231,12 @@ class Scheduler:
                 if wait.on_one_node and len(config.nodes) - len(then.bans) > then.instances:
                     what = "interleaves a clone that does not run on every node"
                     yield wait.then.primitive, f"{by} {what}, which is not modelled"
+                elif wait.on_one_node and wait.then.action == "promote":
+                    # The node to promote is chosen without regard to the order, which may block it.
+                    link = units[self.key_of(wait.then)].follows.get(self.key_of(wait.first))
+                    if wait.order and link == wait.order.id:
+                        what = "interleaves a promotion without a colocation"
+                        yield wait.then.primitive, f"{by} {what}, which is not modelled"
         for by, name in self._references():
             if top[name].clone and name != top[name].name:
                 what = "names a resource inside a clone, which is not modelled"
@@ -252,8 +258,8 @@ class Scheduler:
         )
         roles = {role for _, role in sides} - {"Started"}
         if score and abs(score) < INFINITY and top[colocation.resource].clone:
-            is_harmless = score > 0 and colocation.role == "Promoted"
-            return "" if is_harmless else "gives a clone a finite score"
+            # Even a positive one passes on the primary's bans, which can prevent every promotion.
+            return "gives a clone a finite score"
         if abs(score) < INFINITY:
             # P3: a preference is dropped if it leaves no node, but it may leave the wrong ones.
             is_bound = unit.follows or unit.avoids
