@@ -270,7 +270,11 @@ class Scheduler:
         if colocation.role == "Promoted" and is_whole_clone:
             # The scheduler then keeps the unpromoted instances with that clone too.
             return "ties a promoted role to the instances of a clone"
-        if score < 0 and (roles or top[colocation.resource].clone):
+        clone = top[colocation.resource].clone
+        if is_whole_clone and clone and clone.interleave and len(unit.follows) > 1:
+            # Each instance is tied to one of the primary's before the other constraints count.
+            return "interleaves a clone that also follows another resource"
+        if score < 0 and (roles or clone):
             return "keeps a clone or a role away from another resource"
         return ""
 

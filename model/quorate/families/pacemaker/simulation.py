@@ -53,9 +53,9 @@ def placements(
     def choices(rules: spec.Placement, plan: dict[spec.Unit, set[spec.Host]]) -> Iterator[Placed]:
         if len(plan) == len(order):
             placed = {k: frozenset(cut.nodes[host.name] for host in plan[units[k]]) for k in order}
-            if seen is None or all(
-                seen[k] == nodes for k, nodes in running(config, placed).items()
-            ):
+            # A unit that a goal avoids may be held back by one that is not placed here.
+            active = running(config, {**seen, **placed}) if seen else {}
+            if seen is None or all(seen[key] == active[key] for key in order):
                 yield placed
             return
         key = order[len(plan)]
