@@ -263,6 +263,32 @@ def test_what_is_not_modelled_leaves_only_the_claims_that_it_touches_unknown(lin
 
 
 @pytest.mark.parametrize(
+    ("lines", "reason"),
+    [
+        (("colocation x 100: upper:Promoted other",), "gives a clone a finite score"),
+        (("order x lower:promote upper:promote",), "interleaves a promotion"),
+        (("colocation x inf: upper other", "colocation y inf: upper lower"), "also follows"),
+        (("colocation y inf: upper lower", "order x lower upper"), None),
+        (
+            (
+                "colocation y inf: upper:Promoted lower:Promoted",
+                "order x lower:promote upper:promote",
+            ),
+            None,
+        ),
+    ],
+)
+def test_constraints_that_may_keep_a_clone_from_promotion_leave_it_unknown(lines, reason):
+    clones = [
+        f"primitive {name}-db Stateful\nclone {name} {name}-db meta promotable=true interleave=true"
+        for name in ("lower", "upper")
+    ]
+    config = cluster("ab", PDU, OTHER, *clones, *lines)
+    unknown = why_unknown(config, claim_of(config, "comes-back-after-crash of upper"))
+    assert reason in unknown if reason else unknown is None
+
+
+@pytest.mark.parametrize(
     ("config", "title"),
     [
         (BANNED, BACK),
