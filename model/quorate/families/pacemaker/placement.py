@@ -270,6 +270,10 @@ class Scheduler:
         if colocation.role == "Promoted" and is_whole_clone:
             # The scheduler then keeps the unpromoted instances with that clone too.
             return "ties a promoted role to the instances of a clone"
+        later = top[colocation.primary].members[1:]
+        if is_whole_clone and any(m.target_role == "Stopped" or m.fail_counts for m in later):
+            # An instance that runs in part is enough for the scheduler.
+            return "names a cloned group with a disabled or failed member"
         clone = top[colocation.resource].clone
         if is_whole_clone and clone and clone.interleave and len(unit.follows) > 1:
             # Each instance is tied to one of the primary's before the other constraints count.
