@@ -38,7 +38,26 @@ def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows():
 
 @pytest.mark.parametrize(
     "seed",
-    [202, 344, 353, 356, 375, 443, 692, 752, 793, 945, 1075, 1337, 1446, 1512, 1701, 1857, 1905],
+    [
+        202,
+        344,
+        353,
+        356,
+        375,
+        443,
+        692,
+        752,
+        793,
+        945,
+        1075,
+        1337,
+        1446,
+        1512,
+        1701,
+        1857,
+        1905,
+        2169,
+    ],
 )
 def test_clusters_at_the_limits_of_the_model_give_no_difference(seed):
     comparison = scheduler.compare_seed(seed)

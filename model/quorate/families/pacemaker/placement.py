@@ -222,6 +222,12 @@ class Scheduler:
             unit = units[self.key(c.resource, last=False, role=c.role)]
             if what := self._colocation_not_modelled(c, unit):
                 yield c.resource, f"the constraint {written(c.id)} {what}, which is not modelled"
+        for c in (c for c in config.colocations if c.score >= INFINITY):
+            by, name, other = c.id, c.resource, c.primary
+            # The primary is placed without regard to the bans of that member's group.
+            if top[name] != top[other] and name in (m.name for m in top[name].members[1:]):
+                what = "ties a later member of a group to another resource, which is not modelled"
+                yield from ((n, f"the constraint {written(by)} {what}") for n in (name, other))
         for waits in ordering_of(config).waits.values():
             for wait in (wait for wait in waits if wait.order and wait.is_mandatory):
                 by = f"the constraint {written(wait.order.id if wait.order else '')}"
