@@ -11,6 +11,7 @@ from quorate.families.windows.membership.explain.explanation import (
     Explanation as ClusterExplanation,
 )
 from quorate.families.windows.membership.picture.diagram import diagram
+from quorate.system.traces import from_line
 
 RUNS = Path(__file__).parents[3] / "diagrams" / "runs.txt"
 
@@ -29,9 +30,14 @@ def _lines() -> dict[str, str]:
     return {name: run for name, _, run in (line.partition(" ") for line in lines)}
 
 
+def stored() -> dict[str, dict]:
+    """The data of every run in the gallery, by the name of its picture."""
+    return {name: from_line(line) for name, line in _lines().items()}
+
+
 def names() -> list[str]:
-    """The names of the pictures in the gallery."""
-    return list(_lines())
+    """The names of the pictures of Windows clusters."""
+    return [name for name, data in stored().items() if data.keys().isdisjoint({"family", "spec"})]
 
 
 @cache

@@ -8,7 +8,7 @@ import pytest
 from quorate.checker.drawing.shapes import WRONG, Box, Line
 from quorate.report.drawing.layout import svg
 from quorate.report.files.gallery import MOST
-from tests.families.windows.runs import drawn, names, recorded
+from tests.families.windows.runs import drawn, names, recorded, stored
 from tests.laws import broken_by, description, not_accessible, too_small
 from tests.pictured import lines_of
 from tests.sweeping import one_in
@@ -52,8 +52,9 @@ def _text(block, key):
 def test_the_gallery_lists_each_picture_once_within_its_limit() -> None:
     page = (GALLERY / "README.md").read_text(encoding="utf-8")
     pictures = re.findall(r"!\[[^\]]*\]\(([a-z0-9-]+)\.svg\)", page)
-    assert pictures == names()
-    assert len(pictures) == len(set(pictures)) <= MOST
+    assert pictures == list(stored())
+    assert len(pictures) == len(set(pictures))
+    assert MOST / 2 < len(names()) <= sum("spec" not in data for data in stored().values()) <= MOST
     assert {path.stem for path in GALLERY.glob("*.svg")} == set(pictures)
 
 

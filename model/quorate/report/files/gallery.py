@@ -19,7 +19,7 @@ from quorate.report.text.results import Folded
 from quorate.text import escaped, number_of
 
 MOST = 73
-"""Nobody looks through more pictures than this."""
+"""Nobody looks through more pictures of clusters than this."""
 
 REAL = Chapter(
     "What real clusters do",
