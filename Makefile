@@ -38,8 +38,9 @@ help:
 	@echo
 	@echo 'PYTHON=... chooses the interpreter, python3 by default.'
 
+# The slowest proofs take a third of the default time limit, which a busy machine could exceed.
 verify: $(READY)
-	$(VENV)/bin/quorate verify proofs -o diagrams --certificates proofs/certificates \
+	$(VENV)/bin/quorate verify proofs --seconds 240 -o diagrams --certificates proofs/certificates \
 		--table build/verify.txt --junit build/verify.xml
 
 diagrams: verify
