@@ -26,7 +26,7 @@ import networkx
 from quorate.checker.decide import Checker
 from quorate.errors import InputError
 from quorate.families.pacemaker.claims import claims_of, why_unknown
-from quorate.families.pacemaker.fencing import fencing_of
+from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.ordering import INVERSE, RISING
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.readers.files import read_cib

@@ -15,15 +15,15 @@ from quorate.checker.family import Command
 from quorate.checker.specs import NO_ERRORS, SpecModel
 from quorate.families.common.votequorum.cluster import Device
 from quorate.families.pacemaker.claims import claims_of, why_unknown
-from quorate.families.pacemaker.config import Sbd
 from quorate.families.pacemaker.edits import edits_of
 from quorate.families.pacemaker.family import Pacemaker
-from quorate.families.pacemaker.fencing import fencing_of
+from quorate.families.pacemaker.fencing.config import Sbd
+from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.notes import notes_on
 from quorate.families.pacemaker.placement import Key
+from quorate.families.pacemaker.problem import instance_of
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.simulation import Task, first_too_early, wrongly_placed
-from quorate.families.pacemaker.subsystems import instance_of
 from quorate.system import Proved, Refuted
 from tests.cli import running
 

@@ -19,12 +19,10 @@ from quorate.families.pacemaker.config import (
     PARAMETERS,
     Clone,
     Colocation,
-    FenceDevice,
-    FenceLevel,
     Location,
     Order,
-    Sbd,
 )
+from quorate.families.pacemaker.fencing.config import FenceDevice, FenceLevel, Sbd
 from quorate.families.pacemaker.readers import PacemakerFiles
 from quorate.families.pacemaker.readers.files import read_cib, read_files
 

@@ -2,31 +2,25 @@
 order add or change."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
-from quorate.checker.claim import Claim, Expectation, SideCondition
-from quorate.checker.naming import slug
-from quorate.checker.specs import SpecMutant, spec_claim
+from quorate.checker.claim import Claim, Expectation
+from quorate.checker.specs import SpecMutant
 from quorate.errors import Place
 from quorate.families.common.votequorum import claims as quorum
-from quorate.families.common.votequorum.model import combined
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource
-from quorate.families.pacemaker.fencing import fencing_of
+from quorate.families.pacemaker.fencing.claims import no_dual_activity, with_fencing
 from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.text import written
 
 _BACK = "Do resources come back if a node crashes?"
-_ONCE = "Does each resource run on one node at a time?"
 _ORDER = "Do resources start and stop in the right order, beside what they use?"
 _STAYS = "Do resources stay where they are when a crashed node returns?"
-_RANKS = {_BACK: -2, _ONCE: -1, _ORDER: 20, _STAYS: 21}
-
-_FAULTS = {f"survives-{fault}(1)": fault for fault in ("crash", "isolation", "partition")}
+_RANKS = {_BACK: -2, _ORDER: 20, _STAYS: 21}
 
 
 @lru_cache(maxsize=4)
@@ -41,8 +35,8 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
     single = [r for r in services if len(config.nodes) > 1 and _has_one_owner(config, r)]
     return (
         *(_comes_back(config, r) for r in services if len(config.nodes) > 1 and _moves(config, r)),
-        *(_no_dual_activity(config, resource) for resource in single),
-        *(_with_fencing(config, claim) for claim in quorum.quorum_claims(config.corosync)),
+        *(no_dual_activity(config, resource) for resource in single),
+        *(with_fencing(config, claim) for claim in quorum.quorum_claims(config.corosync)),
         *_acyclic(config),
         *(claim for resource in services for claim in _order_claims(config, resource)),
         *(_stays(config, resource) for resource in single if scheduler.preferences(resource)),
@@ -62,15 +56,7 @@ def _has_one_owner(config: Config, resource: Resource) -> bool:
 
 
 def _claim(scenario: PacemakerScenario, method: str, topic: str, **parts: Any) -> Claim:
-    about = "" if scenario.kind == "race" else scenario.about
-    parts["shown"] = f"pacemaker: {scenario.kind}"
-    parts = {"about": about, "topic": topic, "topic_rank": _RANKS.get(topic, 0), **parts}
-    return spec_claim(scenario, method, sources=("docs/pacemaker.md",), **parts)
-
-
-def _broken(scenario: PacemakerScenario, rule: type) -> type:
-    whole: type = scenario.instance.spec
-    return combined(rule, whole)
+    return scenario.claim(method, topic, topic_rank=_RANKS[topic], **parts)
 
 
 def _comes_back(config: Config, resource: Resource) -> Claim:
@@ -97,86 +83,6 @@ def _comes_back(config: Config, resource: Resource) -> Claim:
         assuming=", and that ".join(assumptions),
         mutants=(mutant,) if scenario.cut.constants["can_be_fenced"] else (),
         depth_bound=5,
-    )
-
-
-def _no_dual_activity(config: Config, resource: Resource) -> Claim:
-    scenario, fencing = PacemakerScenario(config, "takeover", resource.name), fencing_of(config)
-    state, name = "is promoted" if resource.is_promotable else "runs", written(resource.name)
-    assuming = "the watchdog of every node works" if fencing.uses_sbd else ""
-    if fencing.has_disk and not (config.sbd and config.sbd.msgwait):
-        assuming += ", and that msgwait exceeds the watchdog timeout of the SBD disk, as by default"
-    provided = None
-    if config.sbd is None and any(map(fencing.by_watchdog, config.names)):
-        provided = SideCondition(
-            "SBD resets a node within stonith-watchdog-timeout; the watchdog time is unknown "
-            "without /etc/sysconfig/sbd"
-        )
-    elif any(("stop", "ignore") in member.on_fail for member in resource.members):
-        provided = SideCondition("every stop succeeds, since on-fail=ignore hides a failed one")
-    hosts = scenario.problem.constants["hosts"]
-    skips = _broken(scenario, spec.SkipsFencing)
-    can_skip = hosts == set(config.names) and bool(fencing.quorate_after_crash)
-    return _claim(
-        scenario,
-        "no_dual_activity",
-        _ONCE,
-        cover="owner_is_apart" if hosts else "",
-        sentence=f"{name} {'is never promoted' if resource.is_promotable else 'never runs'} on two "
-        "nodes at once",
-        why="both would write to the same data, or answer at the same address",
-        violation=f"{name} {state} on two nodes",
-        assuming=assuming,
-        provided=provided,
-        mutants=(SpecMutant("SKIPS_FENCING", "no start waits for fencing", skips),) * can_skip,
-        depth_bound=16,
-    )
-
-
-def has_quorate_halves(config: Config) -> bool:
-    return config.corosync.is_two_node and len(config.nodes) == 2
-
-
-def _with_fencing(config: Config, claim: Claim) -> Claim:
-    """A claim about quorum, as it stands where Pacemaker and SBD act on that."""
-    fencing, fault = fencing_of(config), _FAULTS.get(claim.name)
-    if claim.name == "no-split-brain" and has_quorate_halves(config):
-        return replace(claim, expectation=Expectation.REFUTED, is_generic=True, mutants=())
-    is_ignored = config.no_quorum_policy == "ignore"
-    both_act = is_ignored or config.corosync.is_two_node or not config.corosync.has_provider
-    differs = is_ignored or fencing.is_diskless or fault == "partition"
-    cut_off = (
-        "a node that is cut off also loses the SBD disk; otherwise it may fence the others"
-        if fault == "isolation" and both_act and any(map(fencing.by_disk, config.names))
-        else ""
-    )
-    if not (fault and both_act and differs and len(config.nodes) > 1):
-        return replace(claim, assuming=cut_off) if cut_off else claim
-    scenario = PacemakerScenario(config, "race", fault)
-    is_race = fault == "partition" and not fencing.is_diskless
-    is_delayed = is_race and (fencing.stagger or any(map(fencing.sooner, config.names)))
-    skips = _broken(scenario, spec.SkipsDelays)
-    is_fenced = all(fencing.ways.values())
-    return _claim(
-        scenario,
-        "some_node_serves",
-        claim.topic,
-        cover="all_faults",
-        name=claim.name,
-        label=slug(claim.name),
-        sentence=claim.sentence.replace("stays quorate", "stays up")
-        if is_ignored
-        else claim.sentence,
-        why="nodes that fence each other or reset themselves leave nothing running",
-        violation="no node is left to run resources",
-        assuming=cut_off
-        or "a fencing delay, where one is set, is longer than fencing takes" * is_race,
-        provided=SideCondition(fencing.stagger) if is_race and fencing.stagger else None,
-        expectation=Expectation.HOLDS if is_race and len(config.nodes) == 2 else claim.expectation,
-        mutants=(SpecMutant("SKIPS_DELAYS", "fencing has no delay", skips),)
-        * bool(is_delayed and is_fenced),
-        topic_rank=claim.topic_rank,
-        depth_bound=2 + 2 * len(config.nodes),
     )
 
 

@@ -8,10 +8,12 @@ these values, so they hold no password, and of an agent's parameters only the `P
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any, Literal, TypeAlias
+from typing import Literal, TypeAlias
 
 from quorate.errors import Place
+from quorate.families.common.stored import unstored_place
 from quorate.families.common.votequorum.cluster import Cluster, Refused
+from quorate.families.pacemaker.fencing.config import FenceDevice, FenceLevel, Sbd
 from quorate.text import written
 
 INFINITY = 1_000_000
@@ -27,20 +29,11 @@ PARAMETERS = frozenset(
 )
 """They tell what a resource needs of another."""
 
-BOARDS = (
-    *("fence_ipmi", "fence_idrac", "fence_drac", "fence_ilo", "fence_imm", "fence_redfish"),
-    *("external/ipmi", "external/riloe"),
-)
-"""How the names of fence agents begin whose device is part of one machine."""
 
 Action: TypeAlias = Literal["start", "stop", "promote", "demote"]
 Role: TypeAlias = Literal["Started", "Promoted", "Unpromoted"]
 OnFail: TypeAlias = Literal["ignore", "block", "stop", "restart", "fence", "standby", "demote"]
 Policy: TypeAlias = Literal["stop", "freeze", "ignore", "demote", "suicide"]
-
-
-def _place() -> Any:
-    return field(default=None, compare=False, repr=False, kw_only=True)
 
 
 def add_scores(*scores: int) -> int:
@@ -57,7 +50,7 @@ class Node:
     name: str
     standby: bool = False
     maintenance: bool = False
-    place: Place | None = _place()
+    place: Place | None = unstored_place()
 
 
 @dataclass(frozen=True)
@@ -82,7 +75,7 @@ class Primitive:
     running_on: tuple[str, ...] = ()
     promoted_on: tuple[str, ...] = ()
     promotion_scores: tuple[tuple[str, int], ...] = ()
-    place: Place | None = _place()
+    place: Place | None = unstored_place()
 
     @property
     def type(self) -> str:
@@ -115,7 +108,7 @@ class Resource:
     members: tuple[Primitive, ...]
     group: str = ""
     clone: Clone | None = None
-    place: Place | None = _place()
+    place: Place | None = unstored_place()
 
     @property
     def name(self) -> str:
@@ -138,7 +131,7 @@ class Location:
     score: int
     role: Role = "Started"
     condition: str = ""
-    place: Place | None = _place()
+    place: Place | None = unstored_place()
 
 
 @dataclass(frozen=True)
@@ -151,7 +144,7 @@ class Colocation:
     score: int = INFINITY
     role: Role = "Started"
     primary_role: Role = "Started"
-    place: Place | None = _place()
+    place: Place | None = unstored_place()
 
 
 @dataclass(frozen=True)
@@ -165,48 +158,7 @@ class Order:
     then_action: Action = "start"
     kind: Literal["Mandatory", "Optional", "Serialize"] = "Mandatory"
     symmetrical: bool = True
-    place: Place | None = _place()
-
-
-@dataclass(frozen=True)
-class FenceDevice:
-    """What the fencer knows of the primitive `name`. `hosts` are those of pcmk_host_list and the
-    keys of pcmk_host_map as written, even if they are no nodes; None if the fencer asks the agent
-    or takes every node (pcmk_host_check). `delays` has pcmk_delay_base plus the agent's own delay,
-    for each node for which that is not 0. `random_delay` is what pcmk_delay_max may add to it."""
-
-    name: str
-    hosts: tuple[str, ...] | None = None
-    delays: tuple[tuple[str, int], ...] = ()
-    random_delay: int = 0
-    timeout: int | None = None
-    """pcmk_reboot_timeout, or pcmk_off_timeout if stonith-action is off."""
-    place: Place | None = _place()
-
-
-@dataclass(frozen=True)
-class FenceLevel:
-    """One for each node that a fencing-level is for. All its `devices` must succeed."""
-
-    node: str
-    index: int
-    devices: tuple[str, ...]
-    place: Place | None = _place()
-
-
-@dataclass(frozen=True)
-class Sbd:
-    """/etc/sysconfig/sbd. `disks` counts the devices in SBD_DEVICE. `watchdog_timeout` is
-    SBD_WATCHDOG_TIMEOUT. With disks, the times in their header count instead: they are known only
-    from the output of `sbd dump`. `has_watchdog` is false for SBD_WATCHDOG_DEV=/dev/null."""
-
-    disks: int = 0
-    watchdog_timeout: int = 5000
-    watches_pacemaker: bool = True
-    has_watchdog: bool = True
-    disk_watchdog_timeout: int | None = None
-    msgwait: int | None = None
-    place: Place | None = _place()
+    place: Place | None = unstored_place()
 
 
 @dataclass(frozen=True)
@@ -217,7 +169,7 @@ class Unmodelled:
 
     reason: str
     resources: tuple[str, ...] = ()
-    place: Place | None = _place()
+    place: Place | None = unstored_place()
 
 
 @dataclass(frozen=True)
@@ -254,6 +206,8 @@ class Config:
     stop_all_resources: bool = False
     start_failure_is_fatal: bool = True
     unmodelled: tuple[Unmodelled, ...] = ()
+    version: tuple[int, ...] = ()
+    """dc-version; empty if the CIB does not say."""
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
 
     def __post_init__(self) -> None:

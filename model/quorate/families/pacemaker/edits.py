@@ -11,14 +11,13 @@ from quorate.families.common.votequorum.edits import quorum_edits
 from quorate.families.pacemaker.config import (
     Colocation,
     Config,
-    FenceDevice,
-    FenceLevel,
     Location,
     Order,
     Primitive,
     Resource,
 )
-from quorate.families.pacemaker.fencing import fencing_of, seconds
+from quorate.families.pacemaker.fencing.config import FenceDevice, FenceLevel
+from quorate.families.pacemaker.fencing.rules import fencing_of, seconds
 from quorate.families.pacemaker.listing import constraint_line, score_text
 from quorate.families.pacemaker.ordering import Need, Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import Key, scheduler_of

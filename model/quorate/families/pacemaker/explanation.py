@@ -1,26 +1,23 @@
 """Tells a run of the specs in Pacemaker's words, with the setting that is to blame."""
 
 import shlex
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.checker.model import Context
-from quorate.families.common.votequorum.explanation import listed, moments
-from quorate.families.common.votequorum.model import Standing
+from quorate.families.common.votequorum.explanation import listed
 from quorate.families.pacemaker.config import Config
-from quorate.families.pacemaker.fencing import fencing_of, seconds
+from quorate.families.pacemaker.fencing.explanation import partitions
+from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.listing import score_text
 from quorate.families.pacemaker.ordering import RISING, Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.simulation import Placed, running
 from quorate.families.pacemaker.subsystems import Subsystem
-from quorate.families.pacemaker.table import Cell, Look, Row, RunTable
+from quorate.families.pacemaker.table import Cell, Look, Row, RunTable, Told
 from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.interpreter import SpecRun, SpecState, SpecStep
+from quorate.system.spec.interpreter import SpecRun, SpecState
 from quorate.text import capital, enumerated, written
-
-_Told = tuple[Sequence[str], Sequence[Row], Iterable[str]]
-"""The columns, the rows and the conclusion."""
 
 _MOST_CAUSES = 3
 
@@ -30,7 +27,7 @@ def explain(
 ) -> RunTable:
     match scenario.kind:
         case "takeover" | "race":
-            columns, rows, conclusion = _partitions(scenario, instance, run)
+            columns, rows, conclusion = partitions(scenario, instance, run)
         case "crash" | "beside":
             columns, rows, conclusion = _placements(scenario, run)
         case "failback":
@@ -43,120 +40,6 @@ def explain(
     actions = [None, *(step.action for step in run.steps)]
     rows = [replace(row, action=action) for row, action in zip(rows, actions, strict=True)]
     return RunTable(scenario.subject.name, columns, rows, ending, context)
-
-
-def _partitions(scenario: Subsystem, instance: SpecInstance, run: SpecRun) -> _Told:
-    config, is_race = scenario.subject, scenario.kind == "race"
-    role = "" if is_race else "promoted" if scenario.resource.is_promotable else "runs"
-    states = [run.initial, *(step.state for step in run.steps)]
-    rows = []
-    for moment, state, step in zip(
-        moments(config.corosync, instance, run), states, [None, *run.steps], strict=True
-    ):
-        own = _fencing_event(scenario, step) if step else ""
-        cells = [_node_cell(config, n, moment.now.get(n), state, role) for n in config.names]
-        rows.append(Row(own or moment.event, cells, "" if own else moment.counts))
-    return (
-        config.names,
-        rows,
-        _why_none_is_left(config, run) if is_race else _why_twice(scenario, run),
-    )
-
-
-def _has(state: SpecState, attribute: str, node: str) -> bool:
-    return any(member.name == node for member in state.get(attribute, ()))
-
-
-def _node_cell(
-    config: Config, node: str, standing: Standing | None, state: SpecState, role: str
-) -> Cell:
-    if standing is None:
-        is_fenced = _has(state, "fenced", node) or _has(state, "ordered", node)
-        return Cell(("fenced" if is_fenced else "down",), Look.DOWN)
-    lines = ["quorate" if standing.is_quorate else "no quorum"] * standing.is_decided
-    if standing.is_decided and len(standing.ring) < len(config.nodes):
-        others = standing.ring - {node}
-        lines.append(f"with {listed(config.corosync, others)}" if others else "alone")
-    lines = lines or ["has not noticed"]
-    lines += ["taken for fenced"] * _has(state, "fenced", node)
-    lines += ["to be fenced"] * _has(state, "ordered", node)
-    if _has(state, "owners", node):
-        return Cell((role, *lines), Look.ACTIVE)
-    return Cell(tuple(lines), Look.WAITING if _has(state, "ordered", node) else Look.IDLE)
-
-
-def _fencing_event(scenario: Subsystem, step: SpecStep) -> str:
-    """Empty for an action of corosync."""
-    config, fencing, name = scenario.subject, fencing_of(scenario.subject), written(scenario.about)
-    if "node" not in step.arguments:
-        return ""
-    node = written(step.arguments["node"].name)
-    target = step.arguments["target"].name if "target" in step.arguments else config.names[0]
-    devices = [written(device.name) for way in fencing.ways[target][:1] for device in way]
-    is_promoted = scenario.kind == "takeover" and scenario.resource.is_promotable
-    start, stop = ("promotes", "demotes") if is_promoted else ("starts", "stops")
-    runs_on = f", which reports success although {written(target)} still runs"
-    waited = f" ({seconds(fencing.wait)})" if fencing.wait else ""
-    return {
-        "activate": f"{node} {start} {name}.",
-        "deactivate": f"{node} {stop} {name}.",
-        "fence": f"{node} fences {written(target)} with {enumerated(devices or [''])}"
-        f"{runs_on * _has(step.state, 'running', target)}.",
-        "wait_for_watchdog": f"{node} waits for stonith-watchdog-timeout{waited}, and then takes "
-        f"{written(target)} for fenced.",
-        "order_fencing": f"{node} tells {enumerated(devices or [''])} to fence {written(target)}.",
-        "power_off": f"{node} is fenced.",
-        "reset": f"SBD resets {node}.",
-    }.get(step.action, "")
-
-
-def _why_twice(scenario: Subsystem, run: SpecRun) -> Iterator[str]:
-    config, fencing, last = scenario.subject, fencing_of(scenario.subject), run.steps[-1].state
-    state = "is promoted" if scenario.resource.is_promotable else "runs"
-    yield f"{written(scenario.about)} {state} on {listed(config.corosync, last['owners'])} at once."
-    first = scenario.resource.members[0]
-    survivors = sorted(node.name for node in last["fenced"] & last["owners"])
-    if not config.stonith_enabled:
-        yield "stonith-enabled is false, so a lost node is assumed to run nothing (rule F4)."
-    elif not scheduler_of(config).requires_fencing(first):
-        yield f"{written(first.name)} has requires={first.requires}, so it waits for no fencing."
-    elif not survivors:
-        yield "startup-fencing is false, so a node never seen is assumed to run nothing (rule F5)."
-        return
-    else:
-        why = fencing.why_unreliable(survivors[0]) or fencing.why_watchdog_is_late
-        why = why or "SBD resets a node only when it loses quorum, and this one has not"
-        yield f"{written(survivors[0])} has not been stopped: {why}."
-        if config.corosync.device and "sync_timeout" in why:
-            longer = config.sync_timeout + 5000
-            yield (
-                f"Set SBD_WATCHDOG_TIMEOUT to {seconds(longer)}, and stonith-watchdog-timeout to "
-                f"{seconds(2 * longer)}."
-            )
-        return
-    policy = f"no-quorum-policy={config.no_quorum_policy}"
-    if last["owners"] <= last["quorate"]:
-        yield "Both sides are quorate, so this lasts as long as the split."
-    elif config.no_quorum_policy in {"ignore", "freeze"} or first.requires == "nothing":
-        yield f"With {policy}, the side without quorum keeps it as long as the split lasts."
-    else:
-        yield f"With {policy}, the side without quorum gives it up, but nobody waits for that."
-
-
-def _why_none_is_left(config: Config, run: SpecRun) -> Iterator[str]:
-    actions = {step.action for step in run.steps}
-    if "reset" in actions:
-        yield "No node is left to run resources."
-        why = "with two_node, when it is alone" if config.corosync.is_two_node else "without quorum"
-        yield f"SBD without a disk resets a node {why}; add a QDevice or an SBD disk (rule B2)."
-    elif "power_off" in actions:
-        yield "The two sides have fenced each other, and no node is left to run resources."
-        yield (
-            "Both may fence, and neither waits longer than the other (rule F8). Set "
-            "pcmk_delay_base for the node that should survive, or priority-fencing-delay."
-        )
-    else:
-        yield "No node is left that may run resources."
 
 
 def _unit_name(config: Config, key: Key) -> str:
@@ -180,7 +63,7 @@ def _shown(scenario: Subsystem, placed: Placed) -> dict[str, frozenset[str]]:
     return shown
 
 
-def _placements(scenario: Subsystem, run: SpecRun) -> _Told:
+def _placements(scenario: Subsystem, run: SpecRun) -> Told:
     config, cluster = scenario.subject, scenario.subject.corosync
     idle = [Cell(("online",), Look.IDLE)] * len(config.nodes)
     rows, lost = [Row("All nodes are online.", idle)], ""
@@ -308,7 +191,7 @@ def _remedies(config: Config, placed: Placed, lost: str) -> Iterator[str]:
             yield f"To reset the fail count: pcs resource cleanup {name} (or crm resource cleanup)."
 
 
-def _failback(scenario: Subsystem, run: SpecRun) -> _Told:
+def _failback(scenario: Subsystem, run: SpecRun) -> Told:
     (scores, stickiness), name = scenario.preferences, written(scenario.about)
     nodes, texts = [*scores], {node: score_text(score) for node, score in scores.items()}
     first, second, third = (nodes[step.state["owner"].index] for step in run.steps)
@@ -344,7 +227,7 @@ def _failback(scenario: Subsystem, run: SpecRun) -> _Told:
     )
 
 
-def _transition(scenario: Subsystem, run: SpecRun) -> _Told:
+def _transition(scenario: Subsystem, run: SpecRun) -> Told:
     operations = {task: operation for operation, task in scenario.tasks.items()}
     done = [operations[step.arguments["task"].name] for step in run.steps]
     primitives = [*dict.fromkeys(operation.primitive for operation in scenario.tasks)]

@@ -150,7 +150,7 @@ class Pacemaker(PacemakerFiles):
 
 
 def _fencing(config: "Config") -> str:
-    from quorate.families.pacemaker.fencing import fencing_of
+    from quorate.families.pacemaker.fencing.rules import fencing_of
 
     fencing = fencing_of(config)
     if not config.stonith_enabled:

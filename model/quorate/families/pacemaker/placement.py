@@ -16,7 +16,7 @@ from quorate.families.pacemaker.config import (
     Resource,
     add_scores,
 )
-from quorate.families.pacemaker.fencing import fencing_of
+from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.ordering import RISING, Operation, Wait, closure, ordering_of
 from quorate.text import written
 

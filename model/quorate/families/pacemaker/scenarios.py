@@ -1,16 +1,17 @@
 """What each kind of claim assumes, its model, and how it is stored."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, fields, is_dataclass
+from dataclasses import dataclass
 from typing import Any, assert_never
 
 from quorate.checker.claim import Claim
 from quorate.checker.model import Context, Explanation
-from quorate.checker.specs import SpecModel
-from quorate.families.common.votequorum.cluster import from_json
-from quorate.families.pacemaker import spec
+from quorate.checker.specs import SpecModel, spec_claim
+from quorate.families.common import stored
 from quorate.families.pacemaker.explanation import explain
-from quorate.families.pacemaker.subsystems import Problem, Subsystem, instance_of
+from quorate.families.pacemaker.fencing import spec
+from quorate.families.pacemaker.problem import Problem, instance_of
+from quorate.families.pacemaker.subsystems import Subsystem
 from quorate.system import Trace
 from quorate.system.spec.instance import SpecInstance
 
@@ -67,6 +68,12 @@ class PacemakerScenario(Subsystem):
     def instance(self) -> SpecInstance:
         return instance_of(self.problem)
 
+    def claim(self, method: str, topic: str, **parts: Any) -> Claim:
+        """About the property `method` of the spec."""
+        parts |= {"about": "" if self.kind == "race" else self.about, "topic": topic}
+        shown = f"pacemaker: {self.kind}"
+        return spec_claim(self, method, sources=("docs/pacemaker.md",), shown=shown, **parts)
+
     def model(self) -> PacemakerModel:
         counts_by_laws = spec.MajorityTakeover in self.problem.specs
         return PacemakerModel(self.instance, adders=not counts_by_laws, scenario=self)
@@ -76,16 +83,8 @@ class PacemakerScenario(Subsystem):
         return _SymmetryClass(self.problem, parts)
 
     def to_json(self) -> dict[str, Any]:
-        return {"pacemaker": _plain(self)}
+        return stored.stored("pacemaker", self)
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> "PacemakerScenario":
-        scenario: PacemakerScenario = from_json(cls, data["pacemaker"])
-        return scenario
-
-
-def _plain(value: Any) -> Any:
-    """As `asdict`, without places."""
-    if is_dataclass(value):
-        return {f.name: _plain(getattr(value, f.name)) for f in fields(value) if f.compare}
-    return [*map(_plain, value)] if isinstance(value, tuple) else value
+        return stored.read("pacemaker", cls, data)

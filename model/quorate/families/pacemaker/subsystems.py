@@ -1,44 +1,18 @@
 """The part of a cluster that each kind of claim depends on, as a spec with its constants."""
 
-import json
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
-from functools import cached_property, lru_cache
-from typing import Any, Literal, TypeAlias, assert_never
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Literal, TypeAlias, assert_never
 
-from quorate.families.common.votequorum import model, proof
-from quorate.families.common.votequorum.cluster import Cluster
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, add_scores
-from quorate.families.pacemaker.fencing import fencing_of
+from quorate.families.pacemaker.fencing import problems
 from quorate.families.pacemaker.ordering import Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import Cut, Key, scheduler_of
-from quorate.system.spec.instance import SpecInstance
+from quorate.families.pacemaker.problem import Problem
 
 Kind: TypeAlias = Literal["takeover", "race", "crash", "beside", "failback", "start", "stop", "all"]
-
-
-@dataclass(frozen=True)
-class Problem:
-    """Specs with their sizes and constants, on corosync's spec if there is a `cluster`. Resources
-    are numbered in it, so it is also the symmetry class of a scenario."""
-
-    specs: tuple[Any, ...]
-    sizes: Mapping[str, Sequence[str]] = field(compare=False)
-    constants: Mapping[str, Any] = field(compare=False)
-    cluster: Cluster | None = None
-    text: str = field(init=False, repr=False)
-
-    def __post_init__(self) -> None:
-        object.__setattr__(self, "text", json.dumps([self.sizes, self.constants], default=sorted))
-
-
-@lru_cache(maxsize=256)
-def instance_of(problem: Problem) -> SpecInstance:
-    sizes, constants = problem.sizes, problem.constants
-    if problem.cluster is None:
-        return SpecInstance(problem.specs[0], sizes, constants)
-    return model.instance_of(problem.cluster, *problem.specs, sizes=sizes, constants=constants)
 
 
 @dataclass(frozen=True)
@@ -102,9 +76,9 @@ class Subsystem:
     def problem(self) -> Problem:
         match self.kind:
             case "takeover":
-                return self._takeover()
+                return problems.takeover(self.subject, self.resource)
             case "race":
-                return self._race()
+                return problems.race(self.subject, self.about)
             case "crash" | "beside":
                 return Problem((spec.Placement,), self.cut.sizes, self.cut.constants)
             case "failback":
@@ -113,48 +87,6 @@ class Subsystem:
                 return self._transition()
             case _:
                 assert_never(self.kind)
-
-    def _fencing(self) -> dict[str, Any]:
-        config, fencing = self.subject, fencing_of(self.subject)
-        return {
-            "fencers": {node: fencing.fencers(node) for node in config.names},
-            "ignores_quorum": config.no_quorum_policy == "ignore",
-            "diskless": fencing.is_diskless,
-        }
-
-    def _takeover(self) -> Problem:
-        config, fencing = self.subject, fencing_of(self.subject)
-        scheduler, members = scheduler_of(config), self.resource.members
-        unreliable = {node for node in config.names if fencing.why_unreliable(node)}
-        by_watchdog = {node for node in config.names if fencing.by_watchdog(node)}
-        # A later member of a group waits for the first, so it is the first that can run twice.
-        waits = scheduler.requires_fencing(members[0])
-        is_tight = waits and config.startup_fencing and not (unreliable or by_watchdog)
-        key = self.goals[0] if self.resource.is_promotable else Key(members[0].name)
-        constants = {
-            **self._fencing(),
-            # Where fencing is tight, all resources share one proof.
-            "hosts": set(config.names if is_tight else scheduler.possible(key)),
-            "requires_quorum": members[0].requires != "nothing",
-            "requires_fencing": waits,
-            "startup_fencing": config.startup_fencing,
-            "unreliable": unreliable,
-            "by_watchdog": by_watchdog,
-            "watchdog_in_time": not fencing.why_watchdog_is_late,
-        }
-        specs: tuple[Any, ...] = (spec.Takeover,)
-        lemmas = proof.membership_with_lemmas(config.corosync)
-        if by_watchdog and proof.Majority in lemmas and not fencing.why_watchdog_is_late:
-            specs = (spec.MajorityTakeover, *lemmas)
-        return Problem(specs, {}, constants, config.corosync)
-
-    def _race(self) -> Problem:
-        config, fencing = self.subject, fencing_of(self.subject)
-        sizes, constants = model.survival_constants(config.corosync, [[self.about]])
-        constants |= self._fencing()
-        constants["sooner"] = {node: fencing.sooner(node) for node in config.names}
-        constants["staggered"] = bool(fencing.stagger)
-        return Problem((spec.FenceRace,), sizes, constants, config.corosync)
 
     @cached_property
     def preferences(self) -> tuple[dict[str, int], int]:

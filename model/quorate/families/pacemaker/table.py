@@ -1,7 +1,7 @@
 """A run as a table with a row for each step, and as text and data."""
 
 import enum
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -134,3 +134,7 @@ def drawn(columns: Sequence[str], course: Sequence[Row], *, is_refutation: bool)
         frame = Box("violated", 0, y, width, rows.bottom - y, "transparent", WRONG, 2.4)
         shapes.append(replace(frame, meaning=_WRONG))
     return Block(width, rows.bottom, tuple(shapes))
+
+
+Told = tuple[Sequence[str], Sequence[Row], Iterable[str]]
+"""The columns, the rows and the conclusion."""

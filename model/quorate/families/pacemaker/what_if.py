@@ -10,7 +10,7 @@ from quorate.families.common.votequorum.steps import Nodes, Step, read_steps
 from quorate.families.common.votequorum.what_if import what_if as quorum_what_if
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.explanation import causes_of
-from quorate.families.pacemaker.fencing import fencing_of
+from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.simulation import TooManyPlacements, placements, running
 from quorate.families.pacemaker.table import Cell, Look, Row, drawn

@@ -1,7 +1,7 @@
 """The claims about guests and watchdogs, and the scenario that they are made under."""
 
 from collections.abc import Hashable, Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any, Literal, TypeAlias
 
@@ -11,10 +11,11 @@ from quorate.checker.naming import slug
 from quorate.checker.portfolio import Engines
 from quorate.checker.specs import SpecModel, SpecMutant, spec_claim
 from quorate.errors import Place
+from quorate.families.common import stored
 from quorate.families.common.votequorum import claims as quorum
 from quorate.families.common.votequorum import model as votes
 from quorate.families.common.votequorum import proof as quorum_proof
-from quorate.families.common.votequorum.cluster import MOST_FAULTS, Cluster, Node, from_json
+from quorate.families.common.votequorum.cluster import MOST_FAULTS, Cluster, Node
 from quorate.families.common.votequorum.spec import Membership, Operator
 from quorate.families.proxmox import proof, spec
 from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
@@ -198,15 +199,11 @@ class GuestScenario:
         """Of a large cluster, only the guests that matter."""
         smaller = replace(self, subject=_only(self.subject, self.guests))
         scenario = smaller if self.guests and smaller.named == self.named else self
-        config = replace(scenario.subject, places={})
-        data = asdict(replace(self, subject=config))
-        del data["subject"]["places"]
-        data["subject"]["cluster"] = config.cluster.to_json()
-        return {"proxmox": data}
+        return stored.stored("proxmox", scenario)
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> "GuestScenario":
-        scenario: GuestScenario = from_json(cls, data["proxmox"])
+        scenario = stored.read("proxmox", cls, data)
         if len(scenario.faults) > MOST_FAULTS or not (scenario.guests or scenario.faults):
             raise ValueError("there are too many faults, or no guests")
         _ = scenario.instance.attributes

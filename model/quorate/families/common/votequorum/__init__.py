@@ -5,7 +5,7 @@ that other kinds of files do not wait for them. families/corosync/family.py uses
 
 - `reading.read_cluster(paths, Table.read(supplement), other_keys)` gives a `cluster.Cluster` and
   notes. Keep the cluster in your configuration. `conf_file.parse` has every setting of the file,
-  and `supplement.Table` reads your own keys. `cluster.from_json` decodes frozen dataclasses.
+  and `supplement.Table` reads your own keys. `common.stored` stores frozen dataclasses.
 - `claims.quorum_claims(cluster)` are no-split-brain and the survives-... claims. They are stored as
   those of the family corosync, so you need not encode them. Pass `why_unknown`, `promising`,
   `acceptances`, `remedies` and `not_checked` on to the functions of these names in `claims`.

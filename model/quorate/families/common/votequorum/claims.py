@@ -14,6 +14,7 @@ from quorate.checker.portfolio import Engines
 from quorate.checker.specs import SpecModel, SpecMutant, spec_claim
 from quorate.errors import Place
 from quorate.evidence.replay import first_state
+from quorate.families.common import stored
 from quorate.families.common.votequorum import model, proof, spec
 from quorate.families.common.votequorum.cluster import (
     DEFAULT_PROMISES,
@@ -21,7 +22,6 @@ from quorate.families.common.votequorum.cluster import (
     Cluster,
     Fault,
     Risk,
-    from_json,
 )
 from quorate.families.common.votequorum.explanation import QuorumExplanation
 from quorate.families.common.votequorum.steps import Event, read_steps, why_open, why_rings_are_open
@@ -169,11 +169,11 @@ class QuorumScenario:
         )
 
     def to_json(self) -> dict[str, Any]:
-        return {"corosync": {**vars(self), "subject": self.subject.to_json()}}
+        return stored.stored("corosync", self)
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> "QuorumScenario":
-        scenario: QuorumScenario = from_json(cls, data["corosync"])
+        scenario = stored.read("corosync", cls, data)
         if len(scenario.faults) > MOST_FAULTS:
             raise ValueError("there are too many faults")
         _ = scenario.instance.attributes

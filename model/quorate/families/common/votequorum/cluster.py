@@ -2,12 +2,12 @@
 them, and what a supplement adds."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import asdict, dataclass, field, fields, is_dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
-from types import UnionType
-from typing import Any, Literal, Self, TypeAlias, Union, get_args, get_origin
+from typing import Any, Literal, Self, TypeAlias, get_args
 
 from quorate.errors import Place
+from quorate.families.common.stored import from_json, to_json
 from quorate.text import escaped, number_of, written
 
 MOST_NODES = 64
@@ -295,29 +295,9 @@ class Cluster:
         return f"{', '.join(parts)}; quorum is {self.quorum} of {number_of(self.all_votes, 'vote')}"
 
     def to_json(self) -> dict[str, Any]:
-        data = asdict(replace(self, places={}, accepted=()))
-        del data["places"], data["accepted"]
-        return data
+        return dict(to_json(self))
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> Self:
         """Raises `KeyError`, `TypeError` or `ValueError` for other data than that of `to_json`."""
         return from_json(cls, data)  # type: ignore[no-any-return]
-
-
-def from_json(annotation: Any, data: Any) -> Any:
-    """The value of a frozen dataclass, or of one of its fields, from what `asdict` made of it."""
-    options = get_args(annotation)
-    if get_origin(annotation) is Literal:
-        return options[options.index(data)]
-    if get_origin(annotation) in (UnionType, Union):
-        return None if data is None else from_json(options[0], data)
-    if get_origin(annotation) is tuple and isinstance(data, list | tuple):
-        kinds = [options[0]] * len(data) if options[-1] is ... else options
-        return tuple(from_json(*pair) for pair in zip(kinds, data, strict=True))
-    if isinstance(annotation, type) and is_dataclass(annotation):
-        kept = [f for f in fields(annotation) if f.compare]
-        return annotation(**{f.name: from_json(f.type, data[f.name]) for f in kept})
-    if type(data) is not annotation:
-        raise TypeError(f"{type(data).__name__} is not the type of this value")
-    return data

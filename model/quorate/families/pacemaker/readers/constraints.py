@@ -11,12 +11,12 @@ from quorate.families.pacemaker.config import (
     INFINITY,
     Action,
     Colocation,
-    FenceLevel,
     Location,
     Order,
     Resource,
     Role,
 )
+from quorate.families.pacemaker.fencing.config import FenceLevel
 from quorate.families.pacemaker.readers.cib import TRUTH, Cib, Context, Options, Setting, score_of
 from quorate.families.pacemaker.readers.elements import Element
 from quorate.text import written

@@ -131,6 +131,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
             maintenance_mode=options.flag("maintenance-mode"),
             stop_all_resources=options.flag("stop-all-resources"),
             start_failure_is_fatal=options.flag("start-failure-is-fatal", True),
+            version=version,
             places={
                 key: cib.place(s.element)
                 for key, s in options.settings.items()

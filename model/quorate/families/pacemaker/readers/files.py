@@ -13,14 +13,15 @@ from quorate.families.common.votequorum import conf_file
 from quorate.families.common.votequorum.cluster import Cluster, Node
 from quorate.families.common.votequorum.reading import read_cluster
 from quorate.families.common.votequorum.supplement import KEYS, Table, supplemented
-from quorate.families.pacemaker.config import Config, Sbd
-from quorate.families.pacemaker.readers.cib import TRUTH, Cib, milliseconds
+from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.readers.cib import Cib
 from quorate.families.pacemaker.readers.convert import cluster_options, convert
 from quorate.families.pacemaker.readers.crm import parse_crm
 from quorate.families.pacemaker.readers.elements import MOST_BYTES, Element, parse_xml
 from quorate.families.pacemaker.readers.forms import CIB_FORMS, Form, cibs_in, form_of, forms_of
 from quorate.families.pacemaker.readers.nodes import CibNode, read_nodes
 from quorate.families.pacemaker.readers.pcs import parse_pcs
+from quorate.families.pacemaker.readers.sbd import read_sbd
 from quorate.text import enumerated, written
 
 _MOST_NOTES = 100
@@ -115,7 +116,7 @@ def read_cib(
     if supplement:
         corosync, more = supplemented(corosync, Table.read(supplement).only(*KEYS))
         notes += more
-    sbd = _read_sbd([path for path in forms if forms[path] == "sbd"])
+    sbd = read_sbd([path for path in forms if forms[path] == "sbd"])
     config = replace(
         convert(cib, options, nodes, corosync),
         sbd=sbd,
@@ -188,60 +189,3 @@ def _usual_corosync(
         raise InputError(error.reason, cib.source) from None
     named = sorted(zip(numbers, members, strict=True), key=lambda pair: pair[0])
     return replace(cluster, nodes=tuple(Node(node.name, n) for n, node in named), places={})
-
-
-def _read_sbd(paths: Sequence[Path]) -> Sbd | None:
-    """From /etc/sysconfig/sbd and the output of `sbd dump`, in one file or several."""
-    values: dict[str, tuple[str, Place]] = {}
-    headers: dict[str, set[int]] = {"watchdog": set(), "msgwait": set()}
-    for path in paths:
-        own = {}
-        for number, line in enumerate(read_text(path).splitlines(), 1):
-            place = Place(shown(path), number)
-            if match := re.match(r"\s*(?:export\s+)?(SBD_[A-Z_]+)=(.*)", line.lstrip("\ufeff")):
-                value = re.fullmatch(
-                    r"""(?:"([^"]*)"|'([^']*)'|([^\s"']*))(?:\s+#.*|\s*)""", match[2]
-                )
-                if value is None:
-                    raise InputError("this value cannot be read; put it in quotes", place)
-                own[match[1]] = ("".join(value.groups("")).strip(), place)
-            elif match := re.match(r"\s*Timeout \((watchdog|msgwait)\)\s*: (\d{1,9})\s*$", line):
-                headers[match[1]].add(1000 * int(match[2]))
-        for key, (value_text, place) in own.items():
-            if values.setdefault(key, (value_text, place))[0] != value_text:
-                raise InputError(f"another file has another {key}; name only one of them", place)
-    if not paths:
-        return None
-
-    def text(key: str, default: str) -> str:
-        return values.get(key, ("", None))[0] or default
-
-    def refusal(key: str, remedy: str) -> InputError:
-        return InputError(f"{key} has a value that quorate cannot read; {remedy}", values[key][1])
-
-    for key in ("SBD_DEVICE", "SBD_WATCHDOG_DEV", "SBD_OPTS"):
-        if re.search("[$`]", text(key, "")):
-            raise refusal(key, "write it without variables")
-    flags = text("SBD_OPTS", "")
-    option = re.search(r"(?:^|\s)-1\s*(\d+)", flags)
-    timeout = milliseconds(option[1] if option else text("SBD_WATCHDOG_TIMEOUT", "5"))
-    if timeout is None or timeout < 0:
-        raise refusal("SBD_OPTS" if option else "SBD_WATCHDOG_TIMEOUT", "write a number of seconds")
-    watches_pacemaker = TRUTH.get(text("SBD_PACEMAKER", "yes").lower(), False)
-    disks = re.findall(r"[^;\s]+", text("SBD_DEVICE", "")) + re.findall(r"(?:^|\s)-d", flags)
-    # sbd starts with the watchdog on; each -W switches, as each -P does.
-    switches = "".join(re.findall(r"(?:^|\s)-([WPv]+)(?=\s|$)", flags))
-    has_watchdog = TRUTH.get(text("SBD_WATCHDOG", "yes").lower(), False)
-    if switches.count("W"):
-        has_watchdog = switches.count("W") % 2 == 1
-    if switches.count("P"):
-        watches_pacemaker = switches.count("P") % 2 == 1
-    return Sbd(
-        len(disks) or int(not values and bool(headers["msgwait"])),
-        timeout,
-        watches_pacemaker,
-        has_watchdog and text("SBD_WATCHDOG_DEV", "") != "/dev/null",
-        max(headers["watchdog"], default=None),
-        min(headers["msgwait"], default=None),
-        place=values.get("SBD_WATCHDOG_TIMEOUT", ("", Place.of(paths[0])))[1],
-    )

@@ -6,7 +6,8 @@ from functools import cached_property, lru_cache
 
 from quorate.families.common.votequorum.model import Simulation, has_plain_votes, standings
 from quorate.families.common.votequorum.steps import Situation, events_between
-from quorate.families.pacemaker.config import BOARDS, Config, FenceDevice, add_scores
+from quorate.families.pacemaker.config import Config, add_scores
+from quorate.families.pacemaker.fencing.config import BOARDS, FenceDevice
 from quorate.text import enumerated, written
 
 WATCHDOG = "watchdog"

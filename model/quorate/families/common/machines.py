@@ -1,0 +1,30 @@
+"""Whether two names or addresses are one machine. Nothing is looked up on the network."""
+
+import re
+from ipaddress import IPv4Address, IPv6Address, ip_address
+
+_URL = re.compile(r"(?:[a-z+]++:)?//(?:[^/]*@)?([^/]*+)")
+_WITH_PORT = re.compile(r"\[([^\]]*+)\](?::\d*+)?|([^:]*+):\d*+")
+
+
+def same_machine(one: str, other: str) -> bool:
+    """Each is a name or an address, perhaps with a port, a prefix length or in a URL. A name
+    without a domain is taken for the same name in any domain. False means only that the texts do
+    not show it: one machine can have several names and addresses."""
+    first, second = _host(one), _host(other)
+    if isinstance(first, str) and isinstance(second, str):
+        shorter, longer = sorted((first, second), key=len)
+        return bool(shorter) and f"{longer}.".startswith(f"{shorter}.")
+    return first == second
+
+
+def _host(text: str) -> str | IPv4Address | IPv6Address:
+    text = text.strip().lower()
+    text = url[1] if (url := _URL.match(text)) else text.partition("/")[0]
+    if with_port := _WITH_PORT.fullmatch(text):
+        text = with_port[1] or with_port[2] or ""
+    try:
+        address = ip_address(text.partition("%")[0])
+    except ValueError:
+        return text.removesuffix(".")
+    return getattr(address, "ipv4_mapped", None) or address

@@ -1,0 +1,89 @@
+"""Tables of the settings that a family knows. A setting is unknown until a table says what it is.
+
+A reader looks up every setting that it meets. `S` is the family's own type for a set of claims,
+such as those about one resource.
+"""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from functools import cached_property
+from typing import Generic, TypeAlias, TypeVar
+
+S = TypeVar("S")
+
+Version: TypeAlias = tuple[int, ...]
+"""Empty if the files do not say."""
+
+
+@dataclass(frozen=True)
+class Modelled:
+    """The reader converts it, and the `rule` of the manual says what it does."""
+
+    rule: str
+
+
+@dataclass(frozen=True)
+class Harmless:
+    """No value of it changes a verdict."""
+
+    reason: str
+
+
+@dataclass(frozen=True)
+class Touches(Generic[S]):
+    """It makes the `claims` UNKNOWN, unless its value, in lower case, is one of the `harmless`."""
+
+    claims: S
+    harmless: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class Entry(Generic[S]):
+    """`names` are separated by blanks, and may be patterns of `fnmatch`. They exist from the
+    version `since`, and no longer in the version `removed`."""
+
+    names: str
+    effect: Modelled | Harmless | Touches[S]
+    since: Version = ()
+    removed: Version = ()
+
+    def exists_in(self, version: Version) -> bool:
+        """True for an unknown version."""
+        is_removed = bool(self.removed) and version >= self.removed
+        return not version or (version >= self.since and not is_removed)
+
+
+@dataclass(frozen=True)
+class SettingsTable(Generic[S]):
+    """`kind` names one of its settings, such as "cluster option". A setting without an entry
+    touches the claims `unknown`: all that settings of this kind can affect."""
+
+    kind: str
+    unknown: S
+    entries: Sequence[Entry[S]]
+
+    def names(self) -> Iterator[tuple[str, Entry[S]]]:
+        return ((name, entry) for entry in self.entries for name in entry.names.split())
+
+    def entry(self, name: str) -> Entry[S] | None:
+        """The entry with this very name, or else the first with a pattern that matches."""
+        matching = (entry for pattern, entry in self._patterns if fnmatchcase(name, pattern))
+        return self._by_name.get(name) or next(matching, None)
+
+    def touched(self, name: str, value: str) -> S | None:
+        """The claims that this setting makes UNKNOWN, if any."""
+        entry = self.entry(name)
+        if entry is None:
+            return self.unknown
+        if isinstance(entry.effect, Touches) and value.lower() not in entry.effect.harmless:
+            return entry.effect.claims
+        return None
+
+    @cached_property
+    def _by_name(self) -> Mapping[str, Entry[S]]:
+        return dict(self.names())
+
+    @cached_property
+    def _patterns(self) -> Sequence[tuple[str, Entry[S]]]:
+        return [(name, entry) for name, entry in self.names() if set(name) & set("*?[")]

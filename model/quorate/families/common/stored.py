@@ -1,0 +1,70 @@
+"""Frozen dataclasses as JSON values, for trace lines and certificates.
+
+What a release stored must open in every later one. So a new field needs a default that means what
+the data meant without it, and a field keeps its name and type. Any other change raises `VERSION`,
+and `read` then converts the older data.
+"""
+
+from collections.abc import Mapping
+from dataclasses import MISSING, field, fields, is_dataclass
+from types import UnionType
+from typing import Any, Literal, TypeVar, Union, get_args, get_origin
+
+from quorate.errors import InputError
+
+T = TypeVar("T")
+
+VERSION = 2
+"""Data without a version has the first."""
+
+_LATER = "this was written by a later release of quorate; upgrade to read it"
+
+
+def unstored_place() -> Any:
+    """A field for the line of a value, which is neither compared nor stored."""
+    return field(default=None, compare=False, repr=False, kw_only=True)
+
+
+def stored(family: str, scenario: object) -> dict[str, Any]:
+    return {family: to_json(scenario), "scenario_version": VERSION}
+
+
+def read(family: str, kind: type[T], data: Mapping[str, Any]) -> T:
+    """The inverse of `stored`. Raises `InputError` for the data of a later release, and
+    `KeyError`, `TypeError` or `ValueError` for other data."""
+    if data.get("scenario_version", 1) > VERSION:
+        raise InputError(_LATER)
+    scenario: T = from_json(kind, data[family])
+    return scenario
+
+
+def to_json(value: Any) -> Any:
+    """Without the fields that are not compared."""
+    if is_dataclass(value):
+        return {f.name: to_json(getattr(value, f.name)) for f in fields(value) if f.compare}
+    return [*map(to_json, value)] if isinstance(value, tuple) else value
+
+
+def from_json(annotation: Any, data: Any) -> Any:
+    """The value of a frozen dataclass, or of one of its fields, from what `to_json` made of it."""
+    options = get_args(annotation)
+    if get_origin(annotation) is Literal:
+        return options[options.index(data)]
+    if get_origin(annotation) in (UnionType, Union):
+        return None if data is None else from_json(options[0], data)
+    if get_origin(annotation) is tuple and isinstance(data, list | tuple):
+        kinds = [options[0]] * len(data) if options[-1] is ... else options
+        return tuple(from_json(*pair) for pair in zip(kinds, data, strict=True))
+    if isinstance(annotation, type) and is_dataclass(annotation):
+        # Ignoring a field would replay the run in another cluster than the one that it is about.
+        if data.keys() - {f.name for f in fields(annotation)}:
+            raise InputError(_LATER)
+        given = (
+            f
+            for f in fields(annotation)
+            if f.compare and (f.name in data or f.default is f.default_factory is MISSING)
+        )
+        return annotation(**{f.name: from_json(f.type, data[f.name]) for f in given})
+    if type(data) is not annotation:
+        raise TypeError(f"{type(data).__name__} is not the type of this value")
+    return data

@@ -1,0 +1,70 @@
+"""Divides the text of a Unix terminal into its commands and what each has printed."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+_LONGEST_COMMAND = 2000
+_PROMPT = re.compile(
+    r"[ \t]*+(?:\([\w.-]++\) )?(?:"
+    r"\[[\w.-]++@(?P<redhat>[\w.-]++)[ :][^\]]*+\] ?"  # [root@oak ~]#
+    r"|\[(?P<named>[\w.-]++)(?: [^\]]*+)?\]"  # [oak]#
+    r"|[\w.-]++@(?P<debian>[\w.-]++)(?:[: ] ?[~/][^#$>]*+| ?)"  # root@oak:~#
+    r"|(?P<suse>[\w.-]++):[~/][^\s#>]*+ ?"  # oak:~ #
+    r"|(?:ba|z)?sh-[\d.]++"
+    r")[#$>](?: ++|$)"
+)
+_BARE_PROMPT = re.compile(r"[ \t]*+[\w.-]*+ ?[#$%>] ++")
+_PREFIXES = re.compile(r"(?:(?:sudo(?: -[EHin])*+|[A-Z_]++=\S*+) )*+(?:/(?:usr/)?s?bin/)?")
+
+
+@dataclass(frozen=True)
+class Output:
+    """What a `command` printed, from the `line` with this number on. The command has single blanks
+    and no sudo, and is empty for text before the first prompt or after an empty one. `host` is
+    empty if the prompt names none."""
+
+    command: str
+    host: str
+    line: int
+    text: str
+
+    @property
+    def in_place(self) -> str:
+        """The text after as many empty lines as keep the numbers of its own."""
+        return "\n" * (self.line - 1) + self.text
+
+
+def outputs_in(text: str, known: re.Pattern[str]) -> Iterator[Output]:
+    """A text without a prompt is one output. A bare # also begins comments, so such a prompt counts
+    only before a command that `known` matches. The indentation of a copy from a page is removed."""
+    command, host, first, lines = "", "", 1, list[str]()
+    for number, line in enumerate(re.split(r"\r\n|\r|\n", text), 1):
+        typed = _typed_in(line[:_LONGEST_COMMAND], known)
+        if typed is None:
+            lines.append(line)
+            continue
+        if command or any(map(str.strip, lines)):
+            yield Output(command, host, first, _dedented(lines))
+        (command, host), first, lines = typed, number + 1, []
+    if command or any(map(str.strip, lines)):
+        yield Output(command, host, first, _dedented(lines))
+
+
+def _typed_in(line: str, known: re.Pattern[str]) -> tuple[str, str] | None:
+    """The command and the host."""
+    if prompt := _PROMPT.match(line):
+        return _plain(line[prompt.end() :]), "".join(prompt.groups(""))
+    if (prompt := _BARE_PROMPT.match(line)) and known.match(typed := _plain(line[prompt.end() :])):
+        return typed, ""
+    return None
+
+
+def _plain(command: str) -> str:
+    return _PREFIXES.sub("", " ".join(command.split()), count=1)
+
+
+def _dedented(lines: list[str]) -> str:
+    margins = (len(line) - len(line.lstrip(" ")) for line in lines if line.strip())
+    margin = min(margins, default=0)
+    return "".join(f"{line[margin:]}\n" for line in lines)

@@ -1,0 +1,128 @@
+"""Tells a run of the specs of fencing, with the setting that is to blame."""
+
+from collections.abc import Iterator
+
+from quorate.families.common.votequorum.explanation import listed, moments
+from quorate.families.common.votequorum.model import Standing
+from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.fencing.rules import fencing_of, seconds
+from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.subsystems import Subsystem
+from quorate.families.pacemaker.table import Cell, Look, Row, Told
+from quorate.system.spec.instance import SpecInstance
+from quorate.system.spec.interpreter import SpecRun, SpecState, SpecStep
+from quorate.text import enumerated, written
+
+
+def partitions(scenario: Subsystem, instance: SpecInstance, run: SpecRun) -> Told:
+    config, is_race = scenario.subject, scenario.kind == "race"
+    role = "" if is_race else "promoted" if scenario.resource.is_promotable else "runs"
+    states = [run.initial, *(step.state for step in run.steps)]
+    rows = []
+    for moment, state, step in zip(
+        moments(config.corosync, instance, run), states, [None, *run.steps], strict=True
+    ):
+        own = _fencing_event(scenario, step) if step else ""
+        cells = [_node_cell(config, n, moment.now.get(n), state, role) for n in config.names]
+        rows.append(Row(own or moment.event, cells, "" if own else moment.counts))
+    return (
+        config.names,
+        rows,
+        _why_none_is_left(config, run) if is_race else _why_twice(scenario, run),
+    )
+
+
+def _has(state: SpecState, attribute: str, node: str) -> bool:
+    return any(member.name == node for member in state.get(attribute, ()))
+
+
+def _node_cell(
+    config: Config, node: str, standing: Standing | None, state: SpecState, role: str
+) -> Cell:
+    if standing is None:
+        is_fenced = _has(state, "fenced", node) or _has(state, "ordered", node)
+        return Cell(("fenced" if is_fenced else "down",), Look.DOWN)
+    lines = ["quorate" if standing.is_quorate else "no quorum"] * standing.is_decided
+    if standing.is_decided and len(standing.ring) < len(config.nodes):
+        others = standing.ring - {node}
+        lines.append(f"with {listed(config.corosync, others)}" if others else "alone")
+    lines = lines or ["has not noticed"]
+    lines += ["taken for fenced"] * _has(state, "fenced", node)
+    lines += ["to be fenced"] * _has(state, "ordered", node)
+    if _has(state, "owners", node):
+        return Cell((role, *lines), Look.ACTIVE)
+    return Cell(tuple(lines), Look.WAITING if _has(state, "ordered", node) else Look.IDLE)
+
+
+def _fencing_event(scenario: Subsystem, step: SpecStep) -> str:
+    """Empty for an action of corosync."""
+    config, fencing, name = scenario.subject, fencing_of(scenario.subject), written(scenario.about)
+    if "node" not in step.arguments:
+        return ""
+    node = written(step.arguments["node"].name)
+    target = step.arguments["target"].name if "target" in step.arguments else config.names[0]
+    devices = [written(device.name) for way in fencing.ways[target][:1] for device in way]
+    is_promoted = scenario.kind == "takeover" and scenario.resource.is_promotable
+    start, stop = ("promotes", "demotes") if is_promoted else ("starts", "stops")
+    runs_on = f", which reports success although {written(target)} still runs"
+    waited = f" ({seconds(fencing.wait)})" if fencing.wait else ""
+    return {
+        "activate": f"{node} {start} {name}.",
+        "deactivate": f"{node} {stop} {name}.",
+        "fence": f"{node} fences {written(target)} with {enumerated(devices or [''])}"
+        f"{runs_on * _has(step.state, 'running', target)}.",
+        "wait_for_watchdog": f"{node} waits for stonith-watchdog-timeout{waited}, and then takes "
+        f"{written(target)} for fenced.",
+        "order_fencing": f"{node} tells {enumerated(devices or [''])} to fence {written(target)}.",
+        "power_off": f"{node} is fenced.",
+        "reset": f"SBD resets {node}.",
+    }.get(step.action, "")
+
+
+def _why_twice(scenario: Subsystem, run: SpecRun) -> Iterator[str]:
+    config, fencing, last = scenario.subject, fencing_of(scenario.subject), run.steps[-1].state
+    state = "is promoted" if scenario.resource.is_promotable else "runs"
+    yield f"{written(scenario.about)} {state} on {listed(config.corosync, last['owners'])} at once."
+    first = scenario.resource.members[0]
+    survivors = sorted(node.name for node in last["fenced"] & last["owners"])
+    if not config.stonith_enabled:
+        yield "stonith-enabled is false, so a lost node is assumed to run nothing (rule F4)."
+    elif not scheduler_of(config).requires_fencing(first):
+        yield f"{written(first.name)} has requires={first.requires}, so it waits for no fencing."
+    elif not survivors:
+        yield "startup-fencing is false, so a node never seen is assumed to run nothing (rule F5)."
+        return
+    else:
+        why = fencing.why_unreliable(survivors[0]) or fencing.why_watchdog_is_late
+        why = why or "SBD resets a node only when it loses quorum, and this one has not"
+        yield f"{written(survivors[0])} has not been stopped: {why}."
+        if config.corosync.device and "sync_timeout" in why:
+            longer = config.sync_timeout + 5000
+            yield (
+                f"Set SBD_WATCHDOG_TIMEOUT to {seconds(longer)}, and stonith-watchdog-timeout to "
+                f"{seconds(2 * longer)}."
+            )
+        return
+    policy = f"no-quorum-policy={config.no_quorum_policy}"
+    if last["owners"] <= last["quorate"]:
+        yield "Both sides are quorate, so this lasts as long as the split."
+    elif config.no_quorum_policy in {"ignore", "freeze"} or first.requires == "nothing":
+        yield f"With {policy}, the side without quorum keeps it as long as the split lasts."
+    else:
+        yield f"With {policy}, the side without quorum gives it up, but nobody waits for that."
+
+
+def _why_none_is_left(config: Config, run: SpecRun) -> Iterator[str]:
+    actions = {step.action for step in run.steps}
+    if "reset" in actions:
+        yield "No node is left to run resources."
+        why = "with two_node, when it is alone" if config.corosync.is_two_node else "without quorum"
+        yield f"SBD without a disk resets a node {why}; add a QDevice or an SBD disk (rule B2)."
+    elif "power_off" in actions:
+        yield "The two sides have fenced each other, and no node is left to run resources."
+        yield (
+            "Both may fence, and neither waits longer than the other (rule F8). Set "
+            "pcmk_delay_base for the node that should survive, or priority-fencing-delay."
+        )
+    else:
+        yield "No node is left that may run resources."

@@ -1,0 +1,90 @@
+"""What proofs about fencing rest on, and settings that vendors' guides advise against."""
+
+from collections.abc import Iterator
+
+from quorate.checker.notes import NoteKind
+from quorate.errors import Place
+from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.fencing.claims import has_quorate_halves
+from quorate.families.pacemaker.fencing.rules import fencing_of, seconds
+from quorate.text import enumerated, written
+
+Remark = tuple[NoteKind, Place | None, str]
+
+
+def some_of(names: list[str], last: str = "and") -> str:
+    more = [f"{len(names) - 3} more"] * (len(names) > 3)
+    return enumerated([*map(written, names[:3]), *more], last)
+
+
+_FABRIC = {"fence_scsi", "fence_mpath"}
+
+
+def on_fencing(config: Config) -> Iterator[Remark]:
+    fencing, option = fencing_of(config), config.places.get
+    if not config.stonith_enabled:
+        text = "with stonith-enabled=false nothing stops a lost node, and no vendor supports that"
+        yield NoteKind.WARNING, option("stonith-enabled"), text
+    if fencing.why_nothing_starts:
+        yield NoteKind.WARNING, option("stonith-enabled"), fencing.why_nothing_starts
+    if not config.has_corosync_conf:
+        votes = "two_node is set" if len(config.nodes) == 2 else "each node has one vote"
+        text = f"without corosync.conf, quorate assumes that {votes}; name that file too"
+        yield NoteKind.ASSUMED, None, text
+    if has_quorate_halves(config):
+        text = (
+            "with two_node, both sides of a split are quorate by design (no-split-brain is "
+            "refuted), so it is fencing that must keep resources from running twice"
+        )
+        yield NoteKind.ASSUMED, config.corosync.places.get("quorum.two_node"), text
+    on_board = [
+        node
+        for node, ways in fencing.ways.items()
+        if ways
+        and not fencing.by_watchdog(node)
+        and all(any(map(fencing.is_board, way)) for way in ways)
+    ]
+    if on_board:
+        text = (
+            f"the IPMI board of a crashed node still answers; if {some_of(on_board, 'or')} loses "
+            "all power, it cannot be fenced and nothing takes over, so add a second fencing level"
+        )
+        yield NoteKind.ASSUMED, fencing.ways[on_board[0]][0][0].place, text
+    used = [device for device in fencing.devices if config.stonith_enabled]
+    is_sbd = {device: "sbd" in fencing.agent(device) for device in used}
+    if unlisted := [device for device in used if device.hosts is None and not is_sbd[device]]:
+        text = f"without a host list, {some_of([d.name for d in unlisted])} can fence every node"
+        yield NoteKind.ASSUMED, unlisted[0].place, text
+    if fabric := [device for device in used if fencing.agent(device) in _FABRIC]:
+        text = (
+            f"a node is harmless once {written(fabric[0].name)} has cut it off from the disks; its "
+            "addresses and processes live on until it is rebooted"
+        )
+        yield NoteKind.ASSUMED, fabric[0].place, text
+
+
+def on_sbd(config: Config) -> Iterator[Remark]:
+    fencing, sbd = fencing_of(config), config.sbd
+    place = config.places.get("stonith-watchdog-timeout")
+    if config.watchdog_timeout and sbd is None:
+        text = "the watchdog time is unknown; name /etc/sysconfig/sbd too"
+        yield NoteKind.WARNING, place, text
+    elif fencing.is_diskless and sbd is None:
+        text = "SBD runs without a disk, since no device uses one; name /etc/sysconfig/sbd too"
+        yield NoteKind.ASSUMED, config.places.get("have-watchdog"), text
+    if not (sbd and fencing.uses_sbd):
+        return
+    if 0 < fencing.wait < 2 * sbd.watchdog_timeout and not sbd.disks:
+        times = f"{seconds(fencing.wait)} against {seconds(sbd.watchdog_timeout)}"
+        text = (
+            f"with stonith-watchdog-timeout below twice SBD_WATCHDOG_TIMEOUT ({times}), a node "
+            "that notices a split late is still running when the others take over"
+        )
+        yield NoteKind.DOUBTFUL, place, text
+    if sbd.msgwait and config.stonith_timeout < 1.2 * sbd.msgwait:
+        times = f"{seconds(config.stonith_timeout)} against {seconds(sbd.msgwait)}"
+        text = (
+            f"the stonith-timeout is not 20% above msgwait ({times}); fencing that times out is "
+            "tried again, and nothing takes over meanwhile"
+        )
+        yield NoteKind.DOUBTFUL, config.places.get("stonith-timeout"), text

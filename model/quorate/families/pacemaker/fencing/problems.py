@@ -1,0 +1,55 @@
+"""The specs of fencing with the constants of one cluster."""
+
+from typing import Any
+
+from quorate.families.common.votequorum import model, proof
+from quorate.families.pacemaker.config import Config, Resource
+from quorate.families.pacemaker.fencing import spec
+from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.placement import Key, scheduler_of
+from quorate.families.pacemaker.problem import Problem
+
+
+def _fencing(config: Config) -> dict[str, Any]:
+    fencing = fencing_of(config)
+    return {
+        "fencers": {node: fencing.fencers(node) for node in config.names},
+        "ignores_quorum": config.no_quorum_policy == "ignore",
+        "diskless": fencing.is_diskless,
+    }
+
+
+def takeover(config: Config, resource: Resource) -> Problem:
+    fencing = fencing_of(config)
+    scheduler, members = scheduler_of(config), resource.members
+    unreliable = {node for node in config.names if fencing.why_unreliable(node)}
+    by_watchdog = {node for node in config.names if fencing.by_watchdog(node)}
+    # A later member of a group waits for the first, so it is the first that can run twice.
+    waits = scheduler.requires_fencing(members[0])
+    is_tight = waits and config.startup_fencing and not (unreliable or by_watchdog)
+    key = (resource.is_promotable and scheduler.goal(resource)) or Key(members[0].name)
+    constants = {
+        **_fencing(config),
+        # Where fencing is tight, all resources share one proof.
+        "hosts": set(config.names if is_tight else scheduler.possible(key)),
+        "requires_quorum": members[0].requires != "nothing",
+        "requires_fencing": waits,
+        "startup_fencing": config.startup_fencing,
+        "unreliable": unreliable,
+        "by_watchdog": by_watchdog,
+        "watchdog_in_time": not fencing.why_watchdog_is_late,
+    }
+    specs: tuple[Any, ...] = (spec.Takeover,)
+    lemmas = proof.membership_with_lemmas(config.corosync)
+    if by_watchdog and proof.Majority in lemmas and not fencing.why_watchdog_is_late:
+        specs = (spec.MajorityTakeover, *lemmas)
+    return Problem(specs, {}, constants, config.corosync)
+
+
+def race(config: Config, fault: str) -> Problem:
+    fencing = fencing_of(config)
+    sizes, constants = model.survival_constants(config.corosync, [[fault]])
+    constants |= _fencing(config)
+    constants["sooner"] = {node: fencing.sooner(node) for node in config.names}
+    constants["staggered"] = bool(fencing.stagger)
+    return Problem((spec.FenceRace,), sizes, constants, config.corosync)
