@@ -258,7 +258,8 @@ def test_new_names_count_only_in_versions_that_know_them(version, policy, fences
 def test_a_misspelt_option_gets_a_note():
     notes = read_cib(XML.replace("no-quorum-policy", "no_quorum_policy"))[1]
     assert [(note.place.line, note.text) for note in notes] == [
-        (6, "Pacemaker ignores no_quorum_policy; did you mean no-quorum-policy?")
+        (6, "quorate does not know the cluster option no_quorum_policy"),
+        (6, "Pacemaker ignores no_quorum_policy; did you mean no-quorum-policy?"),
     ]
 
 

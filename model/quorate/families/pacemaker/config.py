@@ -33,6 +33,9 @@ PARAMETERS = frozenset(
 Action: TypeAlias = Literal["start", "stop", "promote", "demote"]
 Role: TypeAlias = Literal["Started", "Promoted", "Unpromoted"]
 OnFail: TypeAlias = Literal["ignore", "block", "stop", "restart", "fence", "standby", "demote"]
+Reach: TypeAlias = Literal["all", "placement", "failure"]
+"""The claims that a setting can affect: all, those about where resources run, or only the one about
+the failure of a resource."""
 Policy: TypeAlias = Literal["stop", "freeze", "ignore", "demote", "suicide"]
 
 
@@ -169,6 +172,7 @@ class Unmodelled:
 
     reason: str
     resources: tuple[str, ...] = ()
+    reach: Reach = "all"
     place: Place | None = unstored_place()
 
 
@@ -208,6 +212,8 @@ class Config:
     unmodelled: tuple[Unmodelled, ...] = ()
     version: tuple[int, ...] = ()
     """dc-version; empty if the CIB does not say."""
+    spellings: tuple[tuple[str, str], ...] = ()
+    """For an option such as stonith-enabled, the newer name under which the CIB sets it."""
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
 
     def __post_init__(self) -> None:
@@ -249,6 +255,10 @@ class Config:
     @cached_property
     def primitive(self) -> Mapping[str, Primitive]:
         return {member.name: member for resource in self.resources for member in resource.members}
+
+    def option_name(self, option: str) -> str:
+        """The name that counts in this CIB, for an option under its name before Pacemaker 3.0.2."""
+        return dict(self.spellings).get(option, option)
 
     def members(self, name: str) -> tuple[Primitive, ...]:
         """The primitives that a name in a constraint stands for."""

@@ -11,8 +11,10 @@ from typing import TypeVar
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.common.names import nearest
-from quorate.families.pacemaker.config import INFINITY, Unmodelled
+from quorate.families.common.settings import Modelled, Version
+from quorate.families.pacemaker.config import INFINITY, Reach, Unmodelled
 from quorate.families.pacemaker.readers.elements import MOST_DEPTH, Element
+from quorate.families.pacemaker.settings import BACKPORTED, FALSE, TRUE, XML, Table
 from quorate.text import written
 
 T = TypeVar("T")
@@ -23,9 +25,7 @@ _LONGEST_NAME = 255
 _MOST_SECTIONS = 50
 _MOST_SPELLING_CHECKS = 200
 
-TRUTH = dict.fromkeys(("true", "on", "yes", "y", "1"), True) | dict.fromkeys(
-    ("false", "off", "no", "n", "0"), False
-)
+TRUTH = dict.fromkeys(TRUE, True) | dict.fromkeys(FALSE, False)
 _UNITS = {"ms": 1, "us": 0.001, "s": 1000, "m": 60_000, "h": 3_600_000, "": 1000}
 _COMPARISONS = {"lt": operator.lt, "lte": operator.le, "gt": operator.gt, "gte": operator.ge}
 
@@ -72,7 +72,8 @@ class Setting:
 
 
 class Cib:
-    """One CIB, and the notes and unmodelled settings that reading it has brought up so far."""
+    """One CIB, and the notes and unmodelled settings that reading it has brought up so far.
+    `version` is dc-version, or empty. `is_old` says whether the names of Pacemaker 1 count."""
 
     def __init__(self, root: Element, source: str) -> None:
         if root.tag == "configuration":
@@ -91,6 +92,14 @@ class Cib:
         self._spelling: dict[str, str | None] = {}
         named = [element for element in self.configuration.walk() if "id" in element.attributes]
         self._by_id = {(element.tag, element.id): element for element in reversed(named)}
+        options = self.settings(self.configuration.all("crm_config"), "cluster_property_set")
+        match = re.match(
+            r"(\d{1,3})\.(\d{1,3})\.(\d{1,3})", Options(self, options).text("dc-version")
+        )
+        self.version: Version = tuple(map(int, match.groups())) if match else ()
+        # Later versions translate a CIB of an old schema.
+        schema = re.match(r"pacemaker-(\d)\.", root.get("validate-with"))
+        self.is_old = int(schema[1]) < 3 if schema else self.version < (2,)
 
     def place(self, element: Element) -> Place:
         return Place(self.source, element.line)
@@ -101,11 +110,64 @@ class Cib:
     def note(self, kind: NoteKind, element: Element, text: str) -> None:
         self.notes[Note(kind, self.place(element), text)] = None
 
-    def leave_out(self, what: str, element: Element, resources: Iterable[str] = ()) -> None:
+    def leave_out(
+        self, what: str, element: Element, resources: Iterable[str] = (), reach: Reach = "all"
+    ) -> None:
+        self._add(f"quorate does not model {what}", element, resources, reach)
+
+    def _add(self, reason: str, element: Element, resources: Iterable[str], reach: Reach) -> None:
         names = tuple(sorted(set(resources)))
         self.spend(len(names) + 10)
-        reason = f"quorate does not model {what}"
-        self.unmodelled[Unmodelled(reason, names, place=self.place(element))] = None
+        self.unmodelled[Unmodelled(reason, names, reach, place=self.place(element))] = None
+
+    def known(
+        self, table: Table, settings: Mapping[str, Setting], owner: str = "", *resources: str
+    ) -> "Options":
+        """The settings that this version has. Those that the table lacks, or does not model, are
+        left out for the `resources`."""
+        kept, of = {}, f" of {written(owner)}" if owner else ""
+        for name, setting in settings.items():
+            if table.entry(name) is None:
+                reason = f"quorate does not know the {table.kind} {written(name)}{of}"
+                self._add(reason, setting.element, resources, table.unknown)
+                self.check_spelling({name: setting}, [known for known, _ in table.names()])
+            elif self._exists(table, name):
+                kept[name] = setting
+                if reach := table.touched(name, "" if setting.doubt else setting.value.strip()):
+                    what = f"{written(name)}={written(setting.value)}{of}"
+                    self.leave_out(what, setting.element, resources, reach)
+            else:
+                text = f"this version of Pacemaker ignores {written(name)}"
+                self.note(NoteKind.DOUBTFUL, setting.element, text)
+        return Options(self, kept, owner, resources)
+
+    def _exists(self, table: Table, name: str) -> bool:
+        entry = table.entry(name)
+        if entry is None or entry.removed == (2,):
+            return self.is_old
+        if self.version < (2,) and not self.is_old:
+            return True  # The schema shows that dc-version is out of date.
+        return entry.exists_in(self.version) or BACKPORTED.get(name, (2,)) <= self.version < (2,)
+
+    def check_xml(self, element: Element, resources: Sequence[str] = ()) -> None:
+        """Leaves out, for the `resources`, the attributes and descendants that are not modelled.
+        Resources and constraints are passed over, since their readers know whom they concern."""
+        parts = [(f"@{name}", value, element) for name, value in element.attributes.items()]
+        parts += [(child.tag, "", child) for child in element.children]
+        self.spend(len(parts) // 4)
+        is_read_apart = element.tag in {"resources", "constraints"}
+        for name, value, part in parts:
+            path = f"{element.tag}/{name}"
+            entry = XML.entry(path)
+            if reach := XML.touched(path, value):
+                what = f"{written(name[1:])}={written(value)}" if entry and value else ""
+                what = what or written(name.removeprefix("@"))
+                where = " ".join(map(written, filter(None, (element.tag, element.id))))
+                self.leave_out(f"{what} in the {where}", part, resources, reach)
+            elif part is element or is_read_apart:
+                continue
+            elif entry and isinstance(entry.effect, Modelled):
+                self.check_xml(part, resources)
 
     def spend(self, steps: int) -> None:
         self._steps += steps
@@ -231,7 +293,7 @@ class Cib:
             return None
 
     def check_spelling(self, settings: Mapping[str, Setting], known: Sequence[str]) -> None:
-        """Users may add names of their own, so only those near a known one get a note."""
+        """A name that is near a known one gets a note."""
         for name, setting in settings.items():
             if name in known:
                 continue

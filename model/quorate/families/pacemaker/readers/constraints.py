@@ -30,13 +30,6 @@ _ROLES: Mapping[str, Role] = {
 }
 _ACTIONS: Mapping[str, Action] = {action: action for action in get_args(Action)}
 _KINDS: Mapping[str, Any] = {kind.lower(): kind for kind in ("Mandatory", "Optional", "Serialize")}
-_ATTRIBUTES = {
-    "rsc_location": "rsc rsc-pattern node score role resource-discovery",
-    "rsc_colocation": "rsc with-rsc rsc-role with-rsc-role score node-attribute influence "
-    "symmetrical",
-    "rsc_order": "first then first-action then-action kind score symmetrical require-all",
-    "resource_set": "sequential require-all ordering action role score kind symmetrical",
-}
 _STEPS_OF_A_PAIR = 10
 
 
@@ -59,7 +52,6 @@ class ConstraintReader:
     resources: Mapping[str, Resource]
     tags: Mapping[str, Sequence[str]]
     nodes: Mapping[str, Context]
-    version: tuple[int, ...]
     locations: list[Location] = field(default_factory=list)
     colocations: list[Colocation] = field(default_factory=list)
     orders: list[Order] = field(default_factory=list)
@@ -78,8 +70,6 @@ class ConstraintReader:
                     case "rsc_ticket":
                         names = [n for part in self._sets(element, "rsc") for n in part.names]
                         self._leave_out("the ticket constraint", element, names)
-                    case _:
-                        self.cib.leave_out(f"the constraint {written(element.id)}", element)
 
     def _leave_out(self, what: str, constraint: Element, names: Sequence[str]) -> None:
         if names:
@@ -102,13 +92,9 @@ class ConstraintReader:
 
     def _options(self, element: Element, constraint: Element, names: Sequence[str]) -> Options:
         settings = {key: Setting(value, element) for key, value in element.attributes.items()}
-        options = Options(self.cib, settings, constraint.id, tuple(names))
-        if known := _ATTRIBUTES.get(element.tag):
-            for key in sorted(settings.keys() - {"id", "description", *known.split()}):
-                self._leave_out(f"{written(key)} in the constraint", constraint, names)
-        if element.all("lifetime"):
-            self._leave_out("the lifetime of the constraint", constraint, names)
-        return options
+        if names and element is constraint:
+            self.cib.check_xml(constraint, names)
+        return Options(self.cib, settings, constraint.id, tuple(names))
 
     def _sets(self, constraint: Element, *keys: str) -> list[_Set]:
         """The sets of a constraint, or else one for each of the attributes that name resources."""
@@ -168,7 +154,7 @@ class ConstraintReader:
         if outer == "Promoted" and role != outer:
             # Versions differ in whether it counts.
             self._leave_out("a role outside the rule of the constraint", element, names)
-        if rule.get("role").lower() == "started" and self.version < (2, 1, 9):
+        if rule.get("role").lower() == "started" and cib.version < (2, 1, 9):
             # 2.1.5 ignores such a rule for most resources; 2.1.9 applies it to all roles.
             self._leave_out("role=Started in a rule of the constraint", element, names)
         for node, context in self.nodes.items():
@@ -213,8 +199,6 @@ class ConstraintReader:
         if not names:
             return
         options = self._options(element, element, names)
-        options.expect("node-attribute", "#uname")
-        options.expect("influence", True)
         score = options.score("score", 0)
 
         def add(pairs: Iterable[tuple[str, str]], score: int, roles: Sequence[Role]) -> None:

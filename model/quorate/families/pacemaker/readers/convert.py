@@ -1,6 +1,5 @@
 """Converts a CIB and the corosync cluster below it into a configuration."""
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -13,31 +12,9 @@ from quorate.families.pacemaker.readers.cib import Cib, Options
 from quorate.families.pacemaker.readers.constraints import ConstraintReader
 from quorate.families.pacemaker.readers.nodes import CibNode, contexts
 from quorate.families.pacemaker.readers.resources import ResourceReader
+from quorate.families.pacemaker.settings import CLUSTER_OPTIONS, OLD_NAMES, names_read
 from quorate.text import written
 
-_OPTIONS = (
-    "no-quorum-policy symmetric-cluster maintenance-mode start-failure-is-fatal stonith-enabled "
-    "stonith-action stonith-timeout stonith-watchdog-timeout have-watchdog startup-fencing "
-    "priority-fencing-delay stop-all-resources enable-startup-probes shutdown-lock "
-    "placement-strategy node-health-strategy node-health-base node-health-green "
-    "node-health-yellow node-health-red cluster-name dc-version fencing-enabled fencing-action "
-    "fencing-timeout fencing-watchdog-timeout default-resource-stickiness is-managed-default"
-)
-_OPTIONS_WITHOUT_EFFECT = (
-    "cluster-infrastructure last-lrm-refresh cluster-recheck-interval concurrent-fencing "
-    "stonith-max-attempts fencing-max-attempts fence-reaction fencing-reaction cluster-delay "
-    "batch-limit migration-limit node-action-limit load-threshold dc-deadtime election-timeout "
-    "shutdown-escalation shutdown-lock-limit join-integration-timeout join-finalization-timeout "
-    "transition-delay stop-orphan-resources stop-orphan-actions stop-removed-resources "
-    "stop-removed-actions remove-after-stop pe-error-series-max pe-warn-series-max "
-    "pe-input-series-max enable-acl cluster-ipc-limit node-pending-timeout expected-quorum-votes "
-    "default-action-timeout fence-remote-without-quorum"
-)
-"""They change how fast things happen, or concern what is outside the configuration."""
-_SECTIONS = (
-    "crm_config nodes resources constraints fencing-topology rsc_defaults op_defaults tags alerts "
-    "acls"
-)
 _POLICIES: Mapping[str, Any] = {
     key: key for key in ("stop", "freeze", "ignore", "demote", "suicide")
 }
@@ -46,44 +23,24 @@ _POLICIES: Mapping[str, Any] = {
 def cluster_options(cib: Cib) -> Options:
     """With the names that they have before Pacemaker 3.0.2."""
     settings = cib.settings(cib.configuration.all("crm_config"), "cluster_property_set")
-    cib.check_spelling(settings, f"{_OPTIONS} {_OPTIONS_WITHOUT_EFFECT}".split())
-    version = _version(Options(cib, settings))
-    for key in ("enabled", "action", "timeout", "watchdog-timeout"):
-        old, new = f"stonith-{key}", f"fencing-{key}"
+    settings = dict(cib.known(CLUSTER_OPTIONS, settings).settings)
+    for new, old in OLD_NAMES.items():
         if new not in settings:
             continue
-        if version and version < (3, 0, 1):
-            text = f"this version of Pacemaker ignores {new}; write {old}"
-            cib.note(NoteKind.DOUBTFUL, settings[new].element, text)
-        elif old in settings and settings[old].value != settings[new].value and version < (3, 0, 2):
+        if not cib.version and old in settings and settings[old].value != settings[new].value:
             settings[old] = replace(settings[old], doubt=f"differs from {new}")
         else:
             settings[old] = settings[new]
     return Options(cib, settings)
 
 
-def _version(options: Options) -> tuple[int, ...]:
-    """Empty if the CIB does not say."""
-    match = re.match(r"(\d{1,3})\.(\d{1,3})\.(\d{1,3})", options.text("dc-version"))
-    return tuple(map(int, match.groups())) if match else ()
-
-
-def _is_old(cib: Cib, options: Options) -> bool:
-    """Whether the names of Pacemaker 1 count. Later versions translate a CIB of an old schema."""
-    if schema := re.match(r"pacemaker-(\d)\.", cib.root.get("validate-with")):
-        return int(schema[1]) < 3
-    return _version(options) < (2,)
-
-
 def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster) -> Config:
     """`nodes` has at least those of `corosync`. Notes are left in `cib`."""
     by_name = {node.name: node for node in nodes}
     members = [by_name[name] for name in corosync.names]
-    for section in cib.configuration.children:
-        if section.tag not in _SECTIONS.split():
-            cib.leave_out(f"the section {written(section.tag)}", section)
-    version, is_old = _version(options), _is_old(cib, options)
-    reader = ResourceReader(cib, members, options, is_old)
+    cib.check_xml(cib.configuration)
+    version = cib.version
+    reader = ResourceReader(cib, members, options)
     resources = reader.read()
     for remote in reader.remote_nodes:
         by_name.setdefault(remote.name, remote).kind = remote.kind
@@ -92,7 +49,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
     for tag in cib.configuration.all("tags", "tag"):
         tags[tag.id] = [reader.aliases.get(ref.id, ref.id) for ref in tag.all("obj_ref")]
     rule_contexts = contexts(cib, list(by_name.values()), options.text("cluster-name"))
-    constraints = ConstraintReader(cib, named, tags, rule_contexts, version)
+    constraints = ConstraintReader(cib, named, tags, rule_contexts)
     constraints.read()
     is_symmetric = options.flag("symmetric-cluster", True)
     for remote in reader.remote_nodes:
@@ -101,7 +58,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
             cib.leave_out(
                 f"resources on the remote node {written(remote.name)}", remote.element, guests
             )
-    _check_options(cib, options, members, is_old=is_old)
+    _check_options(cib, options, members)
     # Before 2.1.9, fence is an unknown value, which means stop.
     fence: Mapping[str, Any] = (
         {"fence": "suicide" if version >= (2, 1, 9) else "stop"} if version else {}
@@ -132,10 +89,13 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
             stop_all_resources=options.flag("stop-all-resources"),
             start_failure_is_fatal=options.flag("start-failure-is-fatal", True),
             version=version,
+            spellings=tuple(
+                (old, new) for new, old in OLD_NAMES.items() if new in options.settings
+            ),
             places={
                 key: cib.place(s.element)
                 for key, s in options.settings.items()
-                if key in _OPTIONS.split()
+                if key in names_read(CLUSTER_OPTIONS)
             },
         )
     except Refused as error:
@@ -195,14 +155,8 @@ def _exclusive(
             yield replace(first, node=node, score=-INFINITY)
 
 
-def _check_options(cib: Cib, options: Options, nodes: list[CibNode], *, is_old: bool) -> None:
-    options.expect("enable-startup-probes", True)
-    options.expect("shutdown-lock", False)
+def _check_options(cib: Cib, options: Options, nodes: list[CibNode]) -> None:
     options.expect("stonith-action", "reboot", "off", "poweroff")
-    for key in ("default-resource-stickiness", "is-managed-default"):
-        if key in options.settings and not is_old:
-            text = f"Pacemaker 2 and later ignore {key}; use a resource default"
-            cib.note(NoteKind.DOUBTFUL, options.settings[key].element, text)
     if options.text("node-health-strategy", "none").lower() == "none":
         return
     options.expect("node-health-base", "0")

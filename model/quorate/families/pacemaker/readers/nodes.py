@@ -7,8 +7,9 @@ from dataclasses import dataclass, field
 
 from quorate.checker.notes import NoteKind
 from quorate.families.pacemaker.config import MOST_NODES, Node, add_scores
-from quorate.families.pacemaker.readers.cib import Cib, Context, Options, Setting, score_of
+from quorate.families.pacemaker.readers.cib import Cib, Context, Setting, score_of
 from quorate.families.pacemaker.readers.elements import Element
+from quorate.families.pacemaker.settings import NODE_ATTRIBUTES
 from quorate.text import written
 
 _OK, _NOT_RUNNING, _PROMOTED, _FAILED_PROMOTED = 0, 7, 8, 9
@@ -40,8 +41,7 @@ class CibNode:
         return self.transient.get(name) or self.permanent.get(name)
 
     def node(self, cib: Cib) -> Node:
-        options = Options(cib, self.permanent | self.transient, self.name)
-        options.expect("terminate", False)
+        options = cib.known(NODE_ATTRIBUTES, self.permanent | self.transient, self.name)
         standby, maintenance = options.flag("standby"), options.flag("maintenance")
         return Node(self.name, standby, maintenance, place=cib.place(self.element))
 

@@ -27,17 +27,11 @@ from quorate.families.pacemaker.readers.cib import (
 from quorate.families.pacemaker.readers.devices import DeviceReader
 from quorate.families.pacemaker.readers.elements import Element
 from quorate.families.pacemaker.readers.nodes import CibNode
+from quorate.families.pacemaker.settings import META_ATTRIBUTES, OPERATION_ATTRIBUTES
 from quorate.text import written
 
 MOST_PRIMITIVES = 10_000
 
-_META = (
-    "target-role is-managed maintenance resource-stickiness migration-threshold failure-timeout "
-    "requires provides allow-migrate priority critical multiple-active restart-type remote-node "
-    "remote-addr remote-port remote-connect-timeout container allow-unhealthy-nodes description "
-    "promotable clone-max clone-min clone-node-max promoted-max promoted-node-max master-max "
-    "master-node-max globally-unique interleave notify ordered collocated"
-)
 _TARGET_ROLES: Mapping[str, Any] = {
     **dict.fromkeys(("started", "promoted", "master"), "Started"),
     **dict.fromkeys(("unpromoted", "slave"), "Unpromoted"),
@@ -51,14 +45,12 @@ _BANS_NODE, _BANS_ALL_NODES = (2, 3, 4, 5), 6
 
 @dataclass
 class ResourceReader:
-    """`cluster` has the cluster options. `is_old` is for a CIB of Pacemaker 1. The other fields are
-    filled by `read`: `aliases` has the bundle of each primitive in one, and `derived` the
-    primitives of each template."""
+    """`cluster` has the cluster options. The other fields are filled by `read`: `aliases` has the
+    bundle of each primitive in one, and `derived` the primitives of each template."""
 
     cib: Cib
     nodes: Sequence[CibNode]
     cluster: Options
-    is_old: bool
     devices: list[FenceDevice] = field(default_factory=list)
     remote_nodes: list[CibNode] = field(default_factory=list)
     aliases: dict[str, str] = field(default_factory=dict)
@@ -93,6 +85,7 @@ class ResourceReader:
             cib.leave_out(f"the bundle {written(name)}", top, [name])
             self.aliases |= {self._name(inner): name for inner in top.all("primitive")}
             return Resource((Primitive(name, "bundle", place=place),), place=place)
+        cib.check_xml(top, [top.id])
         element, parents, clone, group = top, list[Element](), None, ""
         if top.tag in {"clone", "master"}:
             inner = [*top.all("primitive"), *top.all("group")]
@@ -118,20 +111,18 @@ class ResourceReader:
         """Those of the first owner, which inherits from the others and from the defaults."""
         defaults = self.cib.configuration.all("rsc_defaults")
         settings = self.cib.settings([*owners, *defaults], "meta_attributes", context)
-        self.cib.check_spelling(settings, _META.split())
-        if self.is_old:
+        if self.cib.is_old:
             for old, new in (
                 ("default-resource-stickiness", "resource-stickiness"),
                 ("is-managed-default", "is-managed"),
             ):
                 if old in self.cluster.settings:
                     settings.setdefault(new, self.cluster.settings[old])
-        return Options(self.cib, settings, owners[0].id, (owners[0].id,))
+        return self.cib.known(META_ATTRIBUTES, settings, owners[0].id, owners[0].id)
 
     def _clone(self, element: Element) -> Clone:
         name, meta = self._name(element), self._meta([element], Context(agent=("", "", "")))
         meta.expect("globally-unique", False)
-        meta.expect("clone-min", "0")
         meta.expect("clone-node-max", "1")
         is_promotable = element.tag == "master" or meta.flag("promotable")
         if is_promotable:
@@ -151,6 +142,7 @@ class ResourceReader:
         cib, name, own = self.cib, self._name(element), [element]
         if template := element.get("template"):
             own.append(cib.find("template", template, element))
+            cib.check_xml(own[-1], [name])
             self.derived.setdefault(template, []).append(name)
         kind = (cib.name(own[-1], "class"), own[-1].get("provider"), cib.name(own[-1], "type"))
         context = Context(agent=kind)
@@ -202,7 +194,7 @@ class ResourceReader:
         for key in ("target-role", "is-managed", "resource-stickiness", "migration-threshold"):
             if key in parameters:
                 what, element = f"{key} as a parameter of {written(name)}", parameters[key].element
-                if self.is_old:
+                if self.cib.is_old:
                     self.cib.leave_out(what, element, [name])
                 else:
                     text = f"Pacemaker ignores {what}; make it a meta attribute"
@@ -212,10 +204,6 @@ class ResourceReader:
         self, element: Element, agent: str, meta: Options, owners: list[Element]
     ) -> None:
         cib, name = self.cib, element.id
-        meta.expect("critical", True)
-        meta.expect("multiple-active", "stop_start")
-        meta.expect("restart-type", "ignore")
-        meta.expect("container")
         if guest := meta.text("remote-node"):
             self.remote_nodes.append(CibNode(guest, element, "container"))
             cib.leave_out(f"the guest node {written(guest)}", element, [name])
@@ -258,6 +246,8 @@ class ResourceReader:
         written_ops = [op for ops in operations.values() for op in ops]
         if self._deciding.isdisjoint([None, *written_ops]):
             return ()
+        for op in written_ops:
+            self._on_fail_of(op, name, context)
         result = []
         for action in _OPERATIONS:
             ops = [op for op in written_ops if op.get("name") == action]
@@ -277,8 +267,10 @@ class ResourceReader:
         configuration = self.cib.configuration
 
         def decides(owner: Element) -> bool:
-            words = (w for e in owner.walk() for w in (e.get("name"), *e.attributes))
-            return not {"on-fail", "requires", "id-ref"}.isdisjoint(words)
+            names = [pair.get("name") for pair in owner.walk() if pair.tag == "nvpair"]
+            names += owner.attributes
+            is_touching = any(OPERATION_ATTRIBUTES.touched(name, "") for name in names)
+            return is_touching or "on-fail" in names or any(e.get("id-ref") for e in owner.walk())
 
         operations = {e for e in configuration.walk() if e.tag == "op" and decides(e)}
         return {*operations, *[None] * any(map(decides, configuration.all("op_defaults")))}
@@ -286,10 +278,12 @@ class ResourceReader:
     def _on_fail_of(self, op: Element, name: str, context: Context) -> OnFail | None:
         cib, context = self.cib, Context(agent=context.agent, operation=op)
         settings = cib.settings(cib.configuration.all("op_defaults"), "meta_attributes", context)
-        settings |= cib.settings([op], "instance_attributes") if self.is_old else {}
+        if cib.is_old:
+            parameters = cib.settings([op], "instance_attributes")
+            settings |= {k: v for k, v in parameters.items() if OPERATION_ATTRIBUTES.entry(k)}
         settings |= cib.settings([op], "meta_attributes", context)
         settings |= {key: Setting(value, op) for key, value in op.attributes.items()}
-        options = Options(cib, settings, name, (name,))
-        if context.agent[0] != "stonith":
-            options.expect("requires")
+        if context.agent[0] == "stonith":
+            settings.pop("requires", None)
+        options = cib.known(OPERATION_ATTRIBUTES, settings, name, name)
         return options.choice("on-fail", _ON_FAIL, None)
