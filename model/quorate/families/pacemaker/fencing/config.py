@@ -1,9 +1,14 @@
 """Fence devices, levels and SBD as immutable values. Times are in milliseconds."""
 
 from dataclasses import dataclass
+from typing import Literal, TypeAlias
 
 from quorate.errors import Place
 from quorate.families.common.stored import unstored_place
+
+Concern: TypeAlias = Literal["takeover", "crash", "race"]
+"""A kind of claim that rests on fencing: a node that counts as fenced has stopped, a crashed node
+gets fenced, or some side outlives a split."""
 
 BOARDS = (
     *("fence_ipmi", "fence_idrac", "fence_drac", "fence_ilo", "fence_imm", "fence_redfish"),

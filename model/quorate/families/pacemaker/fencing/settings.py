@@ -1,0 +1,278 @@
+"""The fence agents, their parameters and the settings of SBD that quorate knows.
+
+An agent or a setting in no table makes the claims that rest on fencing UNKNOWN. The rules are those
+of docs/pacemaker-fencing.md. The sources are the metadata of pacemaker-fenced, of fence-agents and
+of the plugins of Linux-HA, and `main` in sbd-inquisitor.c.
+"""
+
+import enum
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TypeAlias
+
+from quorate.families.common.settings import Entry, Harmless, Modelled, SettingsTable, Touches
+from quorate.families.pacemaker.fencing.config import Concern
+from quorate.families.pacemaker.settings import FALSE, TRUE
+
+Table: TypeAlias = SettingsTable[tuple[Concern, ...]]
+
+ALL: tuple[Concern, ...] = ("takeover", "crash", "race")
+SAFETY: tuple[Concern, ...] = ("takeover",)
+RECOVERY: tuple[Concern, ...] = ("crash", "race")
+
+
+class Kind(enum.Enum):
+    BOARD = "is part of the one machine that it switches off"
+    SWITCH = "switches off the machine that it is told: a PDU, a chassis, a hypervisor or a cloud"
+    FABRIC = "cuts a machine off from its disks"
+    DISK = "writes to an SBD disk"
+    WATCHDOG = "names the nodes that SBD resets by itself"
+    PRETENDING = "is for tests, and reports success"
+    AUXILIARY = "needs a panic, a node that answers or a person, or only lets another device go on"
+
+
+@dataclass(frozen=True)
+class Agent:
+    """`selectors` are the parameters that pick the machine, which the fencer fills in. A plugin of
+    Linux-HA gets the target as an argument instead, and has its machines in one of `host_lists`."""
+
+    kind: Kind
+    selectors: tuple[str, ...] = ()
+    host_lists: tuple[str, ...] = ()
+    has_address: bool = True
+    """If not, two devices with the same `QUALIFIERS` control the same machines."""
+
+
+def _agents(names: str, agent: Agent) -> dict[str, Agent]:
+    return {f"fence_{name}": agent for name in names.split()}
+
+
+def _plugins(names: str, kind: Kind) -> dict[str, Agent]:
+    return dict.fromkeys(names.split(), Agent(kind, host_lists=HOST_LISTS))
+
+
+HOST_LISTS = ("hostlist", "HOSTLIST", "hostname", "nodename", "instance_name", "host_map")
+ADDRESSES = (
+    *("ip", "ipaddr", "ip_address", "ilo_hostname", "remote_ip", "pduip", "deviceip", "host"),
+    *("cyclades_ip", "hmc_ipaddr", "dom0", "dom0_cluster_ip", "device_host", "VI_SERVER"),
+    *("hypervisor_uri", "session_url"),
+)
+"""The last two are URLs, which may hold a password. Only their host is read."""
+QUALIFIERS = (
+    *("ipport", "target", "switch", "managed", "suborg", "systems_uri", "cyclades_port", "ups"),
+    *("region", "zone", "project", "resourceGroup", "namespace", "cloud", "instance"),
+    *("vmware_datacenter", "multicast_address", "key_file"),
+)
+"""They tell apart what is behind one address."""
+
+_PLUG = ("plug", "port")
+
+AGENTS: Mapping[str, Agent] = {
+    **_agents(
+        "alom amt amt_ws drac idrac ilo ilo2 ilo3 ilo3_ssh ilo4 ilo4_ssh ilo5 ilo5_ssh ilo_mp "
+        "ilo_ssh imm ipmilan ipmilanplus redfish rsa rsb",
+        Agent(Kind.BOARD),
+    ),
+    **_agents("drac5", Agent(Kind.BOARD, _PLUG)),
+    **_agents(
+        "apc apc_snmp bladecenter cdu cisco_ucs cyberpower_ssh docker eaton_snmp eaton_ssh emerson "
+        "eps epsr2 hds_cb hpblade ibmblade ibmz ilo_moonshot intelmodular ipdu ldom lindypdu lpar "
+        "netio nutanix_ahv ovm powerman pve raritan raritan_px3 rhevm shelly_gen2 skalar "
+        "tripplite_snmp vbox virsh vmware vmware_rest vmware_soap vmware_vcloud wti xenapi zvmip",
+        Agent(Kind.SWITCH, _PLUG),
+    ),
+    **_agents(
+        "aliyun aws azure_arm ecloud gce hetzner_cloud ibm_powervs ibm_vpc ironic kubevirt ovh",
+        Agent(Kind.SWITCH, _PLUG, has_address=False),
+    ),
+    **_agents("openstack", Agent(Kind.SWITCH, (*_PLUG, "uuid"), has_address=False)),
+    **_agents("virt xvm", Agent(Kind.SWITCH, (*_PLUG, "domain"), has_address=False)),
+    **_agents("brocade cisco_mds ifmib sanbox2", Agent(Kind.FABRIC, _PLUG)),
+    **_agents("mpath", Agent(Kind.FABRIC, ("key", *_PLUG), has_address=False)),
+    **_agents("scsi", Agent(Kind.FABRIC, ("key", *_PLUG, "nodename"), has_address=False)),
+    **_agents("sbd", Agent(Kind.DISK, _PLUG, has_address=False)),
+    **_agents("watchdog", Agent(Kind.WATCHDOG)),
+    **_agents("dummy true", Agent(Kind.PRETENDING)),
+    **_agents("kdump heuristics_ping compute evacuate false", Agent(Kind.AUXILIARY)),
+    **_plugins(
+        "external/drac5 external/dracmc-telnet external/gcpstonith external/hetzner "
+        "external/ibmrsa external/ibmrsa-telnet external/ipmi external/nut external/riloe drac3 "
+        "ipmilan",
+        Kind.BOARD,
+    ),
+    **_plugins(
+        "external/ec2 external/hmchttp external/ippower9258 external/libvirt external/rackpdu "
+        "external/vcenter external/vmware external/xen0 external/xen0-ha apcmaster apcmastersnmp "
+        "baytech bladehpi cyclades ibmhmc wti_mpc wti_nps",
+        Kind.SWITCH,
+    ),
+    **_plugins("external/sbd", Kind.DISK),
+    **_plugins("null dummy", Kind.PRETENDING),
+    **_plugins("external/kdumpcheck external/ssh meatware ssh suicide", Kind.AUXILIARY),
+}
+
+DELAY_BY_NODE_SINCE = (2, 1, 2)
+
+_QUERIES = ("list", "metadata", "monitor", "status")
+_STOPS = ("reboot", "off", "poweroff")
+
+FENCER_PARAMETERS: Table = SettingsTable(
+    "parameter",
+    ALL,
+    [
+        Entry("pcmk_host_list pcmk_host_map pcmk_host_check", Modelled("F7")),
+        Entry("pcmk_host_argument", Modelled("F9")),
+        Entry("pcmk_delay_max", Modelled("F8"), since=(1, 1, 13)),
+        Entry("pcmk_delay_base", Modelled("F8"), since=(1, 1, 18)),
+        Entry("pcmk_reboot_timeout pcmk_off_timeout", Modelled("F10")),
+        Entry("pcmk_reboot_action pcmk_off_action", Touches(ALL, _STOPS)),
+        Entry("pcmk_on_action", Touches(RECOVERY, ("on",))),
+        Entry("pcmk_list_action pcmk_monitor_action pcmk_status_action", Touches(ALL, _QUERIES)),
+        Entry("pcmk_action_limit", Harmless("it orders the requests of one node"), (1, 1, 15)),
+        Entry(
+            "pcmk_on_timeout pcmk_list_timeout pcmk_monitor_timeout pcmk_status_timeout "
+            "pcmk_reboot_retries pcmk_off_retries pcmk_on_retries pcmk_list_retries "
+            "pcmk_monitor_retries pcmk_status_retries",
+            Harmless("a device that works needs no second try, and answers a query in time"),
+        ),
+    ],
+)
+
+AGENT_PARAMETERS: Table = SettingsTable(
+    "parameter",
+    ALL,
+    [
+        Entry(" ".join(HOST_LISTS), Modelled("F7")),
+        Entry(" ".join((*ADDRESSES, *QUALIFIERS)), Modelled("F9")),
+        Entry("plug port plug_separator key uuid domain", Modelled("F9")),
+        Entry("port_as_ip", Touches(ALL, TRUE)),
+        Entry("delay power_wait", Modelled("F10")),
+        Entry("method", Modelled("F11")),
+        Entry("devices sbd_device", Modelled("B4")),
+        Entry("action", Touches(ALL, _STOPS)),
+        # With these, success can be reported for a machine that runs, or nothing is done.
+        Entry("missing_as_off unknown_are_stopped graceful", Touches(SAFETY, FALSE)),
+        Entry("network_fencing soft_reset", Touches(SAFETY, FALSE)),
+        Entry("reset_method", Touches(SAFETY, ("power_cycle",))),
+        Entry("help version usage", Touches(ALL, FALSE)),
+        Entry("exec runonfail runonwarn poweroff reset statusvar oid", Touches(ALL)),
+        Entry("mode", Touches(RECOVERY, ("pass",))),
+        Entry("random_sleep_range", Touches(RECOVERY)),
+        Entry(
+            "login username user userid ilo_user passwd password ilo_password passwd_script "
+            "password_script passwd_method community access_key secret_key apikey api_token token "
+            "token_file auth auth_plugin auth_url cacert cipher cookie_file use_cookies crn "
+            "credentials_file credentials_file_profile email hash hexadecimal_kg identity_file "
+            "kubeconfig msi openrc priv privlvl profile ram_role serviceaccount subscriptionId "
+            "tenantId tenant_name project_name project_domain project_domain_name user_domain "
+            "user_domain_name snmp_auth_prot snmp_priv_passwd snmp_priv_passwd_script "
+            "snmp_priv_prot snmp_sec_level sudo use_sudo tlscacert tlscert tlskey "
+            "ssl_client_certificate_file VI_CREDSTORE",
+            Harmless("the agent logs in with it"),
+        ),
+        Entry(
+            "lanplus interface secure ssh ssh_options ssl ssl_secure ssl_insecure insecure notls "
+            "tls1.0 disable_ssl inet4_only inet6_only ip_family family cmd_prompt command_prompt "
+            "api_path api_type api_url api_version apiversion endpoint_type metadata_endpoint "
+            "redfish_uri region_name compute_domain drac_version hmc_version ribcl ribcl_version "
+            "snmp_version mib_version ilo_protocol vmware_type vmtype type host_os page "
+            "hidden_page proxy proxyhost proxyport ilo_proxyhost ilo_proxyport channel_address "
+            "retrans serial_device serial_params serial_port serialport unix_socket vsock "
+            "use_uuid baremetalsolution pve_node pve_node_auto node_name servername entity_root "
+            "VI_PROTOCOL VI_PORTNUMBER VI_SERVICEPATH PERL_LWP_SSL_VERIFY_HOSTNAME",
+            Harmless("it says how to reach the device, which is assumed to work"),
+        ),
+        Entry(
+            "filter limit disable_http_filter tag plugzonemap names_oid outlet_config "
+            "managedsyspat",
+            Harmless("it says how the device finds a machine, which is assumed to work"),
+        ),
+        Entry(
+            "amttool_path corosync_cmap_path gcloud_path gnutlscli_path ipmitool ipmitool_path "
+            "mpathpersist_path openstack_path powerman_path sbd_path sg_persist_path sg_turs_path "
+            "snmpget_path snmpset_path snmpwalk_path ssh_path store_path sudo_path telnet_path "
+            "upsc upscmd vboxmanage_path vgs_path",
+            Harmless("it says where a program or the agent's own files are"),
+        ),
+        Entry(
+            "timeout login_timeout power_timeout shell_timeout disable_timeout ipmitool_timeout "
+            "apitimeout connect_timeout read_timeout operation_timeout stop_timeout errortimeout "
+            "warntimeout retries retry_on retrysleep connect_retries read_retries "
+            "stonith_status_sleep timeout_bypass",
+            Harmless("it limits how long the agent waits for a device, which is assumed to work"),
+        ),
+        Entry(
+            "debug debug_file verbose verbose_level quiet logfile logging boto3_debug separator "
+            "stackdriver_logging suppress_errors",
+            Harmless("it concerns logs and output"),
+        ),
+        Entry(
+            "boot_option load_on_activate poweron RESETPOWERON crashdump run_dump dump_dir force "
+            "skip_os_shutdown skip_race_check earlyexit ilo_can_reset ilo_powerdown_method",
+            Harmless("the machine is stopped either way"),
+        ),
+        Entry(
+            "aptpl key_value mpath_register_method readonly",
+            Harmless("it says how keys are registered with a disk"),
+        ),
+        Entry(
+            "ping_count ping_good_count ping_interval ping_maxfail ping_targets ping_timeout "
+            "instance_filtering no_shared_storage record_only livedangerously status_file "
+            "log_path request_path response_path recorder_poll_interval recorder_timeout",
+            Harmless("it belongs to an agent that no proof relies on to stop a node"),
+        ),
+        Entry("priority stonith_timeout", Harmless("Pacemaker no longer reads it from a device")),
+    ],
+)
+"""By `parameter_name`."""
+
+SBD_VARIABLES: Table = SettingsTable(
+    "variable",
+    ALL,
+    [
+        Entry("SBD_DEVICE SBD_PACEMAKER SBD_OPTS", Modelled("B1")),
+        Entry("SBD_WATCHDOG SBD_WATCHDOG_DEV SBD_WATCHDOG_TIMEOUT", Modelled("B3")),
+        Entry("SBD_TIMEOUT_ACTION SBD_SYNC_RESOURCE_STARTUP", Modelled("B5")),
+        Entry("SBD_STARTMODE SBD_DELAY_START", Harmless("it concerns a node that starts again")),
+        Entry("SBD_PIDFILE SBD_MOVE_TO_ROOT_CGROUP", Harmless("it concerns the process of sbd")),
+    ],
+)
+
+SBD_OPTIONS: Table = SettingsTable(
+    "option",
+    ALL,
+    [
+        Entry("-d -P -c", Modelled("B1")),
+        Entry("-W -w -1 -Z", Modelled("B3")),
+        Entry("-n", Modelled("B4")),
+        Entry("-r", Modelled("B5")),
+        Entry("-T -3 -I", Touches(SAFETY)),
+        Entry("-z -h", Touches(ALL)),
+        Entry("-2 -4", Harmless("it counts only when a disk is initialised")),
+        Entry("-S -s", Harmless("it concerns a node that starts again")),
+        Entry("-C", Harmless("it counts once the kernel has crashed")),
+        Entry("-D -R -p -t -F -v -5", Harmless("it concerns the processes or the log of sbd")),
+    ],
+)
+"""Those in SBD_OPTS."""
+
+
+def parameter_name(written: str) -> str:
+    """Agents take a hyphen for an underscore. The fencer does not."""
+    return written if written.startswith("pcmk") else written.replace("-", "_")
+
+
+def _names_read(*tables: Table) -> frozenset[str]:
+    return frozenset(
+        name
+        for table in tables
+        for name, entry in table.names()
+        if isinstance(entry.effect, Modelled)
+        or (isinstance(entry.effect, Touches) and entry.effect.harmless)
+    )
+
+
+PARAMETERS_READ = _names_read(FENCER_PARAMETERS, AGENT_PARAMETERS)
+"""The parameters of fence devices whose values can change a verdict, by `parameter_name`. Of any
+other only the name counts, and its value is never stored or shown."""
+SBD_VARIABLES_READ = _names_read(SBD_VARIABLES)
