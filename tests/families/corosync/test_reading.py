@@ -1,8 +1,12 @@
 """corosync.conf, saved statuses and supplements are read as corosync would, or refused."""
 
+import gzip
+import re
 import shutil
 import subprocess
 import sys
+import textwrap
+from pathlib import Path
 
 import pytest
 
@@ -11,6 +15,7 @@ from quorate.analysis.check import load_all
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.common.toml_mistakes import ARRAYS_OF_TABLES
+from quorate.families.common.votequorum.known import SETTINGS
 from quorate.families.corosync.family import Corosync
 from quorate.families.windows.importers.key import Shape
 from quorate.families.windows.importers.keys import KEYS
@@ -214,7 +219,8 @@ def test_the_export_has_the_same_cluster_and_no_secret(tmp_path):
     heuristics = ("heuristics {", "mode: on", "exec_ping: curl -u me:SECRET {x}", "}", "}")
     content = text(2, *DEVICE[:-1], *heuristics).replace("version: 2", "key: SECRET\n# SECRET")
     conf, tool = tmp_path / "original.conf", tmp_path / "corosync-quorumtool"
-    conf.write_text(f"{content}other {{\npassword: SECRET\n}}\n", encoding="utf-8")
+    content += "other {\npassword: SECRET\n}\n"
+    conf.write_text(content, encoding="utf-8")
     tool.write_text(f"#!/bin/sh\ncat <<E\n{status((1,), flags='')}E\nexit 2\n", encoding="utf-8")
     tool.chmod(0o700)
     script = f'PATH="$PWD:$PATH"\n{Corosync().export_script()}'
@@ -223,3 +229,87 @@ def test_the_export_has_the_same_cluster_and_no_secret(tmp_path):
     exported = quorate.load(tmp_path / "out")
     assert exported.config == load(tmp_path, content.replace("{x}", "")).config
     assert "this node is not quorate" in notes(exported)
+
+
+@pytest.mark.parametrize("section", ["totem {", "quorum {", "node {"])
+def test_a_key_in_no_table_makes_claims_unknown_by_name_and_line(tmp_path, section):
+    content = text(3).replace(section, f"{section}\nlean_left: SECRET", 1)
+    line = content.split("\n").index("lean_left: SECRET") + 1
+    (setting,) = load(tmp_path, content).config.unmodelled
+    assert f"lean_left' at line {line}" in setting.reason
+    assert "SECRET" not in setting.reason
+
+
+def test_ordinary_settings_of_links_and_logs_leave_claims_decided(tmp_path):
+    more = "transport: knet\ncluster_uuid: 1\ninterface {\nlinknumber: 0\n}\ntwo_node: 1"
+    loaded = load(tmp_path, text(3).replace("version: 2", more) + "logging {\ndebug: off\n}\n")
+    assert not unknown(loaded)
+    assert "ignores two_node outside the section quorum" in notes(loaded)
+
+
+@pytest.mark.parametrize("page", ["man5/corosync.conf.5", "man8/corosync-qdevice.8"])
+def test_the_table_has_each_key_of_the_installed_manual(page):
+    path = Path(f"/usr/share/man/{page}.gz")
+    if not path.exists():
+        pytest.skip("the manual is not installed")
+    manual = gzip.decompress(path.read_bytes()).decode().partition(".SH ADVANCED SETTINGS")[0]
+    # Sections that are harmless as a whole come after totem.
+    manual = re.sub(
+        r"(?s)Within the\s+.B (logging|system).*?(?=Within the\s+.B quorum|$)", "", manual
+    )
+    keys = set(re.findall(r"(?m)^\.TP\n(?:\.B )?([a-z]\w+)(?: \(.*\))?$", manual))
+    known = {name.rpartition(".")[2] for name, _ in SETTINGS.names()}
+    assert len(keys) > 10
+    assert keys - known <= {"ringX_addr", "exec_NAME", "ffsplit", "lms"}
+
+
+@pytest.mark.parametrize(
+    ("lines", "times"),
+    [("", (3650, 4380)), ("token: 40000", (40650, 48780)), ("token_coefficient: 0", (3000, 3600))],
+)
+def test_the_token_time_grows_with_the_third_node(tmp_path, lines, times):
+    config = load(tmp_path, text(3).replace("version: 2", lines)).config
+    assert (config.token_ms, config.consensus_ms) == times
+
+
+@pytest.mark.parametrize(
+    ("host", "node"), [("127.0.0.2", "b"), ("B.example.org", "b"), ("127.0.0.20", None)]
+)
+def test_a_qdevice_at_the_name_or_address_of_a_node_runs_on_it(tmp_path, host, node):
+    content = text(2, device=FFSPLIT).replace("127.0.0.254", host)
+    assert load(tmp_path, content, 'witness.name = "q"').config.device.on_node == node
+
+
+@pytest.mark.parametrize(
+    ("more", "is_known"),
+    [
+        ("root@a:~# \n", True),
+        ("root@a:~# uptime\n up 3 days\n", True),
+        ("root@a:~# pvecm expected 1\n", False),
+        ("root@a:~# other-tool show\nthings\n", False),
+        ("some other text\n", False),
+    ],
+)
+def test_a_status_beside_text_that_was_not_read_is_unknown(tmp_path, more, is_known):
+    loaded = load(tmp_path, f"root@a:~# pvecm status\n{status()}{more}", name="paste.txt")
+    assert (not unknown(loaded)) == is_known
+
+
+def test_a_long_indented_paste_has_the_conf_and_the_status(tmp_path):
+    paste = "root@a:~# journalctl\n" + "a line of the log\n" * 2000
+    paste += f"root@a:~# corosync-quorumtool\n{status((1, 1))}"
+    paste += f"root@a:~# cat /etc/corosync/corosync.conf\n{text(3)}"
+    config = load(tmp_path, textwrap.indent(paste, "    "), name="paste.txt").config
+    assert (config, config.now.down) == (cluster(3), ("c",))
+
+
+def test_what_if_now_starts_without_the_node_that_the_status_lacks(tmp_path):
+    write(tmp_path, 3)
+    (tmp_path / "status.txt").write_text(status((1, 1)), encoding="utf-8")
+    loaded = quorate.load(tmp_path)
+    healthy, now = (loaded.family.what_if(loaded, ["crash a"], now=now) for now in (False, True))
+    assert healthy.course[0].startswith("Now: the ring lacks c.")
+    assert [a.outcomes[0].summary for a in (healthy, now)] == [
+        "quorate: b and c",
+        "no node is quorate",
+    ]

@@ -7,23 +7,15 @@
 #
 #     quorate check corosync-export
 #
-# It copies the cluster's name, the nodelist and the section quorum, and saves what
-# corosync-quorumtool -s prints. Keys, comments and the commands of heuristics are left out.
+# It copies the settings that quorate reads, and saves what corosync-quorumtool -s prints. Of a
+# setting that quorate does not know, it copies the name and not the value. Any other line becomes #.
 set -eu
 folder=${1:-corosync-export}
 conf=${2:-/etc/corosync/corosync.conf}
 [ -r "$conf" ] || { echo "$conf cannot be read; run this as root on a node" >&2; exit 2; }
 mkdir -- "$folder"
 
-awk '
-    /^[ \t]*(#|$)/ { next }
-    { name = $0; sub(/^[ \t]*/, "", name); sub(/[ \t]*[:{].*/, "", name) }
-    name ~ /^(exec_|key$)/ { next }
-    /[{][ \t\r]*$/ { if (!depth++) top = name; if (top ~ /^(totem|nodelist|quorum)$/) print; next }
-    /^[ \t]*[}][ \t\r]*$/ { if (top ~ /^(totem|nodelist|quorum)$/) print; if (!--depth) top = ""; next }
-    top ~ /^(nodelist|quorum)$/ { print }
-    top == "totem" && name ~ /^(version|cluster_name|clear_node_high_bit)$/ { print }
-' < "$conf" > "$folder/corosync.conf"
+awk 'COROSYNC_PROGRAM' < "$conf" > "$folder/corosync.conf"
 
 # The exit code is not 0 on a node without quorum.
 status=$(LC_ALL=C corosync-quorumtool -s 2>/dev/null) || true

@@ -12,7 +12,7 @@ from quorate.checker.family import Chapter, ConfigFile, Edit, Example, Family, L
 from quorate.checker.files import shown
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
-from quorate.families.common.votequorum import is_conf, is_status
+from quorate.families.common.votequorum import is_conf, is_status, with_rest
 from quorate.report.text.what_if import WhatIf
 
 if TYPE_CHECKING:
@@ -35,10 +35,11 @@ class Corosync(Family["Cluster"]):
     )
 
     def recognises(self, path: Path, head: bytes) -> bool:
+        head = with_rest(path, head)
         return is_conf(path, head) or is_status(head) or (path / "corosync.conf").is_file()
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
-        if not any(is_status(head_of(path)) for path in paths):
+        if not any(is_status(with_rest(path, head_of(path))) for path in paths):
             return ()
         from quorate.families.common.votequorum.reading import groups_in
 
@@ -149,7 +150,10 @@ class Corosync(Family["Cluster"]):
         return prepared(run)(progress)
 
     def export_script(self) -> str:
-        return (resources.files(__package__) / "export.sh").read_text(encoding="utf-8")
+        from quorate.families.common.votequorum.known import export_program
+
+        script = (resources.files(__package__) / "export.sh").read_text(encoding="utf-8")
+        return script.replace("COROSYNC_PROGRAM", export_program())
 
     def examples(self) -> Mapping[str, Example]:
         """The first line of each file is a comment with its summary."""

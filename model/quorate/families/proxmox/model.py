@@ -1,5 +1,6 @@
 """The part of a cluster that a claim depends on, and the spec of that part."""
 
+import inspect
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -214,9 +215,7 @@ class Cut:
             or any(issubclass(part, spec.Maintenance) for part in own),
         }
         parts = (*own, *(part for part, is_used in features.items() if is_used))
-        declared = {
-            name for p in parts for b in p.__mro__ for name in vars(b).get("__annotations__", ())
-        }
+        declared = {name for p in parts for b in p.__mro__ for name in inspect.get_annotations(b)}
         values = {name: value for name, value in values.items() if name in declared}
         values |= constants or {}
         counts = any(issubclass(part, spec.AnyFaults | spec.Placement) for part in own)

@@ -11,6 +11,7 @@ from quorate.errors import InputError
 from quorate.families.common.names import StepError
 from quorate.families.common.votequorum.explanation import as_json, counted, listed, quorate_rings
 from quorate.families.common.votequorum.model import TooManyStates
+from quorate.families.common.votequorum.what_if import starting
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.explanation import Moment, called, picture_of, why_down
 from quorate.families.proxmox.model import Rules, ask
@@ -29,12 +30,11 @@ _ASSUMPTIONS = (
 
 def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatIf:
     """Raises `InputError` for a step that cannot be read or is impossible."""
+    return starting(loaded, loaded.config.cluster, texts, partial(_from_healthy, loaded), now=now)
+
+
+def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     config = loaded.config
-    if now:
-        reason = "the files do not say which nodes are down; leave out --now, and name the steps"
-        raise InputError(reason, loaded.source)
-    if not texts:
-        raise InputError(f'name a step, such as "crash {written(config.cluster.names[0])}"')
     simulator = Simulator(config)
     try:
         courses = simulator.run(texts)

@@ -4,8 +4,8 @@ This module only recognises files, and imports nothing. Import the others inside
 that other kinds of files do not wait for them. families/corosync/family.py uses all of this:
 
 - `reading.read_cluster(paths, Table.read(supplement), other_keys)` gives a `cluster.Cluster` and
-  notes. Keep the cluster in your configuration. `conf_file.parse` has every setting of the file,
-  and `supplement.Table` reads your own keys. `common.stored` stores frozen dataclasses.
+  notes; `reading.Texts` does so for the parts of a pasted terminal. Keep the cluster in your
+  configuration. `supplement.Table` reads your own keys. `common.stored` stores frozen dataclasses.
 - `claims.quorum_claims(cluster)` are no-split-brain and the survives-... claims. They are stored as
   those of the family corosync, so you need not encode them. Pass `why_unknown`, `promising`,
   `acceptances`, `remedies` and `not_checked` on to the functions of these names in `claims`.
@@ -21,10 +21,22 @@ that other kinds of files do not wait for them. families/corosync/family.py uses
 """
 
 import re
+from contextlib import suppress
 from pathlib import Path
 
 _SECTION = rb"(?m)^[ \t]*+(?:totem|nodelist|quorum)[ \t:]*+\{"
 _STATUS = rb"(?m)^[ \t]*+(?:Votequorum information|Quorum provider:[ \t]++corosync_|Nodeid +Votes )"
+_TERMINAL = rb"(?m)^[ \t]*+(?:\[?[\w.-]++@[\w.-]++[: ].{0,200}?[#$] |[#$] [a-z]|==== )"
+_MOST_PASTED = 4 * 1024 * 1024
+
+
+def with_rest(path: Path, head: bytes) -> bytes:
+    """All of a pasted terminal, in which the telling command may come late. Of another file, only
+    its `head`."""
+    if path.suffix.lower() in {"", ".txt", ".log", ".out"} and re.search(_TERMINAL, head):
+        with suppress(OSError), path.open("rb") as file:
+            return file.read(_MOST_PASTED)
+    return head
 
 
 def is_conf(path: Path, head: bytes) -> bool:

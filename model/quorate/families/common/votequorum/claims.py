@@ -458,7 +458,9 @@ def remedies(cluster: Cluster, claims: Sequence[Claim]) -> Iterator[str]:
     when = (
         "If fencing works" if cluster.is_two_node and "no-split-brain" in names else "To accept it"
     )
-    entry = f'with claim = {first} and reason = "..."{more}'
+    about = claims[0].about
+    group = f", group = {json.dumps(about, ensure_ascii=False)}" if about else ""
+    entry = f'with claim = {first}{group} and reason = "..."{more}'
     yield escaped(f"{when}, add [[accept]] to a file for --with, {entry}.")
 
 

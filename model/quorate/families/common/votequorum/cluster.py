@@ -7,6 +7,7 @@ from functools import cached_property
 from typing import Any, Literal, Self, TypeAlias, get_args
 
 from quorate.errors import Place
+from quorate.families.common.machines import same_machine
 from quorate.families.common.stored import from_json, to_json
 from quorate.text import escaped, number_of, written
 
@@ -42,6 +43,17 @@ class Node:
     id: int
     votes: int = 1
     site: str | None = None
+    addresses: tuple[str, ...] = field(default=(), compare=False)
+
+
+@dataclass(frozen=True)
+class Now:
+    """What a status shows: the nodes that its ring lacks, and whether the QDevice gives it no vote.
+    `doubt` says why the model cannot start from there."""
+
+    down: tuple[str, ...] = ()
+    device_is_down: bool = False
+    doubt: str = ""
 
 
 @dataclass(frozen=True)
@@ -56,6 +68,7 @@ class Device:
     site: str | None = None
     on_node: str | None = None
     reached_by: tuple[str, ...] | None = None
+    host: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True)
@@ -120,7 +133,9 @@ class Accepted:
 class Cluster:
     """`nodes` are in the order of their ids. The options have the names and values that they have
     in corosync.conf; the properties say what is in effect. `places` has the place of each setting
-    by its path, such as quorum.two_node. Raises `Refused` for what corosync does not start with."""
+    by its path, such as quorum.two_node. `token_ms` and `consensus_ms` are in effect (rule T1), or
+    0 without corosync.conf; `now` is None without a status. What is not compared is not stored.
+    Raises `Refused` for what corosync does not start with."""
 
     name: str
     nodes: tuple[Node, ...]
@@ -139,6 +154,9 @@ class Cluster:
     unmodelled: tuple[Unmodelled, ...] = ()
     accepted: tuple[Accepted, ...] = field(default=(), compare=False)
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
+    token_ms: int = field(default=0, compare=False)
+    consensus_ms: int = field(default=0, compare=False)
+    now: Now | None = field(default=None, compare=False)
 
     def __post_init__(self) -> None:
         for key, reason in (*self._beyond_limits(), *self._conflicts()):
@@ -190,6 +208,13 @@ class Cluster:
     @cached_property
     def names(self) -> tuple[str, ...]:
         return tuple(node.name for node in self.nodes)
+
+    def node_at(self, host: str) -> str | None:
+        """The node that has this name or address."""
+        for node in self.nodes:
+            if any(same_machine(host, own) for own in (node.name, *node.addresses)):
+                return node.name
+        return None
 
     def nodes_in(self, *sites: str) -> frozenset[str]:
         return frozenset(node.name for node in self.nodes if node.site in sites)

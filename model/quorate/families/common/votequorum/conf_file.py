@@ -5,11 +5,13 @@ import json
 import re
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field, replace
+from difflib import get_close_matches
+from itertools import islice
 from typing import Any
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.names import nearest
+from quorate.families.common.machines import same_machine
 from quorate.families.common.origin import shortened
 from quorate.families.common.votequorum.cluster import (
     MOST_NODES,
@@ -19,6 +21,7 @@ from quorate.families.common.votequorum.cluster import (
     Refused,
     Unmodelled,
 )
+from quorate.families.common.votequorum.known import SETTINGS
 from quorate.text import escaped
 
 _LONGEST_LINE, _LONGEST_PATH, _MOST_NOTES = 510, 254, 20
@@ -30,17 +33,16 @@ _NUMBERS = (
     "expected_votes votes last_man_standing_window leaving_timeout device.votes device.timeout "
     "device.sync_timeout"
 )
-_TEXTS = (
-    "provider auto_tie_breaker_node device.model device.net.tls device.net.host device.net.port "
-    "device.net.algorithm device.net.tie_breaker device.net.connect_timeout "
-    "device.net.force_ip_version device.net.keep_active_partition_tie_breaker"
-)
 _LARGEST = {
     **{f"quorum.{key}": 2**8 - 1 for key in _SWITCHES.split()},
     **{f"quorum.{key}": 2**32 - 1 for key in _NUMBERS.split()},
     **{f"nodelist.node.{key}": 2**32 - 1 for key in ("nodeid", "quorum_votes")},
+    **{f"totem.{key}": 2**32 - 1 for key in ("token", "token_coefficient", "consensus")},
 }
-_KNOWN = {*_LARGEST, *(f"quorum.{key}" for key in _TEXTS.split())}
+_KNOWN = [name for name, _ in SETTINGS.names() if "*" not in name]
+_SECTION_OF = {name.rpartition(".")[2]: name.rpartition(".")[0] for name in _KNOWN}
+_LOCAL = "localhost", "127.0.0.1", "::1"
+_TOKEN_MS, _COEFFICIENT_MS = 3000, 650
 _TRUTH = dict.fromkeys(("on", "yes", "1"), True) | dict.fromkeys(("off", "no", "0"), False)
 
 
@@ -55,6 +57,12 @@ class Settings:
 
     def number(self, path: str, default: int = 0) -> int:
         return int(self.values.get(path, default))
+
+    def every(self) -> Iterator[tuple[str, str, Place]]:
+        """Each path with its value, also those of the nodes."""
+        yield from ((path, value, self.places[path]) for path, value in self.values.items())
+        for node in self.nodes:
+            yield from ((f"nodelist.node.{key}", value, at) for key, value, at in node.every())
 
 
 def parse(text: str, source: str) -> Settings:
@@ -125,6 +133,8 @@ def read_conf(text: str, source: str, name: str) -> tuple[Cluster, list[Note]]:
     """`name` is for a cluster that has none. Raises `InputError`."""
     settings = parse(text, source)
     values, places = settings.values, {**settings.places, "": Place(source)}
+    for row in settings.nodes:
+        places |= {f"nodelist.node.{key}": row.places[key] for key in row.values}
     if not settings.nodes:
         raise InputError(
             "this file lists no node; add a nodelist, or check the output of corosync-quorumtool",
@@ -141,12 +151,16 @@ def read_conf(text: str, source: str, name: str) -> tuple[Cluster, list[Note]]:
         options["expected_votes"] = settings.number("quorum.expected_votes")
         options["auto_tie_breaker_node"] = values.get("quorum.auto_tie_breaker_node", "lowest")
         options["device"] = _device(settings)
+    token = settings.number("totem.token") or _TOKEN_MS
+    token += max(0, len(nodes) - 2) * settings.number("totem.token_coefficient", _COEFFICIENT_MS)
     try:
         cluster = Cluster(
             values.get("totem.cluster_name") or name,
             tuple(sorted(nodes, key=lambda node: node.id)),
             "quorum.provider" in values,
             places=places,
+            token_ms=token,
+            consensus_ms=settings.number("totem.consensus") or token * 6 // 5,
             **options,
         )
     except Refused as error:
@@ -154,6 +168,8 @@ def read_conf(text: str, source: str, name: str) -> tuple[Cluster, list[Note]]:
     if cluster.device and settings.number("quorum.allow_downscale"):
         reason = "corosync does not start with allow_downscale and a QDevice; remove one of them"
         raise InputError(reason, places["quorum.allow_downscale"])
+    if cluster.device and (node := cluster.node_at(cluster.device.host)):
+        cluster = replace(cluster, device=replace(cluster.device, on_node=node))
     unmodelled = dict(_unmodelled(cluster, settings, has_ids=has_ids))
     notes = [
         Note(NoteKind.UNSUPPORTED, places.get(key, places[""]), setting.reason, is_reason=True)
@@ -170,7 +186,8 @@ def _nodes(settings: Settings) -> tuple[list[Node], bool]:
     """The nodes, and whether their ids are known. Without a nodeid, corosync takes the address."""
     nodes, has_ids = list[Node](), True
     for position, row in enumerate(settings.nodes, 1):
-        address = next((v for k, v in sorted(row.values.items()) if k.endswith("_addr")), "")
+        addresses = tuple(v for k, v in sorted(row.values.items()) if k.endswith("_addr"))
+        address = addresses[0] if addresses else ""
         name, number = row.values.get("name") or address, row.number("nodeid")
         if not name:
             raise InputError("this node has no name and no ring0_addr; add them", row.places[""])
@@ -183,7 +200,7 @@ def _nodes(settings: Settings) -> tuple[list[Node], bool]:
         if any(other.id == number or other.name.casefold() == name.casefold() for other in nodes):
             reason = "an earlier node has the same name or nodeid; give each its own"
             raise InputError(reason, row.places[""])
-        nodes.append(Node(name, number, row.number("quorum_votes", 1)))
+        nodes.append(Node(name, number, row.number("quorum_votes", 1), addresses=addresses))
     return nodes, has_ids
 
 
@@ -200,6 +217,7 @@ def _device(settings: Settings) -> Device | None:
         net("tie_breaker", "lowest"),
         _TRUTH.get(net("keep_active_partition_tie_breaker", "on").lower(), True),
         bool(net("host", "")),
+        host=net("host", ""),
     )
 
 
@@ -213,9 +231,15 @@ def _unmodelled(
     values, device = settings.values, cluster.device
     if values.get("quorum.provider") == "corosync_ykd":
         yield setting("quorum.provider")
-    for key in ("allow_downscale", "expected_votes_tracking", "device.master_wins"):
-        if settings.number(f"quorum.{key}"):
-            yield setting(f"quorum.{key}")
+    for path, value, place in _touching(settings):
+        if SETTINGS.entry(path) is None:
+            what = f"{shortened(path)} at line {place.line} of corosync.conf"
+            yield path, Unmodelled(f"quorate does not know {what}")
+        elif path != "quorum.device.heuristics.mode":
+            if int(value):
+                yield setting(path)
+        elif device:
+            yield setting(path, "the heuristics of a QDevice")
     if cluster.stands_last and not all(node.votes for node in cluster.nodes):
         yield setting("quorum.last_man_standing", "last_man_standing with a node without a vote")
     if cluster.last_man_standing and not cluster.stands_last:
@@ -234,8 +258,32 @@ def _unmodelled(
     for key, more in (("keep_active_partition_tie_breaker", ""), ("tls", "required")):
         if values.get(f"quorum.device.net.{key}", "on").lower() not in {*_TRUTH, more or "on"}:
             yield setting(f"quorum.device.net.{key}")
-    if _TRUTH.get(values.get("quorum.device.heuristics.mode", "off").lower(), True):
-        yield setting("quorum.device.heuristics.mode", "the heuristics of a QDevice")
+    if not device.on_node and any(same_machine(device.host, own) for own in _LOCAL):
+        yield setting("quorum.device.net.host", "a QDevice that each node looks for on itself")
+
+
+def _touching(settings: Settings) -> list[tuple[str, str, Place]]:
+    """The settings that make claims UNKNOWN. A slip of the pen is not among them."""
+    touching = (
+        (path, value, place)
+        for path, value, place in settings.every()
+        if SETTINGS.touched(path, value) and not _slip(path)
+    )
+    return [*islice(touching, _MOST_NOTES)]
+
+
+def _slip(path: str) -> str:
+    """What to say of a known key that is misspelt or in the wrong section. It must be very close,
+    or a new key would pass for a mistake."""
+    section, _, key = path.rpartition(".")
+    if SETTINGS.entry(path):
+        return ""
+    if key in _SECTION_OF and section in {"", "totem", "nodelist", "quorum"}:
+        return f"corosync ignores {key} outside the section {_SECTION_OF[key]}"
+    siblings = [name.rpartition(".")[2] for name in _KNOWN if name.rpartition(".")[0] == section]
+    for near in get_close_matches(key[:60], siblings, n=1, cutoff=0.9):
+        return f"corosync ignores {escaped(path)}; did you mean {section}.{near}?"
+    return ""
 
 
 def _doubts(cluster: Cluster) -> Iterator[tuple[NoteKind, str, str]]:
@@ -263,6 +311,9 @@ def _doubts(cluster: Cluster) -> Iterator[tuple[NoteKind, str, str]]:
     if why := cluster.why_no_device_vote:
         what = f"corosync-qdevice does not start, because {why}, so the QDevice never votes"
         yield warning, "quorum.device", f"{what} (rule S4)"
+    if cluster.device and cluster.device.on_node:
+        what = f"the host of the QDevice is the node {escaped(cluster.device.on_node)}"
+        yield warning, "quorum.device.net.host", f"{what}, so one crash takes the votes of both"
     total = cluster.node_votes + cluster.device_votes
     if cluster.expected_votes not in {0, total}:
         what = f"expected_votes is {cluster.expected_votes}, but the cluster has {total} votes"
@@ -275,19 +326,10 @@ def _doubts(cluster: Cluster) -> Iterator[tuple[NoteKind, str, str]]:
 
 def _ignored(cluster: Cluster, settings: Settings) -> Iterator[tuple[NoteKind, str, str]]:
     doubtful, values = NoteKind.DOUBTFUL, settings.values
-    unknown = [
-        path
-        for path in values
-        if path.startswith("quorum.") and path not in _KNOWN and ".heuristics." not in path
-    ]
-    for path in unknown[:_MOST_NOTES]:
-        near = nearest(path, sorted(_KNOWN))
-        meant = f"; did you mean {near}?" if near else ""
-        yield doubtful, path, f"corosync ignores {escaped(path)}{meant}"
-    for path in values:
-        section, _, key = path.rpartition(".")
-        if f"quorum.{key}" in _KNOWN and section in {"", "totem", "nodelist"}:
-            yield doubtful, path, f"corosync ignores {key} outside the section quorum"
+    unknown = (path for path, _, _ in settings.every() if not SETTINGS.entry(path))
+    for path in islice(unknown, _MOST_NOTES):
+        if slip := _slip(path):
+            yield doubtful, path, slip
     if "quorum.auto_tie_breaker_node" in values and not cluster.auto_tie_breaker:
         what = "auto_tie_breaker_node has no effect without auto_tie_breaker: 1"
         yield doubtful, "quorum.auto_tie_breaker_node", what

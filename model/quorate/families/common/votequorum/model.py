@@ -1,5 +1,6 @@
 """The spec of one cluster: its classes and constants, its scenarios, and runs of it in Python."""
 
+import inspect
 import itertools
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -97,7 +98,7 @@ def instance_of(
         }
     parts: tuple[type, ...] = (*own, *_options(cluster, own, counts=counts))
     whole = combined(*parts)
-    declared = {name for base in whole.__mro__ for name in vars(base).get("__annotations__", ())}
+    declared = {name for base in whole.__mro__ for name in inspect.get_annotations(base)}
     values = {name: value for name, value in values.items() if name in declared}
     return SpecInstance(whole, {"Node": names, **(sizes or {})}, {**values, **(constants or {})})
 

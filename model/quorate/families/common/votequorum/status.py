@@ -5,7 +5,7 @@ where the numbers show that nobody is missing.
 """
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.checker.notes import Note, NoteKind
@@ -15,6 +15,7 @@ from quorate.families.common.votequorum.cluster import (
     Cluster,
     Device,
     Node,
+    Now,
     Refused,
     Unmodelled,
 )
@@ -26,13 +27,19 @@ _MEMBER = re.compile(
     r"(?: \(local\)| \(votes (?P<offered>[0-9]{1,10})\))?"
 )
 _FIELD = re.compile(r"([A-Z][A-Za-z ]{1,20}):\s*(.*)")
+_LABEL = re.compile(
+    r"(?:Cluster|Quorum|Votequorum|Membership) information|-+|Nodeid +Votes .*|(?:pvecm|corosync-)"
+    r"\S* \S+|(?:Name|Config Version|Transport|Secure auth|Date|Quorum provider|Nodes|Node ID"
+    r"|Ring ID|Quorate|Expected votes|Highest expected|Total votes|Quorum|Flags):.*|```\w*|"
+)
 _FLAGS = {"2Node", "Quorate", "WaitForAll", "LastManStanding", "Qdevice"}
 _GIVE_CONF = "check corosync.conf with it"
 
 
 @dataclass(frozen=True)
 class Status:
-    """`device_votes` is None if no QDevice is registered. `places` are by the names of fields."""
+    """`device_votes` is None if no QDevice is registered. `places` are by the names of fields.
+    `local` is the id of the node that was asked, or 0."""
 
     name: str
     members: tuple[Node, ...]
@@ -42,23 +49,46 @@ class Status:
     device_is_voting: bool
     master_wins: bool
     places: Mapping[str, Place]
+    local: int
+
+
+def strange_line(text: str) -> int | None:
+    """The number of the first line that is no part of a status."""
+    for number, line in enumerate(map(str.strip, text.split("\n")), 1):
+        if not (_LABEL.fullmatch(line) or _MEMBER.fullmatch(line)):
+            return number
+    return None
+
+
+def members_in(text: str) -> Iterator[Node]:
+    """From the table that `pvecm nodes` prints."""
+    for line in text.split("\n"):
+        if (match := _MEMBER.fullmatch(line.strip())) and _id_of(match):
+            yield Node(match["name"], _id_of(match), int(match["votes"]))
+
+
+def _id_of(member: re.Match[str]) -> int:
+    return int(member["id"], 16 if "x" in member["id"] else 10)
 
 
 def read_status(text: str, source: str) -> Status:
     """Raises `InputError`, also for output that was cut."""
     fields, places = dict[str, str](), dict[str, Place]()
-    members, device = list[Node](), None
+    members, device, local = list[Node](), None, 0
     for number, line in enumerate(map(str.strip, text.split("\n")), 1):
         place = Place(source, number)
         if line == "Quorum information" and "Nodes" in fields:
             raise InputError("the output of a second node begins here; save each by itself", place)
-        if line.startswith("Nodeid"):
+        if line == "Quorum information":  # The table of pvecm nodes may have come before.
+            places.pop("members", None)
+            members, device = [], None
+        elif line.startswith("Nodeid"):
             places["members"] = place
         elif "members" not in places and (match := _FIELD.fullmatch(line)):
             fields[match[1]], places[match[1]] = match[2], place
         elif "members" in places and (match := _MEMBER.fullmatch(line)):
-            node_id = int(match["id"], 16 if "x" in match["id"] else 10)
-            if node_id:
+            if node_id := _id_of(match):
+                local = node_id if line.endswith("(local)") else local
                 members.append(Node(match["name"], node_id, int(match["votes"])))
             else:
                 device = match
@@ -90,11 +120,13 @@ def read_status(text: str, source: str) -> Status:
         bool(device and int(device["votes"])),
         ",MW" in text,
         places,
+        local,
     )
 
 
-def cluster_of(status: Status, name: str) -> tuple[Cluster, list[Note]]:
-    """`name` is for a cluster that has none. Raises `InputError`."""
+def cluster_of(status: Status, name: str, names: Mapping[int, str]) -> tuple[Cluster, list[Note]]:
+    """`name` is for a cluster that has none, and `names` are for members, by their ids. Raises
+    `InputError`."""
     flags, places, votes = status.flags, status.places, status.device_votes
     reasons, device = [*_hidden(status)], None
     if votes is not None:
@@ -104,7 +136,10 @@ def cluster_of(status: Status, name: str) -> tuple[Cluster, list[Note]]:
     try:
         cluster = Cluster(
             status.name or name,
-            status.members,
+            tuple(
+                replace(node, name=names.get(node.id, node.name), addresses=(node.name,))
+                for node in status.members
+            ),
             two_node="2Node" in flags and device is None,
             wait_for_all="WaitForAll" in flags if flags & {"WaitForAll", "2Node"} else None,
             device=device,
@@ -154,6 +189,26 @@ def _state(status: Status) -> Iterator[Note]:
         yield Note(NoteKind.NOW, status.places["Flags"], "this node is not quorate")
     if status.device_votes is not None and not status.device_is_voting:
         yield Note(NoteKind.NOW, status.places["members"], "the QDevice does not vote")
+
+
+def now_of(statuses: Sequence[Status], cluster: Cluster) -> Now | None:
+    if not statuses:
+        return None
+    status = statuses[0]
+    ids = {node.id for node in status.members}
+    down = tuple(node.name for node in cluster.nodes if node.id not in ids)
+    device_is_down = cluster.device is not None and not status.device_is_voting
+    votes = sum(node.votes for node in status.members)
+    votes += 0 if device_is_down else cluster.device_votes
+    remembers = cluster.stands_last or cluster.tie_breaker
+    doubt = ""
+    if any({node.id for node in other.members} != ids for other in statuses):
+        doubt = "the statuses show different rings; give one of them"
+    elif any(note.kind is NoteKind.WARNING for note in differences(status, cluster)):
+        doubt = "the status has other votes or flags than corosync.conf"
+    elif (down and remembers) or ("Quorate" in status.flags) != (votes >= cluster.quorum):
+        doubt = "quorum now depends on the order of earlier faults, which a status does not show"
+    return Now(down, device_is_down, doubt)
 
 
 def differences(status: Status, cluster: Cluster) -> Iterator[Note]:

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from typing import TypeAlias
 
 from quorate.families.common.names import StepError, bare, names_in, nearest
-from quorate.families.common.votequorum.cluster import Cluster
+from quorate.families.common.votequorum.cluster import Cluster, Now
 from quorate.text import enumerated, written
 
 MOST_STEPS, MOST_CHARACTERS = 20, 5000
@@ -54,6 +54,16 @@ class Step:
     kind: str
     events: tuple[Event, ...]
     after: Situation
+
+
+def steps_until_now(cluster: Cluster) -> list[str]:
+    """The steps from a healthy cluster to what its status shows."""
+    now, steps = cluster.now or Now(), []
+    if now.down:
+        steps.append(f"crash {','.join(now.down)}")
+    if now.device_is_down and cluster.device and cluster.device.on_node not in now.down:
+        steps.append("lose-witness")
+    return steps
 
 
 def read_steps(texts: Sequence[str], cluster: Cluster) -> tuple[Step, ...]:

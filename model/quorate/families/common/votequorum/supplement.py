@@ -166,13 +166,13 @@ def _with_witness(cluster: Cluster, witness: Table) -> Cluster:
     device = replace(
         cluster.device,
         site=witness.name("site", [site.name for site in cluster.sites], "sites"),
-        on_node=witness.name("on_node", cluster.names, "nodes"),
+        on_node=witness.name("on_node", cluster.names, "nodes") or cluster.device.on_node,
         reached_by=witness.names("reached_by", cluster.names, "nodes") if has_paths else None,
     )
     cluster = replace(cluster, device=device)
     if device.site not in {None, cluster.device_site}:
         raise InputError(
-            "the node in on_node is not in this site; take it out", witness.place("site")
+            "the node that runs the QDevice is not in this site; take it out", witness.place("site")
         )
     return cluster
 

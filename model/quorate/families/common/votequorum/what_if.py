@@ -1,11 +1,12 @@
 """Every outcome of given steps, for `quorate what-if`."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, TypeAlias
 
 from quorate.checker.family import Loaded
+from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.common.names import StepError
 from quorate.families.common.votequorum.claims import QuorumScenario
@@ -19,21 +20,58 @@ from quorate.families.common.votequorum.explanation import (
     quorate_rings,
 )
 from quorate.families.common.votequorum.model import Simulation, TooManyStates, standings
-from quorate.families.common.votequorum.steps import Step, events_between, read_steps, why_open
+from quorate.families.common.votequorum.steps import (
+    Situation,
+    Step,
+    events_between,
+    read_steps,
+    steps_until_now,
+    why_open,
+)
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.system.spec.interpreter import SpecState, SpecStep
-from quorate.text import written
+from quorate.text import enumerated, written
+
+Answer: TypeAlias = Callable[[Sequence[str]], WhatIf]
 
 
 def what_if(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], *, now: bool) -> WhatIf:
     """Raises `InputError` for a step that cannot be read or is impossible."""
-    if now:
+    return starting(loaded, cluster, texts, partial(_from_healthy, loaded, cluster), now=now)
+
+
+def starting(
+    loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], answer: Answer, *, now: bool
+) -> WhatIf:
+    """`answer` follows steps from a healthy cluster. With `now`, it gets those first that lead to
+    what the status shows. Without, the result says where the status differs."""
+    if now and cluster.now is None:
         reason = (
-            "a status does not show all that nodes remember; leave out --now, and name the steps"
+            "no status says which nodes are down; add the output of corosync-quorumtool -s or "
+            "pvecm status, or leave out --now"
         )
         raise InputError(reason, loaded.source)
-    if not texts:
+    if not texts and not now:
         raise InputError(f'name a step, such as "crash {written(cluster.names[0])}"')
+    first = steps_until_now(cluster)
+    if not now:
+        result = answer(texts)
+        if not first or result.reason:
+            return result
+        shown = "; ".join(note.text for note in loaded.notes if note.kind is NoteKind.NOW)
+        line = f"Now: {shown}. The steps start with all nodes up; --now starts from the status."
+        return replace(result, course=[line, *result.course])
+    if cluster.now and cluster.now.doubt:
+        return WhatIf(loaded, texts, reason=cluster.now.doubt)
+    result = answer([*first, *texts])
+    if not first or result.reason:
+        return result
+    steps = enumerated([f'"{written(step)}"' for step in first])
+    assumed = f"what the status lacks is down, and not just cut off, as after {steps}"
+    return replace(result, assumptions=[assumed, *result.assumptions])
+
+
+def _from_healthy(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str]) -> WhatIf:
     try:
         steps = read_steps(texts, cluster)
     except StepError as error:
@@ -98,7 +136,8 @@ def _answer(loaded: Loaded[Any], cluster: Cluster, steps: Sequence[Step]) -> Wha
 
 def _next_failure(cluster: Cluster, steps: Sequence[Step], states: Sequence[SpecState]) -> str:
     """Tries each single crash, and the loss of the QDevice."""
-    simulation, last = Simulation.of(cluster), steps[-1].after
+    simulation, last = Simulation.of(cluster), Situation.healthy(cluster)
+    last = steps[-1].after if steps else last
     stopping = []
     for name in (*sorted(last.running), *[None] * bool(cluster.device and not last.device_is_down)):
         after = replace(
