@@ -253,7 +253,7 @@ def test_missing_and_wrong_constraints_are_found(config, title, expected):
         (("colocation x inf: app other", "colocation y 5: other app"), "loop of colocations"),
         (("colocation x inf: app other", "colocation y -5: app pdu"), "finite score"),
         (("order x other:start app:stop",), "holds back a stop"),
-        (("order x other app", "rsc_ticket t site: other"), "ticket"),
+        (("order x other app", "location l other rule 5: date gt 2130-01-01"), "date rule"),
     ],
 )
 def test_what_is_not_modelled_leaves_only_the_claims_that_it_touches_unknown(lines, reason):

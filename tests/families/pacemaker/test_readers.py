@@ -220,8 +220,7 @@ def test_fence_devices_have_the_hosts_and_delays_of_the_fencer(parameters, expec
     ("line", "named", "resources"),
     [
         ("bundle u docker image=i primitive p", "the bundle u", "u"),
-        ("rsc_ticket t site: p", "ticket constraint t", "p"),
-        ("location l p rule -inf: date lt 2030-01-01", "date rule of the constraint l", "p"),
+        ("location l p rule -inf: date lt 2130-01-01", "date rule of the constraint l", "p"),
         ("location l p rule pingd: defined pingd", "score-attribute", "p"),
         ("location l p rule $role=Started -inf: #uname eq a", "role=Started in a rule", "p"),
         ("location l /(p+)+x/ 1: a", "pattern", "p q r"),

@@ -1,21 +1,23 @@
 """The claims about a Pacemaker cluster: those about quorum, and those that fencing, placement and
 order add or change."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import Any
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, SideCondition
 from quorate.checker.specs import SpecMutant
 from quorate.errors import Place
 from quorate.families.common.votequorum import claims as quorum
 from quorate.families.pacemaker import spec
-from quorate.families.pacemaker.config import Config, Resource
+from quorate.families.pacemaker.config import Config, Resource, Unmodelled
 from quorate.families.pacemaker.fencing.claims import no_dual_activity, with_fencing
-from quorate.families.pacemaker.ordering import ordering_of
+from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.notes import sets_pingd
+from quorate.families.pacemaker.ordering import closure, ordering_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
-from quorate.text import written
+from quorate.text import enumerated, written
 
 _BACK = "Do resources come back if a node crashes?"
 _ORDER = "Do resources start and stop in the right order, beside what they use?"
@@ -33,8 +35,14 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
         if scheduler.goal(resource) and not any(m.is_fence_device for m in resource.members)
     ]
     single = [r for r in services if len(config.nodes) > 1 and _has_one_owner(config, r)]
+    recovering = [
+        resource
+        for resource in services
+        if len(config.nodes) > 1
+        and (_moves(config, resource) or any(map(scheduler.shares_a_disk, resource.members)))
+    ]
     return (
-        *(_comes_back(config, r) for r in services if len(config.nodes) > 1 and _moves(config, r)),
+        *(_comes_back(config, resource) for resource in recovering),
         *(no_dual_activity(config, resource) for resource in single),
         *(with_fencing(config, claim) for claim in quorum.quorum_claims(config.corosync)),
         *_acyclic(config),
@@ -59,14 +67,48 @@ def _claim(scenario: PacemakerScenario, method: str, topic: str, **parts: Any) -
     return scenario.claim(method, topic, topic_rank=_RANKS[topic], **parts)
 
 
+def _assumed(config: Config, cone: Sequence[Key]) -> str:
+    """What agents and other sites are taken to do."""
+    units = scheduler_of(config).units
+    rules = (c for key in cone for c in units[key].locations if c.score < 0 and c.condition)
+    assumptions = sorted(
+        {f"the rule {written(c.condition)} bans no node" for c in rules if not c.now}
+    )
+    if any(c.now for key in cone for c in units[key].locations if c.score < 0):
+        assumptions = [f"{text} but those that it bans now" for text in assumptions]
+    if any(key.is_promoted for key in cone):
+        assumptions.insert(0, "replicas are in sync, so that their agent lets each be promoted")
+    resources = {config.resource[key.primitive].name for key in cone}
+    tickets = (t for t in config.tickets if config.resource[t.resource].name in resources)
+    assumptions += sorted({f"this site has the ticket {written(t.name)}" for t in tickets})
+    return ", and that ".join(assumptions)
+
+
+def _conditions(config: Config, cone: Sequence[Key]) -> Iterator[str]:
+    """The assumptions that the files do not bear out, although they may come true in time."""
+    units = scheduler_of(config).units
+    has_ping = any(map(sets_pingd, config.primitive.values()))
+    for key in cone:
+        for rule in (location for location in units[key].locations if location.score < 0):
+            if rule.now == "holds until a takeover":
+                what = f"the rule of {written(rule.id)} ceases to hold on {written(rule.node)}"
+                yield f"{what} in a takeover"
+            elif "not_defined pingd" in rule.condition and not has_ping and not rule.now:
+                yield "something other than a ping resource sets pingd"
+        member = config.primitive[key.primitive]
+        if key.is_promoted and (scored := dict(member.promotion_scores)):
+            for node in (node for node in member.running_on if node not in scored):
+                yield f"{written(member.name)} gets a promotion score on {written(node)}"
+
+
+def _provided(conditions: Iterator[str]) -> SideCondition | None:
+    distinct = [*dict.fromkeys(conditions)]
+    return SideCondition(enumerated(distinct)) if distinct else None
+
+
 def _comes_back(config: Config, resource: Resource) -> Claim:
     scenario, scheduler = PacemakerScenario(config, "crash", resource.name), scheduler_of(config)
     cone, name = scheduler.cone(scenario.goals), written(resource.name)
-    rules = (c for key in cone for c in scheduler.units[key].locations if c.score < 0)
-    conditions = sorted({written(location.condition) for location in rules if location.condition})
-    assumptions = [f"the rule {condition} bans no node" for condition in conditions]
-    if any(key.is_promoted for key in cone):
-        assumptions.insert(0, "replicas are in sync, so that their agent lets each be promoted")
     state = "is promoted" if resource.is_promotable else "runs"
     can_start = scenario.cut.constants["can_start"]
     mutant = SpecMutant("LEAVES_STOPPED", "the scheduler may use no node", spec.MayLeaveStopped)
@@ -80,7 +122,8 @@ def _comes_back(config: Config, resource: Resource) -> Claim:
         sentence=f"after the crash of any one node, {name} {state} again",
         why="that is what the cluster is for",
         violation=f"{name} stays down",
-        assuming=", and that ".join(assumptions),
+        assuming=_assumed(config, cone),
+        provided=_provided(_conditions(config, cone)),
         mutants=(mutant,) if scenario.cut.constants["can_be_fenced"] else (),
         depth_bound=5,
     )
@@ -163,28 +206,103 @@ def why_unknown(config: Config, claim: Claim) -> str | None:
         return quorum.why_unknown(config.corosync, claim)
     if scenario.kind in {"takeover", "race", "crash"} and config.corosync.unmodelled:
         return config.corosync.unmodelled[0].reason
-    scheduler, top = scheduler_of(config), config.resource
-    names: set[str] = set()
+    settings = [*_touching(scenario)]
+    reason = None
+    if scenario.kind in {"crash", "beside", "failback"}:
+        reason = scheduler_of(config).why_unknown(scenario.placed)
+    reason = reason or next((setting.reason for setting in settings), None)
+    return None if reason and _fails_anyway(scenario, settings) else reason
+
+
+def _touching(scenario: PacemakerScenario) -> Iterator[Unmodelled]:
+    """The settings that are not modelled, and can affect the claim."""
+    config = scenario.subject
+    primitives: list[str] = []
+    reaches = {"all"}
     match scenario.kind:
         case "crash" | "beside" | "failback":
-            goals = [
-                *scenario.goals,
-                *(key for _, key in scenario.uses if scenario.kind == "beside"),
-            ]
-            if reason := scheduler.why_unknown(goals):
-                return reason
+            primitives = [key.primitive for key in scheduler_of(config).cone(scenario.placed)]
+            reaches.add("placement")
         case "takeover":
-            names = {scenario.about}
+            primitives = [scenario.about]
         case "start" | "stop":
-            names = {top[operation.primitive].name for operation in scenario.tasks}
+            primitives = [operation.primitive for operation in scenario.tasks]
         case "all":
-            names = {top[then.primitive].name for then in ordering_of(config).waits}
-    if scenario.kind in {"takeover", "race", "crash"}:
-        names |= {top[device.name].name for device in config.devices}
-    for setting in config.unmodelled:
-        if not setting.resources or names & {top[n].name for n in setting.resources if n in top}:
-            return setting.reason
-    return None
+            primitives = [then.primitive for then in ordering_of(config).waits]
+    if scenario.kind in {"takeover", "race", "crash"} and config.stonith_enabled:
+        primitives += (device.name for device in config.devices)
+    names = _resources(config, primitives)
+    for setting in (setting for setting in config.unmodelled if setting.reach in reaches):
+        if not setting.resources or names & _resources(config, setting.resources):
+            yield setting
+
+
+def _resources(config: Config, names: Sequence[str]) -> set[str]:
+    return {config.resource[name].name for name in names if name in config.resource}
+
+
+def _fails_anyway(scenario: PacemakerScenario, settings: Sequence[Unmodelled]) -> bool:
+    """Whether the spec is sure to refute the claim, for a cause apart from the `settings`."""
+    config, ordering = scenario.subject, ordering_of(scenario.subject)
+    known = [setting for setting in settings if not setting.is_in_no_table]
+    match scenario.kind:
+        case "takeover":
+            return _runs_twice_anyway(scenario)
+        case "race":
+            return not known and _race_is_lost(scenario)
+        case "crash":
+            own = {scenario.about, *_resources(config, [device.name for device in config.devices])}
+            if any(not s.resources or own & _resources(config, s.resources) for s in known):
+                return False
+            return _stays_down_anyway(scenario, settings)
+        case "start" | "stop":
+            pairs = scenario.demands
+            return not known and any(a not in closure([b], ordering.before) for a, b in pairs)
+        case "all":
+            return not known and bool(ordering.stuck)
+        case _:
+            return False
+
+
+def _runs_twice_anyway(scenario: PacemakerScenario) -> bool:
+    """Without fencing, the others start it while a node that is cut off still stops it."""
+    config, resource = scenario.subject, scenario.resource
+    if config.stonith_enabled or resource.members[0].agent == "bundle":
+        return False
+    hosts = scheduler_of(config).ever_possible(scenario.goals[0])
+    return len(hosts) > 1 and hosts <= fencing_of(config).quorate_after_crash
+
+
+def _race_is_lost(scenario: PacemakerScenario) -> bool:
+    """Two nodes can fence each other, and nothing delays either."""
+    config, fencing = scenario.subject, fencing_of(scenario.subject)
+    if scenario.about != "partition" or len(config.nodes) != 2 or not config.stonith_enabled:
+        return False
+    devices = {device.name for device in config.devices}
+    return (
+        not any(devices & _resources(config, setting.resources) for setting in config.unmodelled)
+        and not (fencing.uses_sbd or fencing.stagger or any(map(fencing.sooner, config.names)))
+        and all(fencing.can_fence(frozenset(config.names) - {n}, n) for n in config.names)
+    )
+
+
+def _stays_down_anyway(scenario: PacemakerScenario, settings: Sequence[Unmodelled]) -> bool:
+    """It has at most one node, or may be on one whose crash nobody recovers from."""
+    config, scheduler, (goal,) = scenario.subject, scheduler_of(scenario.subject), scenario.goals
+    is_understood = all(setting.is_in_no_table for setting in settings)
+    reasons = {scheduler.units[key].unknown for key in scheduler.cone([goal])}
+    is_understood &= reasons <= {"", *(setting.reason for setting in settings)}
+    if len(scheduler.possible(goal) if is_understood else scheduler.allowed(goal)) <= 1:
+        return True
+    devices = {device.name for device in config.devices}
+    constants = scenario.cut.constants
+    if len(constants["instances"]) > 1 or any(
+        devices & _resources(config, s.resources) for s in settings
+    ):
+        return False
+    (unit,) = constants["instances"]
+    chosen = constants["preferred" if constants["suits_all"][unit] else "certain"][unit]
+    return bool(chosen - (constants["keeps_quorum"] & constants["can_be_fenced"]))
 
 
 def place_of(config: Config, claim: Claim) -> Place | None:
@@ -198,7 +316,8 @@ def place_of(config: Config, claim: Claim) -> Place | None:
         return next((order.place for order in config.orders), None)
     resource = scenario.resource
     places = [resource.place, resource.members[0].place]
-    if scenario.kind == "takeover" and not config.stonith_enabled:
+    shares = any(map(scheduler_of(config).shares_a_disk, resource.members))
+    if (scenario.kind == "takeover" or shares) and not config.stonith_enabled:
         places.insert(0, config.places.get("stonith-enabled"))
     if scenario.kind == "crash":
         locations = scheduler_of(config).units[Key(resource.members[0].name)].locations

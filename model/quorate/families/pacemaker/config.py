@@ -88,6 +88,15 @@ class Primitive:
     def is_fence_device(self) -> bool:
         return self.agent.startswith("stonith:")
 
+    @property
+    def uses_locks(self) -> bool:
+        """Those of a lock manager, by which several nodes share a disk."""
+        return (
+            self.type in {"controld", "lvmlockd", "clvm", "clvmd", "cmirrord", "o2cb"}
+            or (self.type == "Filesystem" and self.parameter("fstype") in {"gfs2", "ocfs2"})
+            or (self.type == "LVM-activate" and self.parameter("activation_mode") == "shared")
+        )
+
     def parameter(self, name: str) -> str:
         return dict(self.parameters).get(name, "")
 
@@ -126,7 +135,8 @@ class Resource:
 class Location:
     """One for each node to which a constraint applies. `role` is Started for all roles. With a
     `condition`, such as "not_defined pingd or pingd lte 0", it applies only while that holds, which
-    depends on attributes that agents set at run time."""
+    depends on attributes that agents set at run time. `now` is what the status shows of it; a
+    takeover changes attributes such as the roles of SAP HANA."""
 
     id: str
     resource: str
@@ -134,6 +144,24 @@ class Location:
     score: int
     role: Role = "Started"
     condition: str = ""
+    now: Literal["", "holds", "holds until a takeover"] = ""
+    place: Place | None = unstored_place()
+
+    @property
+    def applies(self) -> bool:
+        return not self.condition or self.now == "holds"
+
+
+@dataclass(frozen=True)
+class Ticket:
+    """The `resource` has its `role` only while this site has the ticket `name`, which the status
+    may show as revoked."""
+
+    id: str
+    name: str
+    resource: str
+    role: Role = "Started"
+    is_revoked: bool = False
     place: Place | None = unstored_place()
 
 
@@ -168,11 +196,13 @@ class Order:
 class Unmodelled:
     """`reason` is a sentence without its full stop that names the setting. It makes the claims
     about the `resources` UNKNOWN, and about all that depend on them; without any, all claims of
-    Pacemaker. A bundle or a remote connection is kept as a primitive that is named here."""
+    Pacemaker. A bundle or a remote connection is kept as a primitive that is named here. A name
+    that `is_in_no_table` withholds proofs, but is not taken to repair what other settings break."""
 
     reason: str
     resources: tuple[str, ...] = ()
     reach: Reach = "all"
+    is_in_no_table: bool = False
     place: Place | None = unstored_place()
 
 
@@ -214,6 +244,7 @@ class Config:
     """dc-version; empty if the CIB does not say."""
     spellings: tuple[tuple[str, str], ...] = ()
     """For an option such as stonith-enabled, the newer name under which the CIB sets it."""
+    tickets: tuple[Ticket, ...] = ()
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
 
     def __post_init__(self) -> None:
@@ -231,6 +262,7 @@ class Config:
             yield "resources", "two resources have the same id; give each its own"
         named = [
             *((c.id, c.resource) for c in self.locations),
+            *((c.id, c.resource) for c in self.tickets),
             *((c.id, name) for c in self.colocations for name in (c.resource, c.primary)),
             *((c.id, name) for c in self.orders for name in (c.first, c.then)),
             *((device.name, device.name) for device in self.devices),

@@ -133,6 +133,15 @@ def _why_down(scenario: Subsystem, placed: Placed, lost: str, phase: str) -> Ite
     elif fencing.resets_after_crash(lost):
         yield f"After the crash of {node}, {name} {down}: SBD resets the nodes that are left."
         yield "Without a disk, SBD needs quorum, and with two_node both nodes (rules B1 and B2)."
+    elif has_quorum and not config.stonith_enabled:
+        scheduler = scheduler_of(config)
+        members = (config.primitive[key.primitive] for key in scheduler.required(scenario.goals))
+        user = written(next(filter(scheduler.shares_a_disk, members)).name)
+        yield (
+            f"After the crash of {node}, {name} hangs: {user} takes part in the locks of a shared "
+            f"disk, which stay blocked until {node} is fenced, and fencing is off."
+        )
+        yield "Set up fencing. Without it, the agent of the DLM refuses even to start (rule P9)."
     elif has_quorum:
         why = fencing.why_not_fenced(lost)
         yield f"After the crash of {node}, {name} {down}: no device can fence {node} ({why})."

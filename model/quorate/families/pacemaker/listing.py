@@ -72,6 +72,7 @@ def listing(config: Config) -> str:
             lines.append(["clone", clone.name, child, *_settings(clone)])
     for constraints in (config.locations, config.colocations, config.orders):
         lines += (constraint_line(constraint) for constraint in constraints)
+    lines += (["rsc_ticket", ticket.name, *_settings(ticket)] for ticket in config.tickets)
     lines += (["fencing-level", *_settings(level)] for level in config.levels)
     parts = [f.name for f in fields(config) if isinstance(getattr(config, f.name), tuple)]
     lines += (["property", option] for option in _settings(config, *parts, "corosync", "sbd"))

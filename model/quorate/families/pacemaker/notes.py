@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
-from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.config import Config, Primitive
 from quorate.families.pacemaker.fencing.notes import Remark, on_fencing, on_sbd, some_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.text import written
@@ -20,6 +20,10 @@ def notes_on(config: Config, source: str) -> Iterator[Note]:
             yield Note(kind, place or Place(source), text)
 
 
+def sets_pingd(member: Primitive) -> bool:
+    return member.type in {"ping", "pingd"} and member.target_role != "Stopped"
+
+
 def _resources(config: Config) -> Iterator[Remark]:
     for node in config.nodes:
         if node.standby or node.maintenance:
@@ -30,10 +34,10 @@ def _resources(config: Config) -> Iterator[Remark]:
         clear = f"pcs resource clear {written(shlex.quote(location.resource))}"
         text = f"a move or ban left {written(location.id)} behind; to remove it: {clear}"
         yield NoteKind.DOUBTFUL, location.place, text
-    has_ping = any(
-        member.type in {"ping", "pingd"} and member.target_role != "Stopped"
-        for member in config.primitive.values()
-    )
+    for ticket in {ticket.name: ticket for ticket in config.tickets}.values():
+        text = f"that no other site has the ticket {written(ticket.name)} at the same time"
+        yield NoteKind.ASSUMED, ticket.place, f"the claims are about this site, and assume {text}"
+    has_ping = any(map(sets_pingd, config.primitive.values()))
     for rule in {c.id: c for c in config.locations if c.score < 0 and not has_ping}.values():
         if "not_defined pingd" in rule.condition:
             text = (

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
 from itertools import pairwise
 from typing import Any, NamedTuple
@@ -102,6 +102,10 @@ class Scheduler:
                 units[key].locations.append(location)
         for key, unit in units.items():
             self._apply_locations(key, unit)
+        for ticket in (ticket for ticket in config.tickets if ticket.is_revoked):
+            reason = f"the ticket {written(ticket.name)} is not granted ({written(ticket.id)})"
+            key = self.key(ticket.resource, last=False, role=ticket.role)
+            units[key].bans |= dict.fromkeys(config.names, reason)
         for colocation in config.colocations:
             self._apply_colocation(colocation, units)
         for waits in ordering_of(config).waits.values():
@@ -123,6 +127,11 @@ class Scheduler:
         if clone and clone.promotable:
             last = resource.members[-1]
             promoted = Unit(min(count, clone.promoted_max), self._why_unmanaged(last))
+            for node, score in last.promotion_scores:
+                if score < 0 and node in config.names:
+                    reasons = promoted.doubts if score > -INFINITY else promoted.bans
+                    name = written(last.name)
+                    reasons[node] = f"{name} has a negative promotion score on {written(node)}"
             if last.target_role == "Unpromoted":
                 reason = f"{written(resource.name)} has target-role=Unpromoted"
                 promoted.bans = dict.fromkeys(config.names, reason)
@@ -167,17 +176,21 @@ class Scheduler:
             yield from ((node, reason) for node in config.names)
 
     def _apply_locations(self, key: Key, unit: Unit) -> None:
-        """P2. A rule about attributes that agents set is assumed not to ban a node."""
+        """P2. A rule about attributes that agents set is assumed not to ban a node, unless the
+        status shows that it does."""
         # A group passes its scores to its first member only.
         is_later = not key.is_promoted and "" in unit.follows.values()
         for node in self.config.names:
             here = [location for location in unit.locations if location.node == node]
-            fixed = [location for location in here if not location.condition]
+            # A rule that holds now may cease to, so only its bans are relied on.
+            fixed = [c for c in here if not c.condition or (c.applies and c.score < 0)]
             own = (c for c in fixed if not is_later or c.score < 0 or c.resource == key.primitive)
             score = add_scores(*(location.score for location in own))
             if score < 0:
                 worst = min(fixed, key=lambda location: location.score)
                 by, name = f"the constraint {written(worst.id)}", written(worst.resource)
+                if worst.condition:
+                    by += f", whose rule {written(worst.condition)} holds in the status,"
                 if score > -INFINITY:
                     why = f"{by} gives {name} a score of {worst.score} on {written(node)}"
                     unit.doubts[node] = f"{why}, and below 0 a node is not used"
@@ -200,9 +213,15 @@ class Scheduler:
 
     def _apply_order(self, wait: Wait, units: Mapping[Key, Unit]) -> None:
         """O1, O4"""
-        if wait.order and wait.is_mandatory and {wait.first.action, wait.then.action} <= {*RISING}:
-            unit, first = units[self.key_of(wait.then)], self.key_of(wait.first)
+        if not (wait.order and wait.is_mandatory and wait.then.action in RISING):
+            return
+        unit = units[self.key_of(wait.then)]
+        if wait.first.action in RISING:
+            first = self.key_of(wait.first)
             (unit.follows if wait.on_one_node else unit.after).setdefault(first, wait.order.id)
+        elif wait.first.action == "demote" and not wait.order.symmetrical:
+            # Only what can be promoted can be demoted.
+            unit.after.setdefault(self.key_of(wait.first.inverse), wait.order.id)
 
     def _not_modelled(self, units: Mapping[Key, Unit]) -> Iterator[tuple[str, str]]:
         """Resources, each with a reason."""
@@ -247,7 +266,7 @@ class Scheduler:
             if top[name].clone and name != top[name].name:
                 what = "names a resource inside a clone, which is not modelled"
                 yield name, f"the constraint {written(by)} {what}"
-        for setting in config.unmodelled:
+        for setting in (setting for setting in config.unmodelled if setting.reach != "failure"):
             yield from ((name, setting.reason) for name in setting.resources if name in top)
 
     def _references(self) -> Iterator[tuple[str, str]]:
@@ -351,6 +370,25 @@ class Scheduler:
             *map(self.allowed, primaries), *[()] * (not is_wanted)
         )
 
+    def ever_possible(self, key: Key) -> frozenset[str]:
+        """Also the nodes that open when agents change their attributes, or a ticket is granted."""
+        if not self.why_unknown([key]):
+            return self._lasting.possible(key)
+        # A rule that is left out may be what opens a node of an opt-in cluster.
+        is_opt_out = self.config.symmetric_cluster
+        return self._lasting.allowed(key) if is_opt_out else frozenset(self.config.names)
+
+    @cached_property
+    def _lasting(self) -> "Scheduler":
+        config = self.config
+        resources = (
+            replace(r, members=tuple(replace(m, promotion_scores=()) for m in r.members))
+            for r in config.resources
+        )
+        locations = tuple(replace(location, now="") for location in config.locations)
+        lasting = replace(config, resources=tuple(resources), locations=locations, tickets=())
+        return self if lasting == config else Scheduler(lasting)
+
     def required(self, goals: Iterable[Key]) -> list[Key]:
         return closure(goals, lambda key: (*self.units[key].follows, *self.units[key].after))
 
@@ -425,16 +463,22 @@ class Scheduler:
         everybody = frozenset(config.names)
         left = {node for node in everybody if not fencing.resets_after_crash(node)}
         ignores = config.no_quorum_policy == "ignore"
+        uses_locks = any(map(self.shares_a_disk, members))
+        needs_fencing = uses_locks or any(map(self.requires_fencing, members))
         return {
             "keeps_quorum": left if ignores else left & fencing.quorate_after_crash,
             "freezes": left if config.no_quorum_policy == "freeze" else set(),
             "can_be_fenced": {
                 node
                 for node in everybody
-                if not any(map(self.requires_fencing, members))
-                or fencing.can_fence(everybody - {node}, node)
+                if not needs_fencing
+                or (config.stonith_enabled and fencing.can_fence(everybody - {node}, node))
             },
         }
+
+    def shares_a_disk(self, member: Primitive) -> bool:
+        """P9"""
+        return member.uses_locks and self.units[Key(member.name)].instances > 1
 
     def requires_fencing(self, member: Primitive) -> bool:
         """N7"""

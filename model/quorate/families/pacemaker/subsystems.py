@@ -45,6 +45,13 @@ class Subsystem:
         ]
 
     @cached_property
+    def placed(self) -> list[Key]:
+        """The goals, and what they use if the claim is about that."""
+        if self.kind == "beside":
+            return [*self.goals, *(used for _, used in self.uses)]
+        return self.goals
+
+    @cached_property
     def cut(self) -> Cut:
         return scheduler_of(self.subject).cut(
             self.goals, self.uses if self.kind == "beside" else ()

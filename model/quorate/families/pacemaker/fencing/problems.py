@@ -31,7 +31,7 @@ def takeover(config: Config, resource: Resource) -> Problem:
     constants = {
         **_fencing(config),
         # Where fencing is tight, all resources share one proof.
-        "hosts": set(config.names if is_tight else scheduler.possible(key)),
+        "hosts": set(config.names if is_tight else scheduler.ever_possible(key)),
         "requires_quorum": members[0].requires != "nothing",
         "requires_fencing": waits,
         "startup_fencing": config.startup_fencing,

@@ -1,7 +1,6 @@
 """Evaluates a CIB as Pacemaker does: references, sets of attributes, rules, scores and times."""
 
 import math
-import operator
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -14,6 +13,7 @@ from quorate.families.common.names import nearest
 from quorate.families.common.settings import Modelled, Version
 from quorate.families.pacemaker.config import INFINITY, Reach, Unmodelled
 from quorate.families.pacemaker.readers.elements import MOST_DEPTH, Element
+from quorate.families.pacemaker.readers.expressions import compare, holds_from_now_on, known_past
 from quorate.families.pacemaker.settings import BACKPORTED, FALSE, TRUE, XML, Table
 from quorate.text import written
 
@@ -27,7 +27,6 @@ _MOST_SPELLING_CHECKS = 200
 
 TRUTH = dict.fromkeys(TRUE, True) | dict.fromkeys(FALSE, False)
 _UNITS = {"ms": 1, "us": 0.001, "s": 1000, "m": 60_000, "h": 3_600_000, "": 1000}
-_COMPARISONS = {"lt": operator.lt, "lte": operator.le, "gt": operator.gt, "gte": operator.ge}
 
 
 @lru_cache(maxsize=1024)
@@ -55,11 +54,13 @@ def milliseconds(text: str) -> int | None:
 @dataclass(frozen=True)
 class Context:
     """What a rule is evaluated for. `attributes` are those of a node that do not change by
-    themselves, with None for one that it lacks. `agent` is class, provider and type."""
+    themselves, with None for one that it lacks. `current` are all that the status shows of it, if
+    it is online. `agent` is class, provider and type."""
 
     attributes: Mapping[str, str | None] | None = None
     agent: Sequence[str] = ()
     operation: Element | None = None
+    current: Mapping[str, str] | None = None
 
 
 @dataclass(frozen=True)
@@ -88,6 +89,8 @@ class Cib:
             raise self.error(reason, self.configuration)
         self.notes: dict[Note, None] = {}
         self.unmodelled: dict[Unmodelled, None] = {}
+        self.version: Version = ()
+        self._past = known_past(root)
         self._steps = 0
         self._spelling: dict[str, str | None] = {}
         named = [element for element in self.configuration.walk() if "id" in element.attributes]
@@ -96,7 +99,7 @@ class Cib:
         match = re.match(
             r"(\d{1,3})\.(\d{1,3})\.(\d{1,3})", Options(self, options).text("dc-version")
         )
-        self.version: Version = tuple(map(int, match.groups())) if match else ()
+        self.version = tuple(map(int, match.groups())) if match else ()
         # Later versions translate a CIB of an old schema.
         schema = re.match(r"pacemaker-(\d)\.", root.get("validate-with"))
         self.is_old = int(schema[1]) < 3 if schema else self.version < (2,)
@@ -113,12 +116,16 @@ class Cib:
     def leave_out(
         self, what: str, element: Element, resources: Iterable[str] = (), reach: Reach = "all"
     ) -> None:
-        self._add(f"quorate does not model {what}", element, resources, reach)
-
-    def _add(self, reason: str, element: Element, resources: Iterable[str], reach: Reach) -> None:
         names = tuple(sorted(set(resources)))
         self.spend(len(names) + 10)
+        reason = f"quorate does not model {what}"
         self.unmodelled[Unmodelled(reason, names, reach, place=self.place(element))] = None
+
+    def _unknown(self, what: str, element: Element, resources: Iterable[str], reach: Reach) -> None:
+        names = tuple(sorted(set(resources)))
+        self.spend(len(names) + 10)
+        reason, place = f"quorate does not know {what}", self.place(element)
+        self.unmodelled[Unmodelled(reason, names, reach, is_in_no_table=True, place=place)] = None
 
     def known(
         self, table: Table, settings: Mapping[str, Setting], owner: str = "", *resources: str
@@ -128,8 +135,8 @@ class Cib:
         kept, of = {}, f" of {written(owner)}" if owner else ""
         for name, setting in settings.items():
             if table.entry(name) is None:
-                reason = f"quorate does not know the {table.kind} {written(name)}{of}"
-                self._add(reason, setting.element, resources, table.unknown)
+                what = f"the {table.kind} {written(name)}{of}"
+                self._unknown(what, setting.element, resources, table.unknown)
                 self.check_spelling({name: setting}, [known for known, _ in table.names()])
             elif self._exists(table, name):
                 kept[name] = setting
@@ -163,7 +170,8 @@ class Cib:
                 what = f"{written(name[1:])}={written(value)}" if entry and value else ""
                 what = what or written(name.removeprefix("@"))
                 where = " ".join(map(written, filter(None, (element.tag, element.id))))
-                self.leave_out(f"{what} in the {where}", part, resources, reach)
+                record = self.leave_out if entry else self._unknown
+                record(f"{what} in the {where}", part, resources, reach)
             elif part is element or is_read_apart:
                 continue
             elif entry and isinstance(entry.effect, Modelled):
@@ -238,7 +246,7 @@ class Cib:
         return pairs
 
     def holds(self, rule: Element, context: Context, depth: int = 0) -> bool | None:
-        """None if that depends on the date, or on what the context does not say."""
+        """None if that depends on a date to come, or on what the context does not say."""
         self.spend(1)
         if depth > MOST_DEPTH:
             raise self.error("this rule contains itself, or is nested too deeply; correct it", rule)
@@ -248,7 +256,10 @@ class Cib:
                 decisive = rule.get("boolean-op").lower() == "or"
                 return decisive if decisive in parts else None if None in parts else not decisive
             case "expression" if rule.get("attribute") in (context.attributes or ()):
-                return _compare((context.attributes or {})[rule.get("attribute")], rule)
+                actual = (context.attributes or {})[rule.get("attribute")]
+                return compare(actual, rule, self.version)
+            case "date_expression":
+                return holds_from_now_on(rule, self._past)
             case "rsc_expression" if context.agent:
                 wanted = zip(("class", "provider", "type"), context.agent, strict=True)
                 return all(rule.get(key, value) == value for key, value in wanted)
@@ -269,6 +280,8 @@ class Cib:
             name, operation = part.get("attribute"), part.get("operation")
             if part.tag == "rule":
                 texts.append(f"({self.rule_text(part)})")
+            elif part.tag == "date_expression":
+                texts.append(f"date {operation} {part.get('end') or part.get('start')}")
             elif operation.endswith("defined"):
                 texts.append(f"{operation} {name}")
             else:
@@ -306,23 +319,6 @@ class Cib:
 
 def _rank(block: Element) -> float:
     return math.inf if block.id == "cib-bootstrap-options" else score_of(block.get("score")) or 0
-
-
-def _compare(actual: str | None, expression: Element) -> bool | None:
-    operation, value = expression.get("operation").lower(), expression.get("value")
-    if operation in {"defined", "not_defined"}:
-        return (actual is None) == (operation == "not_defined")
-    if expression.get("value-source", "literal") != "literal":
-        return None
-    compare = {**_COMPARISONS, "eq": operator.eq, "ne": operator.ne}.get(operation)
-    if compare is None or actual is None:
-        return compare and operation == "ne"
-    kind = expression.get("type", "number" if operation in _COMPARISONS else "string")
-    if kind == "string":
-        return bool(compare(actual.lower(), value.lower()))
-    if all(re.fullmatch(r"-?[0-9]{1,18}", text) for text in (actual, value)):
-        return bool(compare(int(actual), int(value)))
-    return None
 
 
 @dataclass(frozen=True)

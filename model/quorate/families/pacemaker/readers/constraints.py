@@ -1,10 +1,13 @@
 """Converts the constraints and fencing levels of a CIB. Sets become the pairs that the scheduler
 makes of them."""
 
+import shlex
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from fnmatch import fnmatchcase
+from functools import cached_property
 from itertools import combinations, pairwise, product
-from typing import Any, get_args
+from typing import Any, Literal, TypeAlias, get_args
 
 from quorate.checker.notes import NoteKind
 from quorate.families.pacemaker.config import (
@@ -13,8 +16,10 @@ from quorate.families.pacemaker.config import (
     Colocation,
     Location,
     Order,
+    Reach,
     Resource,
     Role,
+    Ticket,
 )
 from quorate.families.pacemaker.fencing.config import FenceLevel
 from quorate.families.pacemaker.readers.cib import TRUTH, Cib, Context, Options, Setting, score_of
@@ -31,6 +36,10 @@ _ROLES: Mapping[str, Role] = {
 _ACTIONS: Mapping[str, Action] = {action: action for action in get_args(Action)}
 _KINDS: Mapping[str, Any] = {kind.lower(): kind for kind in ("Mandatory", "Optional", "Serialize")}
 _STEPS_OF_A_PAIR = 10
+_OF_ROLES = "hana_* lpa_* runs_ers_* master-* *-status *-role *_role readable writable opa-*"
+"""Node attributes that agents change in a takeover."""
+
+_Now: TypeAlias = Literal["", "holds", "holds until a takeover"]
 
 
 @dataclass(frozen=True)
@@ -55,6 +64,7 @@ class ConstraintReader:
     locations: list[Location] = field(default_factory=list)
     colocations: list[Colocation] = field(default_factory=list)
     orders: list[Order] = field(default_factory=list)
+    tickets: list[Ticket] = field(default_factory=list)
 
     def read(self) -> None:
         for section in self.cib.configuration.all("constraints"):
@@ -68,12 +78,12 @@ class ConstraintReader:
                     case "rsc_order":
                         self._order(element)
                     case "rsc_ticket":
-                        names = [n for part in self._sets(element, "rsc") for n in part.names]
-                        self._leave_out("the ticket constraint", element, names)
+                        self._ticket(element)
 
     def _leave_out(self, what: str, constraint: Element, names: Sequence[str]) -> None:
         if names:
-            self.cib.leave_out(f"{what} {written(constraint.id)}", constraint, names)
+            reach: Reach = "all" if constraint.tag == "rsc_order" else "placement"
+            self.cib.leave_out(f"{what} {written(constraint.id)}", constraint, names, reach)
 
     def _expanded(self, names: Iterable[str], constraint: Element) -> list[str]:
         result: list[str] = []
@@ -157,11 +167,20 @@ class ConstraintReader:
         if rule.get("role").lower() == "started" and cib.version < (2, 1, 9):
             # 2.1.5 ignores such a rule for most resources; 2.1.9 applies it to all roles.
             self._leave_out("role=Started in a rule of the constraint", element, names)
+        if cib.holds(rule, Context()) is False and self._has_ended(rule):
+            name, key = (written(shlex.quote(text)) for text in (names[0], element.id))
+            is_move = element.id.startswith("cli-")
+            how = f"pcs resource clear {name}" if is_move else f"pcs constraint remove {key}"
+            text = f"the rule of {written(element.id)} has expired and does nothing"
+            if len(element.all("rule")) == 1:
+                text += f"; to clear the constraint: {how} (or crm configure delete {key})"
+            cib.note(NoteKind.DOUBTFUL, element, text)
+            return
         for node, context in self.nodes.items():
             holds, score = cib.holds(rule, context), options.score("score", None)
             if holds is False:
                 continue
-            if holds is None and (kind := _undecidable(cib.parts(rule))):
+            if holds is None and (kind := self._undecidable(rule, context)):
                 self._leave_out(f"the {kind} of the constraint", element, names)
                 return
             if score is None and (attribute := rule.get("score-attribute")):
@@ -170,8 +189,44 @@ class ConstraintReader:
                 if score is None:
                     self._leave_out("the score-attribute of the constraint", element, names)
                     return
-            condition = "" if holds else cib.rule_text(rule)
-            self._place(element, names, node, score or 0, role, condition=condition)
+            condition, now = "" if holds else cib.rule_text(rule), None
+            if condition and (now := self._now(rule, context)) is None:
+                self._leave_out("the comparison in the rule of the constraint", element, names)
+                return
+            self._place(element, names, node, score or 0, role, condition=condition, now=now or "")
+
+    def _has_ended(self, rule: Element) -> bool:
+        dates = (part for part in self.cib.parts(rule) if part.tag == "date_expression")
+        return any(self.cib.holds(date, Context()) is False for date in dates)
+
+    def _undecidable(self, rule: Element, context: Context) -> str:
+        """What keeps a rule from being a condition on attributes that agents set."""
+        for part in self.cib.parts(rule):
+            name = part.get("attribute")
+            if self.cib.holds(part, context) is not None:
+                continue
+            if part.tag == "date_expression":
+                return "date rule"
+            if part.tag != "expression" or part.get("value-source", "literal") != "literal":
+                return "rule"
+            if name in (context.attributes or ()):
+                return f"comparison of {written(name)} in the rule"
+            if name.startswith("#") and not name.startswith("#health"):
+                return f"{written(name)} in the rule"
+        return ""
+
+    def _now(self, rule: Element, context: Context) -> _Now | None:
+        """None if the values in the status cannot be compared."""
+        if context.current is None:
+            return ""
+        names = {part.get("attribute") for part in self.cib.parts(rule)}
+        values = {name: context.current.get(name) for name in names}
+        self.cib.spend(len(context.attributes or ()) // 8)
+        holds = self.cib.holds(rule, Context({**values, **(context.attributes or {})}))
+        if not holds:
+            return None if holds is None else ""
+        changes = any(fnmatchcase(name, other) for name in names for other in _OF_ROLES.split())
+        return "holds until a takeover" if changes else "holds"
 
     def _place(
         self,
@@ -182,6 +237,7 @@ class ConstraintReader:
         role: Role,
         *,
         condition: str = "",
+        now: _Now = "",
     ) -> None:
         """The scheduler applies a location for the role Unpromoted to all roles."""
         role, place = "Promoted" if role == "Promoted" else "Started", self.cib.place(element)
@@ -190,8 +246,42 @@ class ConstraintReader:
                 text = f"{written(name)} is never promoted, so {written(element.id)} has no effect"
                 self.cib.note(NoteKind.DOUBTFUL, element, text)
             else:
-                location = Location(element.id, name, node, score, role, condition, place=place)
+                location = Location(
+                    element.id, name, node, score, role, condition, now, place=place
+                )
                 self.locations.append(location)
+
+    def _ticket(self, element: Element) -> None:
+        """P8. Without a status, the ticket is taken to be granted."""
+        name = self.cib.name(element, "ticket")
+        has_status = any(context.current is not None for context in self.nodes.values())
+        is_revoked = not self._granted.get(name, not has_status)
+        for part in (part for part in self._sets(element, "rsc") if part.names):
+            options = self._options(element, element, part.names)
+            options.expect("loss-policy", "stop", "demote", "fence", "freeze")
+            role = part.options.choice(
+                "role", _ROLES, options.choice("rsc-role", _ROLES, "Started")
+            )
+            policy = options.text("loss-policy", "stop").lower()
+            for key, _ in self._pairs(product(part.names, [name])):
+                resource = self.resources[key]
+                is_active = any(member.running_on for member in resource.members)
+                if is_revoked and is_active and policy in {"fence", "freeze"}:
+                    what = f"loss-policy={policy} after the loss of the ticket in the constraint"
+                    self._leave_out(what, element, [key])
+                ticket = Ticket(element.id, name, key, "Started", is_revoked)
+                if role == "Promoted" and policy != "stop":
+                    ticket = replace(ticket, role=role)
+                if ticket.role == "Started" or resource.is_promotable:
+                    self.tickets.append(replace(ticket, place=self.cib.place(element)))
+
+    @cached_property
+    def _granted(self) -> Mapping[str, bool]:
+        return {
+            state.id: TRUTH.get(state.get("granted").lower(), False)
+            and not TRUTH.get(state.get("standby").lower())
+            for state in self.cib.root.all("status", "tickets", "ticket_state")
+        }
 
     def _colocation(self, element: Element) -> None:
         sets = self._sets(element, "rsc", "with-rsc")
@@ -323,13 +413,3 @@ class ConstraintReader:
                 cib.spend(len(devices))
                 names = tuple(devices.replace(",", " ").split())
                 yield FenceLevel(node, index, names, place=cib.place(element))
-
-
-def _undecidable(expressions: Iterable[Element]) -> str:
-    """What keeps a rule from being a condition on attributes that agents set."""
-    for expression in expressions:
-        if expression.tag == "date_expression":
-            return "date rule"
-        if expression.tag != "expression" or expression.get("value-source", "literal") != "literal":
-            return "rule"
-    return ""

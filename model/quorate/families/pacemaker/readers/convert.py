@@ -89,6 +89,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
             stop_all_resources=options.flag("stop-all-resources"),
             start_failure_is_fatal=options.flag("start-failure-is-fatal", True),
             version=version,
+            tickets=tuple(sorted(constraints.tickets, key=lambda c: (c.id, c.resource))),
             spellings=tuple(
                 (old, new) for new, old in OLD_NAMES.items() if new in options.settings
             ),

@@ -36,6 +36,7 @@ class CibNode:
     roles: dict[str, str] = field(default_factory=dict)
     fail_counts: dict[str, int] = field(default_factory=dict)
     failures: dict[str, list[Failure]] = field(default_factory=lambda: defaultdict(list))
+    is_online: bool = False
 
     def setting(self, name: str) -> Setting | None:
         return self.transient.get(name) or self.permanent.get(name)
@@ -73,6 +74,7 @@ def _read_state(cib: Cib, state: Element, node: CibNode) -> None:
         text = f"{written(node.name)} is offline; the claims are about the cluster with all nodes"
         cib.note(NoteKind.NOW, state, text)
         return
+    node.is_online = True
     node.transient = cib.settings(state.all("transient_attributes"), "instance_attributes")
     for name, setting in node.transient.items():
         if match := re.fullmatch(r"fail-count-([^#:]+)(?::\d+)?(?:#.*)?", name):
@@ -126,5 +128,6 @@ def contexts(cib: Cib, nodes: list[CibNode], cluster_name: str) -> dict[str, Con
         values |= {"#id": node.element.id} if node.element.id else {}
         values |= {"#cluster-name": cluster_name} if cluster_name else {}
         values |= {"#site-name": values["site-name"]} if values.get("site-name") else {}
-        result[node.name] = Context(values)
+        current = {name: s.value for name, s in (node.permanent | node.transient).items()}
+        result[node.name] = Context(values, current=current if node.is_online else None)
     return result
