@@ -115,7 +115,11 @@ def test_a_replica_with_a_negative_promotion_score_does_not_take_over(score, exp
         ('operation="in_range" start="2020-01-01"><duration months="2"/>', "", "expired"),
         ('operation="in_range" start="2020-01-01"><duration years="99"/>', "", "unknown"),
         ('operation="lt" end="2130-01-01"/>', "", "unknown"),
-        ('operation="lt" end="2130-01-01"/>', 'cib-last-written="Sun Mar  5 10:00:00 2130"', "expired"),
+        (
+            'operation="lt" end="2130-01-01"/>',
+            'cib-last-written="Sun Mar  5 10:00:00 2130"',
+            "expired",
+        ),
         ('operation="gt" start="2020-01-01"/>', "", "bans"),
         ('operation="date_spec"><date_spec hours="9-16"/>', "", "unknown"),
     ],
