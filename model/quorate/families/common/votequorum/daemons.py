@@ -3,7 +3,8 @@
 Each node, corosync-qnetd and the switch between them is a shell in anonymous namespaces of its own,
 with no route out. The shell is the first process of its PID namespace and dies with this process.
 The kernel then ends the daemons and frees their network and their files, so no ending of quorate
-leaves anything behind. Only numbers and fixed words reach a shell or a configuration.
+leaves anything behind. Only numbers and fixed words reach a shell or a configuration. Programs that
+build on corosync run on the same machines.
 """
 
 import os
@@ -18,6 +19,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, replace
 from itertools import pairwise
+from pathlib import Path
 from typing import TypeAlias
 
 from quorate.errors import QuorateError
@@ -69,13 +71,14 @@ def _path() -> str:
     return os.pathsep.join(filter(os.path.isabs, folders))
 
 
-def why_unavailable(*, with_device: bool) -> str:
-    """A sentence without its full stop; empty if the daemons can run."""
+def why_unavailable(*, with_device: bool, more: Mapping[str, str] | None = None) -> str:
+    """A sentence without its full stop; empty if the daemons can run. `more` has further programs,
+    with their packages."""
     if platform.system() != "Linux":
         return "the corosync daemons run only on Linux; use quorate show, or a Linux machine"
     if sys.platform != "win32" and os.geteuid():
         return "only root can make network namespaces for the daemons; run this with sudo"
-    needed = {**_PACKAGES, **(_DEVICE_PACKAGES if with_device else {})}
+    needed = {**_PACKAGES, **(_DEVICE_PACKAGES if with_device else {}), **(more or {})}
     if absent := [program for program in needed if not shutil.which(program, path=_path())]:
         packages = enumerated([*dict.fromkeys(map(needed.__getitem__, absent))])
         return f"{enumerated(absent)} cannot be found; install {packages}"
@@ -116,11 +119,11 @@ class _Machine:
 
 
 @contextmanager
-def _machine(*descriptors: int) -> Iterator[_Machine]:
+def _machine(*descriptors: int, privileges: str = "") -> Iterator[_Machine]:
     # Like corosync on a real node, the daemons go before other work, or they would lose the token.
     command = (
-        "setpriv --pdeathsig KILL unshare --net --ipc --mount --propagation private --pid --fork "
-        "--mount-proc --kill-child nice -n -10 sh"
+        f"setpriv --pdeathsig KILL {privileges} unshare --net --ipc --uts --mount "
+        "--propagation private --pid --fork --mount-proc --kill-child nice -n -10 sh"
     )
     with subprocess.Popen(
         command.split(),
@@ -154,6 +157,33 @@ def _switch() -> Iterator[_Machine]:
             "add chain bridge quorate links { type filter hook forward priority 0; policy drop; }'"
         )
         yield switch
+
+
+class _Network:
+    """Machines on one switch, by their numbers. Each has the `configuration` of corosync."""
+
+    def __init__(self, stack: ExitStack, configuration: str, privileges: str) -> None:
+        self.switch = stack.enter_context(_switch())
+        self.machines: dict[int, _Machine] = {}
+        self._stack, self._configuration, self._privileges = stack, configuration, privileges
+        self._namespace = os.open(f"/proc/{self.switch.process.pid}/ns/net", os.O_RDONLY)
+        stack.callback(os.close, self._namespace)
+
+    def add(self, number: int) -> None:
+        machine = self._stack.enter_context(_machine(self._namespace, privileges=self._privileges))
+        machine.run(
+            f"ip link add name eth0 up type veth peer name port{number} netns "
+            f"/proc/self/fd/{self._namespace} && ip address add {_NETWORK}{number}/24 dev eth0 "
+            f"&& cat >/run/corosync.conf <<'END'\n{self._configuration}END"
+        )
+        self.switch.run(f"ip link set port{number} master switch up")
+        self.machines[number] = machine
+
+    def remove(self, number: int) -> None:
+        self.switch.run(f"ip link delete port{number}")
+        process = self.machines.pop(number).process
+        process.kill()
+        process.wait()
 
 
 def configuration(cluster: Cluster, patience: float = 1, window: float = NEVER) -> str:
@@ -197,6 +227,7 @@ def configuration(cluster: Cluster, patience: float = 1, window: float = NEVER) 
         text = text.replace(f"{section} {{\n", f"{section} {{\n{settings}\n")
     return (
         f"{text}system {{\nsched_rr: no\nmove_to_root_cgroup: no\nstate_dir: /run\n}}\n"
+        "resources {\nwatchdog_device: off\n}\n"
         "logging {\nto_stderr: yes\nto_syslog: no\nblackbox: off\n}\n"
     )
 
@@ -218,12 +249,10 @@ class Layout:
 class Daemons:
     """Nodes go by their names in the cluster. `patience` stretches every timer and wait."""
 
-    def __init__(
-        self, cluster: Cluster, machines: Mapping[int, _Machine], patience: float, window: float
-    ) -> None:
+    def __init__(self, cluster: Cluster, network: _Network, patience: float, window: float) -> None:
         self.cluster, self.patience, self.window = cluster, patience, window
         self.layout = Layout(frozenset())
-        self._machines = machines
+        self._network = network
         self._numbers = {name: number for number, name in enumerate(cluster.names, 1)}
         self._formed_at = time.monotonic()
 
@@ -249,10 +278,25 @@ class Daemons:
             time.sleep(seconds)
             self._connect(links, layout.clients)
         self._on(started, "corosync -f -c /run/corosync.conf >/run/log 2>&1 & corosync=$!")
-        self._wait(self._has_rings)
+        self._wait(self.has_rings)
         self._formed_at = time.monotonic()
         if self.cluster.device:
             self._on(started, "corosync-qdevice -f >/run/qdevice.log 2>&1 & qdevice=$!")
+
+    def cut_power(self, node: str) -> None:
+        """Ends all that runs on the node, without waiting for new rings. Its files are lost."""
+        self._network.remove(self._numbers[node])
+        self._network.add(self._numbers[node])
+        rings = frozenset(filter(None, (ring - {node} for ring in self.layout.rings)))
+        self.layout = Layout(rings, self.layout.clients - {node}, self.layout.paused - {node})
+
+    def run(self, node: str, command: str) -> str:
+        """The output of a command of the node's shell. Raises `DaemonError` if it fails."""
+        return self._network.machines[self._numbers[node]].run(command)
+
+    def folder(self, node: str) -> Path:
+        """Its /run, which can be watched without starting a process."""
+        return Path(f"/proc/{self._network.machines[self._numbers[node]].process.pid}/root/run")
 
     def _stages(self, before: Layout, after: Layout) -> list[tuple[list[Link], float]]:
         """Links, and how long they last, with which totem most likely forms each ring at once.
@@ -284,7 +328,7 @@ class Daemons:
         count = len(self.rings_of(node))
         pause = 1.4 * _TOKEN * self.patience
         self._on([node], f"kill -STOP $corosync; sleep {pause:.2f}; kill -CONT $corosync")
-        self._wait(lambda: len(self.rings_of(node)) > count and self._has_rings(), _GRACE)
+        self._wait(lambda: len(self.rings_of(node)) > count and self.has_rings(), _GRACE)
         self._formed_at = time.monotonic()
 
     def set_expected(self, node: str, votes: int) -> None:
@@ -326,7 +370,7 @@ class Daemons:
             rings.append((int(sequence, 16), members))
         return rings
 
-    def _has_rings(self) -> bool:
+    def has_rings(self) -> bool:
         for ring in self.layout.rings:
             latest = {(self.rings_of(name) or [(0, frozenset())])[-1] for name in ring}
             if len(latest) > 1 or latest.pop()[1] != ring:
@@ -337,7 +381,9 @@ class Daemons:
         """Both ends of each connection to corosync-qnetd have noticed whether it exists."""
         if self.cluster.device is None or self.cluster.why_no_device_vote:
             return True
-        listing = self._machines[_QNETD].run("timeout 10 corosync-qnetd-tool -l", check=False)
+        listing = self._network.machines[_QNETD].run(
+            "timeout 10 corosync-qnetd-tool -l", check=False
+        )
         answered = re.findall(r"(?s)Node ID (\d+):.*?Vote:\s*(.*?)\n", listing)
         if self._named(number for number, _ in answered) != self.layout.clients:
             return False
@@ -376,13 +422,13 @@ class Daemons:
             pairs += [ends, ends[::-1]]
         rules = ["ether type arp", *(f"ip saddr {one} ip daddr {other}" for one, other in pairs)]
         added = "; ".join(f"add rule bridge quorate links {rule} accept" for rule in rules)
-        self._machines[0].run(f"nft 'flush chain bridge quorate links; {added}'")
+        self._network.switch.run(f"nft 'flush chain bridge quorate links; {added}'")
 
     def _named(self, numbers: Iterable[str]) -> Nodes:
         return frozenset(self.cluster.names[int(number) - 1] for number in numbers)
 
     def _ask(self, node: str, command: str) -> str:
-        return self._machines[self._numbers[node]].run(command, check=False)
+        return self._network.machines[self._numbers[node]].run(command, check=False)
 
     def _on(self, nodes: Iterable[str], command: str) -> None:
         for node in nodes:
@@ -398,21 +444,16 @@ class Daemons:
 
 
 @contextmanager
-def daemons(cluster: Cluster, patience: float = 1, window: float = NEVER) -> Iterator[Daemons]:
-    """The machines of the cluster. No node runs yet. `window` is last_man_standing_window."""
-    text = configuration(cluster, patience, window)
+def daemons(
+    cluster: Cluster, patience: float = 1, window: float = NEVER, privileges: str = ""
+) -> Iterator[Daemons]:
+    """The machines of the cluster. No node runs yet. `window` is last_man_standing_window, and
+    `privileges` are options of setpriv for all that runs on the machines."""
     with ExitStack() as stack:
-        machines = {0: stack.enter_context(_switch())}
-        network = os.open(f"/proc/{machines[0].process.pid}/ns/net", os.O_RDONLY)
-        stack.callback(os.close, network)
-        for number in (*range(1, len(cluster.nodes) + 1), *[_QNETD] * bool(cluster.device)):
-            machines[number] = stack.enter_context(_machine(network))
-            machines[number].run(
-                f"ip link add name eth0 up type veth peer name port{number} "
-                f"netns /proc/self/fd/{network} && ip address add {_NETWORK}{number}/24 dev eth0 "
-                f"&& cat >/run/corosync.conf <<'END'\n{text}END"
-            )
-            machines[0].run(f"ip link set port{number} master switch up")
+        network = _Network(stack, configuration(cluster, patience, window), privileges)
+        for number in range(1, len(cluster.nodes) + 1):
+            network.add(number)
         if cluster.device:
-            machines[_QNETD].run("corosync-qnetd -f -4 -s off >/run/log 2>&1 &")
-        yield Daemons(cluster, machines, patience, window)
+            network.add(_QNETD)
+            network.machines[_QNETD].run("corosync-qnetd -f -4 -s off >/run/log 2>&1 &")
+        yield Daemons(cluster, network, patience, window)

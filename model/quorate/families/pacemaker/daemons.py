@@ -1,0 +1,289 @@
+"""Runs real Pacemaker daemons on the machines of `votequorum.daemons`.
+
+They have two agents, both stand-ins. The resource is a file. The fence agent leaves an order for a
+power switch, which is this process, and waits for the answer. Nodes are n1, n2 and so on.
+
+A panic of Pacemaker writes to /proc/sysrq-trigger, which no namespace confines, and then calls
+reboot(2) (lib/common/watchdog.c). So no daemon of Pacemaker starts before the guards are verified.
+"""
+
+import os
+import re
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+from quorate.families.common.votequorum import daemons as corosync
+from quorate.families.common.votequorum.cluster import Cluster
+from quorate.families.common.votequorum.daemons import DaemonError, Daemons, Layout
+from quorate.families.common.votequorum.steps import Nodes
+from quorate.text import enumerated
+
+FENCE_AGENT = "fence_stand_in"
+RESOURCE_AGENT = {"class": "ocf", "provider": "quorate", "type": "stand-in"}
+WANTED = "wanted"
+"""The node attribute that `Pacemakers.want` sets."""
+ATTEMPTS = 2
+OPTIONS = {"dc-deadtime": "2s", "stonith-max-attempts": str(ATTEMPTS)}
+"""Cluster options that shorten a run."""
+
+_PACKAGES = {
+    "pacemakerd": "pacemaker",
+    "attrd_updater": "pacemaker-cli-utils",
+    "hostname": "hostname",
+}
+_SLOWER = 2
+"""Than corosync alone, since Pacemaker's daemons compete with it for the processors."""
+_LONGEST_START, _QUIET, _POLL = 90.0, 2.0, 0.1
+"""In seconds, at a patience of 1."""
+
+_PRIVILEGES = "--bounding-set -sys_boot --inh-caps -sys_boot"
+_CAP_SYS_BOOT = 1 << 22
+_NAMESPACES = ("ipc", "mnt", "net", "pid", "uts")
+_PRIVATE = ("/var/lib/pacemaker", "/var/lib/corosync", "/var/log", "/etc/corosync")
+_GUARDS = (
+    "if [ -e /proc/sysrq-trigger ]; then mount -n --bind /dev/null /proc/sysrq-trigger; fi",
+    "mount -n --bind /proc/sys /proc/sys && mount -n -o remount,bind,ro /proc/sys",
+    *(f"if [ -d {folder} ]; then mount -n -t tmpfs none {folder}; fi" for folder in _PRIVATE),
+)
+_INSPECTION = f"""grep ^Cap /proc/self/status
+if [ -e /proc/sysrq-trigger ]; then stat -L -c 'sysrq: %F %t,%T' /proc/sysrq-trigger
+else echo 'sysrq: absent'; fi
+for name in {" ".join(_NAMESPACES)}; do echo "$name: $(readlink /proc/self/ns/$name)"; done
+for folder in /run /dev/shm {" ".join(_PRIVATE)}; do
+if [ -d $folder ]; then echo "$folder: $(stat -f -c %T $folder)"; else echo "$folder: absent"; fi
+done
+echo "/proc/sys: $(grep ' /proc/sys ' /proc/self/mounts | tail -n 1 | cut -d ' ' -f 4)"
+echo "routes: $(ip route show default; ip -6 route show default)"
+"""
+"""It only reads."""
+
+_FENCE_SCRIPT = """#!/bin/sh
+# As in the fence-agents, plug and port are one option, and the last line counts.
+delay=0
+while IFS== read -r key value; do
+    case $key in
+    action) action=$value;; nodename) target=$value;; plug|port) plug=$value;; delay) delay=$value;;
+    esac
+done
+case $action in
+metadata)
+    echo '<resource-agent name="fence_stand_in"><parameters>'
+    for name in action delay plug port; do echo "<parameter name='$name'/>"; done
+    echo '</parameters><actions>'
+    for name in on off reboot list monitor metadata; do echo "<action name='$name'/>"; done
+    echo '</actions></resource-agent>';;
+list) cat /run/plugs;;
+off|reboot)
+    sleep "$delay"
+    order=/run/orders/$$.$target.$plug
+    : >"$order"
+    while [ -e "$order" ]; do sleep 0.2; done;;
+esac
+"""
+_RESOURCE_SCRIPT = """#!/bin/sh
+case $1 in
+meta-data) echo '<resource-agent name="stand-in"><version>1.1</version><parameters/><actions/>'
+    echo '</resource-agent>';;
+start) : >/run/active;;
+stop) while [ -e /run/active ] && [ -e /run/hold ]; do sleep 0.2; done; rm -f /run/active;;
+monitor) [ -e /run/active ] || exit 7;;
+*) exit 3;;
+esac
+"""
+
+
+def why_unavailable(*, with_device: bool = False) -> str:
+    """A sentence without its full stop; empty if the daemons can run."""
+    return corosync.why_unavailable(with_device=with_device, more=_PACKAGES)
+
+
+def missing_guards(inspection: str, own_namespaces: Mapping[str, str]) -> list[str]:
+    """What is wrong with a machine, as clauses. A fact that its shell did not print is wrong."""
+    facts = dict(re.findall(r"(?m)^(\S+):[ \t]*(.*)$", inspection))
+    missing = []
+    if facts.get("sysrq") not in {"absent", "character special file 1,3"}:
+        missing.append("/proc/sysrq-trigger is not masked")
+    capabilities = (facts.get(f"Cap{kind}") for kind in ("Inh", "Prm", "Eff", "Bnd"))
+    if any(not mask or int(mask, 16) & _CAP_SYS_BOOT for mask in capabilities):
+        missing.append("they would have the right to reboot")
+    if "ro" not in facts.get("/proc/sys", "").split(","):
+        missing.append("/proc/sys can be written")
+    for name, own in own_namespaces.items():
+        if facts.get(name, "") in {"", own}:
+            missing.append(f"the {name} namespace is not their own")
+    for folder in ("/run", "/dev/shm", *_PRIVATE):
+        if facts.get(folder) not in {"tmpfs", "absent"}:
+            missing.append(f"{folder} is not their own")
+    if facts.get("routes") != "":
+        missing.append("they would have a route out")
+    return missing
+
+
+@dataclass(frozen=True)
+class Order:
+    """An agent on `sender` is to fence `target`, and has told the switch to cut the power of
+    `machine`. That is None for a machine outside the cluster. `given_at` is a `time.time()`."""
+
+    sender: str
+    target: str
+    machine: str | None
+    given_at: float
+    file: Path
+
+
+class Pacemakers:
+    """Nodes go by their names in the cluster. `orders` has all that the switch has got, and
+    `pending` those that it has not carried out. An order outlives its sender."""
+
+    def __init__(self, below: Daemons, cib: str, patience: float) -> None:
+        self.corosync, self.patience = below, patience
+        self.orders: list[Order] = []
+        self.pending: list[Order] = []
+        self._cib = cib
+        self._names = {str(number): name for number, name in enumerate(below.cluster.names, 1)}
+        self._running: set[str] = set()
+
+    def boot(self) -> None:
+        """All nodes run in one ring, reach the QDevice, and have come to rest."""
+        everybody = frozenset(self.corosync.cluster.names)
+        for node in everybody:
+            self._prepare(node)
+        self.corosync.boot()
+        clients = everybody if self.corosync.cluster.device else frozenset()
+        self.corosync.change(Layout(frozenset({everybody}), clients))
+        self.start_missing()
+        if not self.settle(_LONGEST_START * self.patience):
+            raise DaemonError("Pacemaker does not come to rest; try again with less load")
+
+    def start_missing(self) -> None:
+        """Starts Pacemaker wherever corosync runs without it."""
+        own = {name: os.readlink(f"/proc/self/ns/{name}") for name in _NAMESPACES}
+        nodes = sorted(self.corosync.layout.awake - self._running)
+        for node in nodes:
+            if missing := missing_guards(self.corosync.run(node, _INSPECTION), own):
+                raise DaemonError(
+                    f"a panic of Pacemaker's daemons could harm this machine, since "
+                    f"{enumerated(missing)}; use a virtual machine that allows mounts"
+                )
+        for node in nodes:
+            self.corosync.run(
+                node,
+                "PCMK_logfile=/run/pacemaker.log PCMK_logfacility=none "
+                "nice -n 5 pacemakerd >/dev/null 2>&1 &",
+            )
+            self._running.add(node)
+
+    def cut_power(self, node: str) -> None:
+        self._take_orders()
+        self._running.discard(node)
+        self.corosync.cut_power(node)
+        self._prepare(node)
+
+    def carry_out(self, order: Order) -> None:
+        """The machine stays off, and the agent reports success."""
+        self.pending.remove(order)
+        if order.machine in self._running:
+            self.cut_power(order.machine)
+        with suppress(OSError):
+            if order.sender in self._running:
+                order.file.unlink()
+
+    def want(self, node: str, *, is_wanted: bool) -> None:
+        """Sets the attribute `WANTED`. While a node has it, no stop of the resource ends there."""
+        hold, value = (": >/run/hold", 1) if is_wanted else ("rm -f /run/hold", 0)
+        self.corosync.run(node, f"{hold}; timeout 60 attrd_updater -n {WANTED} -U {value} || true")
+
+    @property
+    def running(self) -> Nodes:
+        return frozenset(self._running)
+
+    @property
+    def owners(self) -> Nodes:
+        """The nodes on which the resource runs."""
+        return frozenset(n for n in self._running if (self.corosync.folder(n) / "active").exists())
+
+    def log(self, node: str) -> str:
+        with suppress(FileNotFoundError):
+            return (self.corosync.folder(node) / "pacemaker.log").read_text(errors="replace")
+        return ""
+
+    def has_quit(self, node: str) -> bool:
+        """Its controller has ended for good, as when it hears that it was fenced."""
+        return "Shutting cluster down because" in self.log(node)
+
+    def is_idle(self, node: str) -> bool:
+        """Its controller has nothing to do, or has given up."""
+        states = re.findall(r"State transition \w+ -> (\w+)", self.log(node))
+        return states[-1:] in (["S_IDLE"], ["S_NOT_DC"]) or self.has_quit(node)
+
+    def wait(self, condition: Callable[[], object], seconds: float) -> bool:
+        deadline = time.monotonic() + seconds
+        while True:
+            self._take_orders()
+            if condition():
+                return True
+            if time.monotonic() > deadline:
+                return False
+            time.sleep(_POLL)
+
+    def settle(self, seconds: float, meanwhile: Callable[[], None] = lambda: None) -> bool:
+        """Waits until all controllers have been idle for a while, in the rings of the layout."""
+        busy_at, next_look = time.monotonic(), 0.0
+
+        def is_quiet() -> bool:
+            nonlocal busy_at, next_look
+            meanwhile()
+            if (now := time.monotonic()) < next_look:
+                return False
+            next_look = now + 4 * _POLL
+            if self.pending or not all(map(self.is_idle, self._running)):
+                busy_at = now
+            elif now > busy_at + _QUIET * self.patience and not self.corosync.has_rings():
+                busy_at = now
+            return now > busy_at + _QUIET * self.patience
+
+        return self.wait(is_quiet, seconds)
+
+    def _take_orders(self) -> None:
+        known = {order.file for order in self.orders}
+        for node in sorted(self._running):
+            for file in {*(self.corosync.folder(node) / "orders").iterdir()} - known:
+                _, target, plug = file.name.split(".", 2)
+                machine = self._names.get(re.sub(r"\D", "", plug))
+                order = Order(node, self._names[target[1:]], machine, file.stat().st_mtime, file)
+                self.orders.append(order)
+                self.pending.append(order)
+
+    def _prepare(self, node: str) -> None:
+        """The tmpfs hides the resource agents of this machine."""
+        number = self.corosync.cluster.names.index(node) + 1
+        agents, state = "/usr/lib/ocf/resource.d", "/var/lib/pacemaker"
+        files = {
+            f"/run/sbin/{FENCE_AGENT}": _FENCE_SCRIPT,
+            f"{agents}/quorate/stand-in": _RESOURCE_SCRIPT,
+            f"{state}/cib/cib.xml": f"{self._cib}\n",
+            "/run/plugs": "".join(f"n{each}\n" for each in self._names),
+        }
+        commands: Iterable[str] = (
+            *_GUARDS,
+            f"hostname n{number} && mount -n -t tmpfs none {agents}",
+            f"mkdir -p /run/sbin /run/orders {agents}/quorate /var/log/pacemaker "
+            f"{state}/cib {state}/pengine {state}/cores",
+            *(f"cat >{path} <<'END'\n{text}END" for path, text in files.items()),
+            f"chmod +x /run/sbin/* {agents}/quorate/* && chown -R hacluster:haclient {state}",
+            "mount -n -t overlay none -o lowerdir=/run/sbin:/usr/sbin /usr/sbin",
+        )
+        for command in commands:
+            self.corosync.run(node, command)
+
+
+@contextmanager
+def pacemakers(
+    cluster: Cluster, cib: str, patience: float = 1, window: float = corosync.NEVER
+) -> Iterator[Pacemakers]:
+    """No node runs yet. The `cib` must hold no text of a user, and only the stand-ins as agents."""
+    with corosync.daemons(cluster, _SLOWER * patience, window, _PRIVILEGES) as below:
+        yield Pacemakers(below, cib, patience)
