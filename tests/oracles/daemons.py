@@ -15,6 +15,7 @@ from dataclasses import replace
 from quorate.families.common.votequorum.cluster import Cluster, Device, Refused
 from quorate.families.common.votequorum.daemons import NEVER, Layout, daemons, why_unavailable
 from quorate.families.common.votequorum.model import Simulation, standings
+from quorate.families.common.votequorum.steps import why_rings_are_open
 from quorate.system.spec.interpreter import key
 from tests.oracles.vqsim import random_settings
 
@@ -145,6 +146,9 @@ def compare(seed, patience=1, simulation_of=Simulation.of, steps=STEPS):
         for number in range(steps + 1):
             if number:
                 kind, after, node = random_step(rng, cluster, real.layout)
+                if len(after.rings) > 1 and why_rings_are_open(cluster):
+                    totals["ended where quorate answers UNKNOWN"] += 1
+                    break
                 events, rings, contacts, asking = play(real, kind, after, node, reports)
                 if kind == "start" and cluster.device:
                     states = [before_start(state, node) for state in states]

@@ -1,7 +1,6 @@
 """Runs real Pacemaker daemons on the machines of `votequorum.daemons`.
 
-They have two agents, both stand-ins. The resource is a file. The fence agent leaves an order for a
-power switch, which is this process, and waits for the answer. Nodes are n1, n2 and so on.
+Their only agents are those of `stand_ins`, and this process is the power switch.
 
 A panic of Pacemaker writes to /proc/sysrq-trigger, which no namespace confines, and then calls
 reboot(2) (lib/common/watchdog.c). So no daemon of Pacemaker starts before the guards are verified.
@@ -10,7 +9,7 @@ reboot(2) (lib/common/watchdog.c). So no daemon of Pacemaker starts before the g
 import os
 import re
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -19,15 +18,14 @@ from quorate.families.common.votequorum import daemons as corosync
 from quorate.families.common.votequorum.cluster import Cluster
 from quorate.families.common.votequorum.daemons import DaemonError, Daemons, Layout
 from quorate.families.common.votequorum.steps import Nodes
+from quorate.families.pacemaker.stand_ins import (
+    FENCE_AGENT,
+    FENCE_SCRIPT,
+    RESOURCE_SCRIPT,
+    WANTED,
+    StandIns,
+)
 from quorate.text import enumerated
-
-FENCE_AGENT = "fence_stand_in"
-RESOURCE_AGENT = {"class": "ocf", "provider": "quorate", "type": "stand-in"}
-WANTED = "wanted"
-"""The node attribute that `Pacemakers.want` sets."""
-ATTEMPTS = 2
-OPTIONS = {"dc-deadtime": "2s", "stonith-max-attempts": str(ATTEMPTS)}
-"""Cluster options that shorten a run."""
 
 _PACKAGES = {
     "pacemakerd": "pacemaker",
@@ -36,7 +34,7 @@ _PACKAGES = {
 }
 _SLOWER = 2
 """Than corosync alone, since Pacemaker's daemons compete with it for the processors."""
-_LONGEST_START, _QUIET, _POLL = 90.0, 2.0, 0.1
+_LONGEST_START, _QUIET, _POLL = 90.0, 2.0, 0.2
 """In seconds, at a patience of 1."""
 
 _PRIVILEGES = "--bounding-set -sys_boot --inh-caps -sys_boot"
@@ -59,40 +57,6 @@ echo "/proc/sys: $(grep ' /proc/sys ' /proc/self/mounts | tail -n 1 | cut -d ' '
 echo "routes: $(ip route show default; ip -6 route show default)"
 """
 """It only reads."""
-
-_FENCE_SCRIPT = """#!/bin/sh
-# As in the fence-agents, plug and port are one option, and the last line counts.
-delay=0
-while IFS== read -r key value; do
-    case $key in
-    action) action=$value;; nodename) target=$value;; plug|port) plug=$value;; delay) delay=$value;;
-    esac
-done
-case $action in
-metadata)
-    echo '<resource-agent name="fence_stand_in"><parameters>'
-    for name in action delay plug port; do echo "<parameter name='$name'/>"; done
-    echo '</parameters><actions>'
-    for name in on off reboot list monitor metadata; do echo "<action name='$name'/>"; done
-    echo '</actions></resource-agent>';;
-list) cat /run/plugs;;
-off|reboot)
-    sleep "$delay"
-    order=/run/orders/$$.$target.$plug
-    : >"$order"
-    while [ -e "$order" ]; do sleep 0.2; done;;
-esac
-"""
-_RESOURCE_SCRIPT = """#!/bin/sh
-case $1 in
-meta-data) echo '<resource-agent name="stand-in"><version>1.1</version><parameters/><actions/>'
-    echo '</resource-agent>';;
-start) : >/run/active;;
-stop) while [ -e /run/active ] && [ -e /run/hold ]; do sleep 0.2; done; rm -f /run/active;;
-monitor) [ -e /run/active ] || exit 7;;
-*) exit 3;;
-esac
-"""
 
 
 def why_unavailable(*, with_device: bool = False) -> str:
@@ -205,19 +169,20 @@ class Pacemakers:
         """The nodes on which the resource runs."""
         return frozenset(n for n in self._running if (self.corosync.folder(n) / "active").exists())
 
-    def log(self, node: str) -> str:
-        with suppress(FileNotFoundError):
-            return (self.corosync.folder(node) / "pacemaker.log").read_text(errors="replace")
-        return ""
-
     def has_quit(self, node: str) -> bool:
         """Its controller has ended for good, as when it hears that it was fenced."""
-        return "Shutting cluster down because" in self.log(node)
+        return "Shutting cluster down because" in self._log(node)
 
-    def is_idle(self, node: str) -> bool:
-        """Its controller has nothing to do, or has given up."""
-        states = re.findall(r"State transition \w+ -> (\w+)", self.log(node))
-        return states[-1:] in (["S_IDLE"], ["S_NOT_DC"]) or self.has_quit(node)
+    def failures(self, node: str) -> list[str]:
+        """The target of each fencing that failed, as far as this node has heard."""
+        numbers = re.findall(r"Peer n(\d+) was not terminated", self._log(node))
+        return [self._names[number] for number in numbers]
+
+    def switch(self, seconds: float) -> None:
+        """Carries out the orders that were given at least so long ago."""
+        for order in [*self.pending]:
+            if time.time() >= order.given_at + seconds:
+                self.carry_out(order)
 
     def wait(self, condition: Callable[[], object], seconds: float) -> bool:
         deadline = time.monotonic() + seconds
@@ -231,21 +196,30 @@ class Pacemakers:
 
     def settle(self, seconds: float, meanwhile: Callable[[], None] = lambda: None) -> bool:
         """Waits until all controllers have been idle for a while, in the rings of the layout."""
-        busy_at, next_look = time.monotonic(), 0.0
+        idle_since: float | None = None
 
-        def is_quiet() -> bool:
-            nonlocal busy_at, next_look
+        def is_at_rest() -> bool:
+            nonlocal idle_since
             meanwhile()
-            if (now := time.monotonic()) < next_look:
-                return False
-            next_look = now + 4 * _POLL
-            if self.pending or not all(map(self.is_idle, self._running)):
-                busy_at = now
-            elif now > busy_at + _QUIET * self.patience and not self.corosync.has_rings():
-                busy_at = now
-            return now > busy_at + _QUIET * self.patience
+            if self.pending or not all(map(self._is_idle, self._running)):
+                idle_since = None
+            elif idle_since is not None:
+                return time.monotonic() > idle_since + _QUIET * self.patience
+            elif self.corosync.has_rings():
+                idle_since = time.monotonic()
+            return False
 
-        return self.wait(is_quiet, seconds)
+        return self.wait(is_at_rest, seconds)
+
+    def _is_idle(self, node: str) -> bool:
+        """Its controller has nothing to do, or has given up."""
+        transition = self._log(node).rpartition("State transition ")[2]
+        return bool(re.match(r"\w+ -> (S_IDLE|S_NOT_DC)\b", transition)) or self.has_quit(node)
+
+    def _log(self, node: str) -> str:
+        with suppress(FileNotFoundError):
+            return (self.corosync.folder(node) / "pacemaker.log").read_text(errors="replace")
+        return ""
 
     def _take_orders(self) -> None:
         known = {order.file for order in self.orders}
@@ -262,12 +236,12 @@ class Pacemakers:
         number = self.corosync.cluster.names.index(node) + 1
         agents, state = "/usr/lib/ocf/resource.d", "/var/lib/pacemaker"
         files = {
-            f"/run/sbin/{FENCE_AGENT}": _FENCE_SCRIPT,
-            f"{agents}/quorate/stand-in": _RESOURCE_SCRIPT,
+            f"/run/sbin/{FENCE_AGENT}": FENCE_SCRIPT,
+            f"{agents}/quorate/stand-in": RESOURCE_SCRIPT,
             f"{state}/cib/cib.xml": f"{self._cib}\n",
             "/run/plugs": "".join(f"n{each}\n" for each in self._names),
         }
-        commands: Iterable[str] = (
+        commands = (
             *_GUARDS,
             f"hostname n{number} && mount -n -t tmpfs none {agents}",
             f"mkdir -p /run/sbin /run/orders {agents}/quorate /var/log/pacemaker "
@@ -282,8 +256,8 @@ class Pacemakers:
 
 @contextmanager
 def pacemakers(
-    cluster: Cluster, cib: str, patience: float = 1, window: float = corosync.NEVER
+    cluster: Cluster, stand_ins: StandIns, patience: float = 1, window: float = corosync.NEVER
 ) -> Iterator[Pacemakers]:
-    """No node runs yet. The `cib` must hold no text of a user, and only the stand-ins as agents."""
+    """No node runs yet."""
     with corosync.daemons(cluster, _SLOWER * patience, window, _PRIVILEGES) as below:
-        yield Pacemakers(below, cib, patience)
+        yield Pacemakers(below, stand_ins.cib(), patience)
