@@ -115,7 +115,7 @@ def test_a_signal_leaves_no_process_and_no_file(name):
 
     script = (
         "import sys, time; from quorate.families.common.votequorum import reproduction as r\n"
-        "r._make = lambda real, *_: (print(flush=True), real._ask('a', 'sleep 600'))\n"
+        "r.make = lambda real, *_: (print(flush=True), real._ask('a', 'sleep 600'))\n"
         "import signal; signal.signal(signal.SIGINT, signal.default_int_handler)\n"
         "from quorate.cli import main; main()"
     )

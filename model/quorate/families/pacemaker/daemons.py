@@ -155,10 +155,16 @@ class Pacemakers:
             if order.sender in self._running:
                 order.file.unlink()
 
-    def want(self, node: str, *, is_wanted: bool) -> None:
-        """Sets the attribute `WANTED`. While a node has it, no stop of the resource ends there."""
-        hold, value = (": >/run/hold", 1) if is_wanted else ("rm -f /run/hold", 0)
-        self.corosync.run(node, f"{hold}; timeout 60 attrd_updater -n {WANTED} -U {value} || true")
+    def want(self, node: str, *, holds: bool = False) -> None:
+        """Lets the resource of a steered cluster start on the node. If it `holds`, no stop ends
+        there before `release`."""
+        if holds:
+            self.corosync.run(node, ": >/run/hold")
+        self._set_wanted(node, 1)
+
+    def release(self, node: str) -> None:
+        self.corosync.run(node, "rm -f /run/hold")
+        self._set_wanted(node, 0)
 
     @property
     def running(self) -> Nodes:
@@ -167,14 +173,19 @@ class Pacemakers:
     @property
     def owners(self) -> Nodes:
         """The nodes on which the resource runs."""
-        return frozenset(n for n in self._running if (self.corosync.folder(n) / "active").exists())
+        return self._having("active")
 
-    def has_quit(self, node: str) -> bool:
-        """Its controller has ended for good, as when it hears that it was fenced."""
-        return "Shutting cluster down because" in self._log(node)
+    @property
+    def stopping(self) -> Nodes:
+        """The nodes on which a stop is held back."""
+        return self._having("stopping")
+
+    def fenced(self, node: str) -> list[str]:
+        """The target of each fencing that succeeded, as far as this node has heard."""
+        return [self._names[n] for n in re.findall(r"Peer n(\d+) was terminated", self._log(node))]
 
     def failures(self, node: str) -> list[str]:
-        """The target of each fencing that failed, as far as this node has heard."""
+        """The same for each that failed."""
         numbers = re.findall(r"Peer n(\d+) was not terminated", self._log(node))
         return [self._names[number] for number in numbers]
 
@@ -211,10 +222,19 @@ class Pacemakers:
 
         return self.wait(is_at_rest, seconds)
 
+    def _set_wanted(self, node: str, value: int) -> None:
+        """A node that has just started first has to find its controller."""
+        self.wait(lambda: "State transition" in self._log(node), _LONGEST_START * self.patience)
+        self.corosync.run(node, f"timeout 60 attrd_updater -n {WANTED} -U {value} || true")
+
+    def _having(self, file: str) -> Nodes:
+        return frozenset(n for n in self._running if (self.corosync.folder(n) / file).exists())
+
     def _is_idle(self, node: str) -> bool:
-        """Its controller has nothing to do, or has given up."""
-        transition = self._log(node).rpartition("State transition ")[2]
-        return bool(re.match(r"\w+ -> (S_IDLE|S_NOT_DC)\b", transition)) or self.has_quit(node)
+        """Its controller has nothing to do, or has ended, as when it hears that it was fenced."""
+        log = self._log(node)
+        is_idle = re.match(r"\w+ -> (S_IDLE|S_NOT_DC)\b", log.rpartition("State transition ")[2])
+        return bool(is_idle) or "Shutting cluster down because" in log
 
     def _log(self, node: str) -> str:
         with suppress(FileNotFoundError):

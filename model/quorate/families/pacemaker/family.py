@@ -2,7 +2,7 @@
 
 # ruff: noqa: PLC0415
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from importlib import resources
 from pathlib import Path
@@ -17,7 +17,9 @@ from quorate.report.text.what_if import WhatIf
 from quorate.text import enumerated, escaped, number_of, written
 
 if TYPE_CHECKING:
+    from quorate.checker.trace_lines import Replayed
     from quorate.families.pacemaker.config import Config
+    from quorate.report.text.reproduction import Reproduction
 
 
 class Pacemaker(PacemakerFiles):
@@ -138,6 +140,11 @@ class Pacemaker(PacemakerFiles):
         from quorate.families.pacemaker.what_if import what_if
 
         return what_if(loaded, steps, now=now)
+
+    def reproduce(self, run: "Replayed", progress: Callable[[str], None]) -> "Reproduction":
+        from quorate.families.pacemaker.reproduction import prepared
+
+        return prepared(run)(progress)
 
     def examples(self) -> Mapping[str, Example]:
         """The first line of each file is a comment with its summary."""

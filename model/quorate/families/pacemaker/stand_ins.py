@@ -43,7 +43,9 @@ meta-data)
     echo '<resource-agent name="stand-in"><version>1.1</version><parameters/><actions/>'
     echo '</resource-agent>';;
 start) : >/run/active;;
-stop) while [ -e /run/active ] && [ -e /run/hold ]; do sleep 0.2; done; rm -f /run/active;;
+stop)
+    while [ -e /run/active ] && [ -e /run/hold ]; do : >/run/stopping; sleep 0.2; done
+    rm -f /run/active /run/stopping;;
 monitor) [ -e /run/active ] || exit 7;;
 *) exit 3;;
 esac
@@ -109,6 +111,8 @@ class StandIns:
         agent = {"class": "ocf", "provider": "quorate", "type": "stand-in"}
         primitive = ET.SubElement(resources, "primitive", agent, id=RESOURCE)
         _add_set(primitive, "meta_attributes", "meta", {"resource-stickiness": "100", **self.meta})
+        operations = ET.SubElement(primitive, "operations")
+        ET.SubElement(operations, "op", id="stop", name="stop", interval="0", timeout="3600s")
         location = ET.SubElement(constraints, "rsc_location", id="place", rsc=RESOURCE)
         if self.first_owner:
             location.attrib |= {"node": f"n{self.first_owner}", "score": "50"}

@@ -90,7 +90,7 @@ def changes_of(cluster: Cluster, run: SpecRun) -> list[Change]:
     return changes
 
 
-def _window(changes: Sequence[Change]) -> float:
+def window_for(changes: Sequence[Change]) -> float:
     """Long enough for the changes that happen while it runs."""
     if not any(change.steps[0].action == "window_ends" for change in changes):
         return NEVER
@@ -98,7 +98,7 @@ def _window(changes: Sequence[Change]) -> float:
     return _SECONDS_PER_CHANGE * max(len([*span]) for is_armed, span in spans if is_armed) - 1
 
 
-def _make(real: Daemons, change: Change, before: Moment) -> None:
+def make(real: Daemons, change: Change, before: Moment) -> None:
     step, old = change.steps[0], real.layout
     layout = layout_of(real.cluster, change.steps[-1].state)
     if step.action == "window_ends":
@@ -178,7 +178,7 @@ def _attempt(
     for change in changes:
         tell(change.last)
         counts = {name: len(real.rings_of(name)) for name in real.layout.awake}
-        _make(real, change, courses[0][max(0, change.first - 1)])
+        make(real, change, courses[0][max(0, change.first - 1)])
         reports[change.last] = real.observe(partial(agreeing, change.last))
         for name in counts.keys() & real.layout.awake:
             for _, ring in real.rings_of(name)[counts[name] : -1]:
@@ -189,7 +189,7 @@ def _attempt(
     return _Attempt(reports, courses[0], detours, is_reproduced=True)
 
 
-def _refuse_unplayable(cluster: Cluster, steps: int) -> None:
+def refuse_unplayable(cluster: Cluster, steps: int) -> None:
     if len(cluster.nodes) > MOST_NODES or steps > MOST_STEPS:
         raise InputError(
             f"this run has {number_of(len(cluster.nodes), 'node')} and {number_of(steps, 'step')}; "
@@ -210,7 +210,7 @@ def prepared(replayed: Replayed) -> Callable[[Callable[[str], None]], Reproducti
     assert isinstance(scenario, QuorumScenario)
     assert isinstance(model, QuorumModel)
     cluster = scenario.subject
-    _refuse_unplayable(cluster, len(replayed.trace))
+    refuse_unplayable(cluster, len(replayed.trace))
     run = model.run(replayed.trace)
     runs = _with_other_orders(model.instance, run)
     return partial(
@@ -233,7 +233,7 @@ def _play(
     # The daemons do not have the broken rule of a mutant, however often they try.
     patiences = _PATIENCES[:1] if replayed.mutant else _PATIENCES
     for number, patience in enumerate(patiences, 1):
-        with daemons(cluster, patience, min(NEVER, _window(changes) * patience)) as real:
+        with daemons(cluster, patience, min(NEVER, window_for(changes) * patience)) as real:
             attempt = _attempt(real, changes, courses, partial(tell, number))
         if attempt.is_reproduced:
             break

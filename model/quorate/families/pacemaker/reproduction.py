@@ -1,0 +1,451 @@
+"""Plays a run about fencing on real daemons, with stand-ins for the resource and the devices."""
+
+import math
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass
+from functools import partial
+
+from quorate.checker.trace_lines import Replayed
+from quorate.errors import InputError
+from quorate.families.common.votequorum.daemons import NEVER, DaemonError, Layout
+from quorate.families.common.votequorum.explanation import Moment, listed, moments
+from quorate.families.common.votequorum.model import Standing
+from quorate.families.common.votequorum.reproduction import (
+    Change,
+    changes_of,
+    layout_of,
+    make,
+    names,
+    refuse_unplayable,
+    window_for,
+)
+from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.daemons import Order, Pacemakers, pacemakers, why_unavailable
+from quorate.families.pacemaker.fencing.config import FenceDevice
+from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.scenarios import PacemakerModel, PacemakerScenario
+from quorate.families.pacemaker.stand_ins import ATTEMPTS, Device, Level, StandIns
+from quorate.families.pacemaker.table import RunTable
+from quorate.report.text.reproduction import Comparison, PlayedStep, Reproduction
+from quorate.system.spec.interpreter import SpecRun, SpecState
+from quorate.text import number_of, written
+
+LONGEST_TIME = 600
+"""Of the delays and time-outs that a run waits for, in seconds."""
+
+_PATIENCES = (1, 2)
+"""Of each attempt."""
+_SWITCH, _SHORT_TIMEOUT, _REACTION = 3, 10, 30
+"""In seconds: what the power switch takes in a race, the shortest time-out that the daemons get in
+place of a longer one, and how long they may take to begin an action."""
+
+
+@dataclass(frozen=True)
+class _Node:
+    """What is compared of a node. None stands for what does not matter in this run."""
+
+    is_up: bool
+    is_quorate: bool | None = None
+    runs_resource: bool | None = None
+    is_to_be_fenced: bool | None = None
+
+
+@dataclass(frozen=True)
+class _Step:
+    """`take` makes it happen. One without is taken together with the next."""
+
+    text: str
+    model: Mapping[str, _Node]
+    take: Callable[[Pacemakers], None] | None = None
+
+
+@dataclass(frozen=True)
+class _Plan:
+    """`steps` begin with the start. `remarks` are sentences on how the run is played."""
+
+    stand_ins: StandIns
+    steps: Sequence[_Step]
+    remarks: Sequence[str]
+    window: float = NEVER
+
+
+def prepared(replayed: Replayed) -> Callable[[Callable[[str], None]], Reproduction]:
+    """A function that plays the run, and tells its argument how far it is. It needs no solver, so
+    several can run in threads."""
+    scenario, model = replayed.scenario, replayed.model
+    assert isinstance(scenario, PacemakerScenario)
+    assert isinstance(model, PacemakerModel)
+    config, run = scenario.subject, model.run(replayed.trace)
+    if scenario.kind not in {"takeover", "race", "crash"}:
+        raise InputError(
+            "this run is about the scheduler, and quorate plays only runs about quorum and "
+            "fencing; use quorate show, or crm_simulate"
+        )
+    if fencing_of(config).uses_sbd:
+        raise InputError(
+            "this cluster uses SBD, which quorate does not run, since it resets machines; use "
+            "quorate show"
+        )
+    if scenario.kind == "crash":
+        plan = _failover(scenario, run)
+    else:
+        table = replayed.explanation()
+        assert isinstance(table, RunTable)
+        plan = _partitions(scenario, run, [row.event for row in table.rows])
+    refuse_unplayable(config.corosync, len(run.steps))
+    if reason := why_unavailable(with_device=bool(config.corosync.device)):
+        raise DaemonError(reason)
+    return partial(_play, replayed, scenario, plan)
+
+
+def _times(config: Config) -> list[int]:
+    """All delays and time-outs of fencing, in seconds."""
+    times = [config.stonith_timeout, config.priority_fencing_delay]
+    for device in config.devices:
+        times += [device.timeout or 0, device.random_delay, *dict(device.delays).values()]
+    return [milliseconds // 1000 for milliseconds in times if milliseconds >= 1000]
+
+
+def _speed(config: Config) -> int:
+    """The largest divisor of all times that leaves them long enough."""
+    times = _times(config) or [1]
+    most = min(min(times) // _SHORT_TIMEOUT, LONGEST_TIME)
+    return max((d for d in range(1, most + 1) if math.gcd(*times) % d == 0), default=1)
+
+
+def _longest(config: Config, speed: int) -> int:
+    """The longest delay or time-out, in seconds. Raises `InputError` if it is too long."""
+    longest = max(_times(config), default=0)
+    if longest > LONGEST_TIME * speed:
+        raise InputError(
+            f"this run may wait for a delay or time-out of {longest} s, and quorate waits at most "
+            f"{LONGEST_TIME} s; use quorate show"
+        )
+    return longest // speed
+
+
+def _stand_ins(scenario: PacemakerScenario, speed: int | None) -> StandIns:
+    """All times are divided by `speed`. Without one, fencing has no delay and a short time-out."""
+    config = scenario.subject
+    options = {
+        "stonith-enabled": str(config.stonith_enabled).lower(),
+        "startup-fencing": str(config.startup_fencing).lower(),
+        "no-quorum-policy": config.no_quorum_policy,
+    }
+    if speed is None:
+        options |= {"stonith-timeout": f"{_SHORT_TIMEOUT}s", "stonith-max-attempts": "1000"}
+    else:
+        options["stonith-timeout"] = _time(config.stonith_timeout, speed)
+        options["priority-fencing-delay"] = _time(config.priority_fencing_delay, speed)
+    numbers = {device.name: number for number, device in enumerate(config.devices, 1)}
+    unknown = len(numbers) + 1
+    levels = [
+        Level(
+            config.names.index(level.node) + 1,
+            level.index,
+            [numbers.get(name, unknown) for name in level.devices],
+        )
+        for level in config.levels
+        if level.node in config.names
+    ]
+    devices = [_device(config, device, speed) for device in config.devices]
+    meta = {"priority": str(int(config.has_priorities))}
+    if scenario.kind == "race":
+        return StandIns(len(config.nodes), devices, levels, options, meta, first_owner=1)
+    if requires := scenario.resource.members[0].requires:
+        meta["requires"] = "fencing" if requires == "unfencing" else requires
+    return StandIns(len(config.nodes), devices, levels, options, meta)
+
+
+def _time(milliseconds: int, speed: int) -> str:
+    return f"{milliseconds // 1000 // speed:d}s"
+
+
+def _device(config: Config, device: FenceDevice, speed: int | None) -> Device:
+    fencing = fencing_of(config)
+    numbers = {name: number for number, name in enumerate(config.names, 1)}
+    # Some versions take the first entry that a node's name begins with, so n10 comes before n1.
+    targets = [name for name in reversed(config.names) if fencing.lists(device, name)]
+    plugs = {n: "other" if fencing.why_unreliable(n) else f"n{numbers[n]}" for n in targets}
+    entries = [f"n{numbers[name]}:{plug}" for name, plug in plugs.items()]
+    parameters = {"pcmk_host_map": ";".join(entries) or "other:other"}
+    if speed is not None:
+        bases = {name: dict(device.delays).get(name, 0) for name in targets}
+        if any(bases.values()):
+            entries = [f"n{numbers[name]}:{_time(base, speed)}" for name, base in bases.items()]
+            parameters["pcmk_delay_base"] = ";".join(entries)
+        if device.random_delay:
+            most = min(bases.values(), default=0) + device.random_delay
+            parameters["pcmk_delay_max"] = _time(most, speed)
+        if device.timeout:
+            parameters["pcmk_reboot_timeout"] = _time(device.timeout, speed)
+            parameters["pcmk_off_timeout"] = _time(device.timeout, speed)
+    users = fencing.users.get(device.name, frozenset())
+    return Device(parameters, [numbers[name] for name in config.names if name not in users])
+
+
+def _quorum(config: Config, is_quorate: bool) -> bool | None:
+    return None if config.no_quorum_policy == "ignore" else is_quorate
+
+
+def _failover(scenario: PacemakerScenario, run: SpecRun) -> _Plan:
+    """A resource stays down after a crash, for want of fencing or of quorum."""
+    config, name, last = scenario.subject, written(scenario.about), run.steps[-1].state
+    hosts = scheduler_of(config).possible(scenario.goals[0])
+    lost = next((scenario.cut.nodes[host.name] for host in last["lost"]), "")
+    if last["phase"] not in {"waiting", "stopped"} or lost not in hosts or config.maintenance_mode:
+        raise InputError(
+            f"in this run, it is the scheduler that keeps {name} down, and quorate plays only runs "
+            "about quorum and fencing; use quorate show, or crm_simulate"
+        )
+    speed = _speed(config)
+    longest = _longest(config, speed) * max(1, len(config.devices))
+    rest = frozenset(config.names) - {lost}
+
+    def start(real: Pacemakers) -> None:
+        real.want(lost)
+        real.wait(lambda: real.owners, _REACTION * real.patience)
+        for node in sorted(rest & hosts):
+            real.want(node)
+        real.settle(_REACTION * real.patience)
+
+    def crash(real: Pacemakers) -> None:
+        real.cut_power(lost)
+        if config.corosync.device and config.corosync.device.on_node == lost:
+            real.corosync.change(Layout(frozenset({rest})))
+        seconds = _REACTION * real.patience + 2 * ATTEMPTS * longest
+        if not real.settle(seconds, partial(real.switch, 0)):
+            raise DaemonError("Pacemaker does not come to rest; try again with less load")
+
+    idle = _Node(True, _quorum(config, True), False)
+    after = _Node(True, _quorum(config, lost in fencing_of(config).quorate_after_crash), False)
+    steps = [
+        _Step("All nodes are online.", {}),
+        _Step(
+            f"Pacemaker runs {name} on {written(lost)}.",
+            dict.fromkeys(config.names, idle) | {lost: _Node(True, idle.is_quorate, True)},
+            start,
+        ),
+        _Step(
+            f"{written(lost)} crashes, and Pacemaker does what it can.",
+            dict.fromkeys(config.names, after) | {lost: _Node(False)},
+            crash,
+        ),
+    ]
+    remarks = [f"A stand-in for {name} starts on the node that crashes."]
+    if speed > 1 and config.stonith_enabled:
+        remarks.append(f"All delays and time-outs of fencing are divided by {speed}.")
+    return _Plan(_stand_ins(scenario, speed), steps, remarks)
+
+
+def _partitions(scenario: PacemakerScenario, run: SpecRun, texts: Sequence[str]) -> _Plan:
+    """A resource runs twice, or nodes fence each other."""
+    config, cluster, is_race = scenario.subject, scenario.subject.corosync, scenario.kind == "race"
+    course, changes = moments(cluster, scenario.instance, run), changes_of(cluster, run)
+    delay = 2 * _longest(config, 1) if is_race else 0
+    steps = [_Step(text, {}) for text in texts]
+    for change in changes:
+        model = _modelled(config, course[change.last], change.steps[-1].state)
+        take = partial(_take, change, course[max(0, change.first - 1)], delay)
+        steps[change.last] = _Step(texts[change.last], model, take)
+    if is_race:
+        remarks = [f"The stand-in for the fence devices takes up to {_SWITCH} s."]
+    else:
+        role = "the promoted role of " if scenario.resource.is_promotable else ""
+        remarks = [
+            f"quorate chose where and when to allow a stand-in for {role}{written(scenario.about)}."
+        ]
+    stand_ins = _stand_ins(scenario, 1 if is_race else None)
+    return _Plan(stand_ins, steps, remarks, window_for(changes))
+
+
+def _modelled(config: Config, moment: Moment, state: SpecState) -> dict[str, _Node]:
+    """Of the nodes that are down or have decided. The daemons may give an order before the model
+    does, so only those of the model are compared."""
+    nodes = {}
+    for name in config.names:
+        if name not in moment.now:
+            nodes[name] = _Node(False)
+        elif moment.now[name].is_decided:
+            nodes[name] = _Node(
+                True,
+                _quorum(config, moment.now[name].is_quorate),
+                name in names(state, "owners") if "owners" in state else None,
+                name in names(state, "ordered") or None,
+            )
+    return nodes
+
+
+def _take(change: Change, before: Moment, delay: int, real: Pacemakers) -> None:
+    """`delay` is how long the daemons may wait before they fence."""
+    step, seconds = change.steps[0], _REACTION * real.patience
+    node, target = (getattr(step.arguments.get(key), "name", "") for key in ("node", "target"))
+    match step.action:
+        case "activate":
+            real.want(node, holds=True)
+            real.wait(lambda: node in real.owners, seconds)
+        case "deactivate":
+            real.release(node)
+            real.wait(lambda: node not in real.owners, seconds)
+        case "order_fencing":
+            _await_order(real, target, seconds + delay)
+        case "power_off":
+            for order in [order for order in real.pending if order.target == node]:
+                real.carry_out(order)
+        case "fence":
+            _fence(real, before.now[node].ring, target)
+            if (target in real.running) == (target in names(step.state, "running")):
+                _regroup(change, before, real)
+        case _:
+            _regroup(change, before, real)
+
+
+def _regroup(change: Change, before: Moment, real: Pacemakers) -> None:
+    layout = layout_of(real.corosync.cluster, change.steps[-1].state)
+    is_start = change.steps[0].action == "start"
+    if not is_start and not layout.awake <= real.running:
+        return  # A fence device has stopped a node that runs in the model.
+    for node in real.running - layout.awake - layout.paused:
+        real.cut_power(node)
+    make(real.corosync, change, before)
+    real.start_missing()
+
+
+def _await_order(real: Pacemakers, target: str, seconds: float) -> None:
+    """Meanwhile, the switch takes its time for the orders that it has."""
+
+    def is_ordered() -> bool:
+        if any(order.target == target for order in real.pending):
+            return True
+        real.switch(_SWITCH)
+        return target not in real.running or len(real.running) < 2
+
+    real.wait(is_ordered, seconds)
+
+
+def _fence(real: Pacemakers, ring: frozenset[str], target: str) -> None:
+    """Orders were held back so far. Those that have timed out are given again."""
+
+    def is_due(order: Order) -> bool:
+        is_recent = time.time() < order.given_at + _SHORT_TIMEOUT / 2
+        return is_recent and order.sender in ring and order.target == target
+
+    def is_fenced() -> bool:
+        for order in [*filter(is_due, real.pending)]:
+            real.carry_out(order)
+        return any(target in real.fenced(node) for node in ring & real.running)
+
+    real.wait(is_fenced, _REACTION * real.patience)
+
+
+def _observed(real: Pacemakers, model: Mapping[str, _Node]) -> dict[str, _Node]:
+    def agrees(reports: Mapping[str, Standing]) -> bool:
+        asked = reports.keys() & model.keys()
+        return all(model[name].is_quorate in {None, reports[name].is_quorate} for name in asked)
+
+    reports, nodes = real.corosync.observe(agrees), {}
+    for name, modelled in model.items():
+        if name not in real.running:
+            nodes[name] = _Node(False)
+            continue
+        is_quorate = name in reports and reports[name].is_quorate
+        is_ordered = any(order.target == name for order in real.pending)
+        nodes[name] = _Node(
+            True,
+            None if modelled.is_quorate is None else is_quorate,
+            None if modelled.runs_resource is None else name in real.owners,
+            None if modelled.is_to_be_fenced is None else is_ordered,
+        )
+    return nodes
+
+
+def _play(
+    replayed: Replayed, scenario: PacemakerScenario, plan: _Plan, progress: Callable[[str], None]
+) -> Reproduction:
+    config = scenario.subject
+    # The daemons do not have the broken rule of a mutant, however often they try.
+    patiences = _PATIENCES[:1] if replayed.mutant else _PATIENCES
+    for attempt, patience in enumerate(patiences, 1):
+        played, is_reproduced = [], True
+        again = f"attempt {attempt}, " if attempt > 1 else ""
+        progress(f"{again}Pacemaker starts")
+        window = min(NEVER, 2 * patience * plan.window)
+        with pacemakers(config.corosync, plan.stand_ins, patience, window) as real:
+            real.boot()
+            for number, step in enumerate(plan.steps):
+                progress(f"{again}step {number} of {len(plan.steps) - 1}")
+                if step.take:
+                    step.take(real)
+                observed = _observed(real, step.model) if step.model else {}
+                played.append(PlayedStep(step.text, _comparisons(scenario, step.model, observed)))
+                if not (is_reproduced := observed == step.model):
+                    break
+            seen = [*_seen(scenario, real)]
+        if is_reproduced:
+            break
+    progress("")
+    if is_reproduced:
+        end = f": {replayed.violation}" if replayed.judged else ""
+        conclusion = [f"The daemons follow the run to its end{end}."]
+    else:
+        conclusion = [
+            f"The daemons go another way at {f'step {number}' if number else 'the start'}."
+        ]
+        if replayed.mutant:
+            conclusion.append(f"The run needs a rule that is broken: {replayed.mutant.sentence}.")
+        else:
+            conclusion.append(f"This is the last of {attempt} attempts.")
+    title = f"{replayed.title} of {written(config.name)}, on real Pacemaker daemons"
+    return Reproduction(title, tuple(played), is_reproduced, (*conclusion, *seen, *plan.remarks))
+
+
+def _seen(scenario: PacemakerScenario, real: Pacemakers) -> Iterator[str]:
+    """Sentences on what the daemons did beside what is compared."""
+    cluster = scenario.subject.corosync
+    for order in real.orders:
+        if order.machine != order.target and order not in real.pending:
+            machine = written(order.machine) if order.machine else "no node of the cluster"
+            yield f"The device for {written(order.target)} switched off {machine}."
+            break
+    if scenario.kind == "crash":
+        if failures := max(map(real.failures, real.running), key=len, default=[]):
+            yield (
+                f"Pacemaker failed to fence {listed(cluster, failures)} in "
+                f"{number_of(len(failures), 'attempt')}; stonith-max-attempts was {ATTEMPTS}."
+            )
+    elif scenario.kind == "takeover":
+        if waiting := {order.target for order in real.pending}:
+            yield f"The fencing of {listed(cluster, waiting)} was ordered, and held back."
+        if stopping := real.stopping:
+            yield f"The stop on {listed(cluster, stopping)} had begun, and was held back."
+
+
+def _comparisons(
+    scenario: PacemakerScenario, model: Mapping[str, _Node], real: Mapping[str, _Node]
+) -> tuple[Comparison, ...]:
+    def phrase(node: _Node) -> str:
+        parts = ["up" if node.is_up else "off"]
+        if node.is_quorate is not None:
+            parts.append("quorate" if node.is_quorate else "no quorum")
+        if node.runs_resource is not None:
+            verb = "runs" if node.runs_resource else "does not run"
+            role = " as promoted" if scenario.resource.is_promotable else ""
+            parts.append(f"{verb} {written(scenario.about)}{role}")
+        if node.is_to_be_fenced:
+            parts.append("a device has the order to fence it")
+        return "; ".join(parts)
+
+    alike: dict[tuple[_Node, _Node], list[str]] = {}
+    for name, node in model.items():
+        alike.setdefault((node, real[name]), []).append(name)
+    return tuple(
+        Comparison(
+            tuple(nodes),
+            listed(scenario.subject.corosync, nodes),
+            *(phrase(modelled), phrase(observed)),
+            *(asdict(modelled), asdict(observed)),
+        )
+        for (modelled, observed), nodes in alike.items()
+    )
