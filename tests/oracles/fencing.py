@@ -54,7 +54,7 @@ class Case:
     def step(self):
         if self.crashes:
             return f"crash {self.crashes}"
-        return f"split {' / '.join(sorted(','.join(sorted(ring)) for ring in self.rings))}"
+        return f"split {' '.join(sorted(','.join(sorted(ring)) for ring in self.rings))}"
 
 
 @dataclass(frozen=True)
