@@ -2,7 +2,9 @@
 order add or change."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import lru_cache
+from itertools import chain
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation, SideCondition
@@ -11,6 +13,7 @@ from quorate.errors import Place
 from quorate.families.common.votequorum import claims as quorum
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, Unmodelled
+from quorate.families.pacemaker.failures import is_configured
 from quorate.families.pacemaker.fencing.claims import no_dual_activity, with_fencing
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.notes import sets_pingd
@@ -20,9 +23,10 @@ from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.text import enumerated, written
 
 _BACK = "Do resources come back if a node crashes?"
+_FAILS = "Do resources leave a node on which they keep failing?"
 _ORDER = "Do resources start and stop in the right order, beside what they use?"
 _STAYS = "Do resources stay where they are when a crashed node returns?"
-_RANKS = {_BACK: -2, _ORDER: 20, _STAYS: 21}
+_RANKS = {_BACK: -2, _FAILS: 19, _ORDER: 20, _STAYS: 21}
 
 
 @lru_cache(maxsize=4)
@@ -44,7 +48,9 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
     return (
         *(_comes_back(config, resource) for resource in recovering),
         *(no_dual_activity(config, resource) for resource in single),
+        *(_runs_once(config, r) for r in services if r not in single and _is_unique(config, r)),
         *(with_fencing(config, claim) for claim in quorum.quorum_claims(config.corosync)),
+        *(_leaves(config, resource) for resource in single if is_configured(config, resource)),
         *_acyclic(config),
         *(claim for resource in services for claim in _order_claims(config, resource)),
         *(_stays(config, resource) for resource in single if scheduler.preferences(resource)),
@@ -52,9 +58,27 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
 
 
 def _moves(config: Config, resource: Resource) -> bool:
-    """Several instances of a plain clone do not fail over."""
-    goal = scheduler_of(config).goal(resource)
+    """A clone with an instance for each node does not fail over."""
+    goal, clone = scheduler_of(config).goal(resource), resource.clone
+    if clone and _is_unique(config, resource) and (clone.clone_max or clone.node_max > 1):
+        return True
     return bool(goal and (goal.is_promoted or scheduler_of(config).units[goal].instances == 1))
+
+
+def _is_unique(config: Config, resource: Resource) -> bool:
+    """Its instances are services of their own."""
+    clone = resource.clone
+    is_unique = clone is not None and clone.is_unique and clone.clone_max != 0
+    return is_unique and not resource.is_promotable and len(config.nodes) > 1
+
+
+def _runs_once(config: Config, resource: Resource) -> Claim:
+    name = written(resource.name)
+    return replace(
+        no_dual_activity(config, resource),
+        sentence=f"no instance of {name} runs on two nodes at once",
+        violation=f"an instance of {name} runs on two nodes",
+    )
 
 
 def _has_one_owner(config: Config, resource: Resource) -> bool:
@@ -111,7 +135,8 @@ def _comes_back(config: Config, resource: Resource) -> Claim:
     cone, name = scheduler.cone(scenario.goals), written(resource.name)
     state = "is promoted" if resource.is_promotable else "runs"
     can_start = scenario.cut.constants["can_start"]
-    mutant = SpecMutant("LEAVES_STOPPED", "the scheduler may use no node", spec.MayLeaveStopped)
+    if _is_unique(config, resource):
+        state = "runs all its instances"
     return _claim(
         scenario,
         "comes_back",
@@ -124,8 +149,41 @@ def _comes_back(config: Config, resource: Resource) -> Claim:
         violation=f"{name} stays down",
         assuming=_assumed(config, cone),
         provided=_provided(_conditions(config, cone)),
-        mutants=(mutant,) if scenario.cut.constants["can_be_fenced"] else (),
+        mutants=(_leaves_stopped(scenario),) if scenario.cut.constants["can_be_fenced"] else (),
         depth_bound=5,
+    )
+
+
+def _leaves_stopped(scenario: PacemakerScenario) -> SpecMutant:
+    broken = spec.may_leave_stopped(scenario.problem.specs[0])
+    return SpecMutant("LEAVES_STOPPED", "the scheduler may use no node", broken)
+
+
+def _leaves(config: Config, resource: Resource) -> Claim:
+    scenario, name = PacemakerScenario(config, "failure", resource.name), written(resource.name)
+    cone, constants = scheduler_of(config).cone(scenario.goals), scenario.cut.constants
+    moving = (
+        f"{'the promoted ' * key.is_promoted}{written(config.resource[key.primitive].name)} "
+        "leaves the node too, as its scores decide"
+        for key in scenario.failures.assumed_to_move
+    )
+    can_fail = constants["can_start"] and not constants["has_rivals"]
+    state = "is promoted" if resource.is_promotable else "runs"
+    return _claim(
+        scenario,
+        "runs_elsewhere",
+        _FAILS,
+        cover="has_failed" if can_fail else "",
+        name="moves-after-failure",
+        sentence=f"if {name} keeps failing on its node, it {state} on another",
+        why="a node can be up and still unable to run it",
+        violation=f"{name} stays down",
+        assuming=_assumed(config, cone),
+        provided=_provided(chain(_conditions(config, cone), moving)),
+        # To block or stop after a failure is a choice that vendors recommend for some designs.
+        expectation=Expectation.OPEN,
+        mutants=(_leaves_stopped(scenario),) if can_fail else (),
+        depth_bound=4,
     )
 
 
@@ -204,14 +262,27 @@ def why_unknown(config: Config, claim: Claim) -> str | None:
     scenario = claim.scenario
     if not isinstance(scenario, PacemakerScenario):
         return quorum.why_unknown(config.corosync, claim)
-    if scenario.kind in {"takeover", "race", "crash"} and config.corosync.unmodelled:
+    if _involves_fencing(scenario) and config.corosync.unmodelled:
         return config.corosync.unmodelled[0].reason
     settings = [*_touching(scenario)]
     reason = None
-    if scenario.kind in {"crash", "beside", "failback"}:
-        reason = scheduler_of(config).why_unknown(scenario.placed)
+    scheduler = scheduler_of(config)
+    if scenario.kind in {"crash", "failure", "beside", "failback"}:
+        reason = scheduler.why_unknown(scenario.placed)
+    if scenario.kind == "failback" and not reason:
+        moving = scheduler.companions(scenario.resource)
+        if any(scheduler.crowding(Key(other.members[0].name)) for other in moving):
+            reason = (
+                f"quorate does not model the failback of {written(scenario.about)} among full nodes"
+            )
     reason = reason or next((setting.reason for setting in settings), None)
     return None if reason and _fails_anyway(scenario, settings) else reason
+
+
+def _involves_fencing(scenario: PacemakerScenario) -> bool:
+    if scenario.kind == "failure":
+        return "fences_node" in scenario.failures.failing
+    return scenario.kind in {"takeover", "race", "crash"}
 
 
 def _touching(scenario: PacemakerScenario) -> Iterator[Unmodelled]:
@@ -220,7 +291,7 @@ def _touching(scenario: PacemakerScenario) -> Iterator[Unmodelled]:
     primitives: list[str] = []
     reaches = {"all"}
     match scenario.kind:
-        case "crash" | "beside" | "failback":
+        case "crash" | "failure" | "beside" | "failback":
             primitives = [key.primitive for key in scheduler_of(config).cone(scenario.placed)]
             reaches.add("placement")
         case "takeover":
@@ -229,7 +300,9 @@ def _touching(scenario: PacemakerScenario) -> Iterator[Unmodelled]:
             primitives = [operation.primitive for operation in scenario.tasks]
         case "all":
             primitives = [then.primitive for then in ordering_of(config).waits]
-    if scenario.kind in {"takeover", "race", "crash"} and config.stonith_enabled:
+    if scenario.kind == "failure":
+        reaches.add("failure")
+    if _involves_fencing(scenario) and config.stonith_enabled:
         primitives += (device.name for device in config.devices)
     names = _resources(config, primitives)
     for setting in (setting for setting in config.unmodelled if setting.reach in reaches):
@@ -290,14 +363,16 @@ def _stays_down_anyway(scenario: PacemakerScenario, settings: Sequence[Unmodelle
     """It has at most one node, or may be on one whose crash nobody recovers from."""
     config, scheduler, (goal,) = scenario.subject, scheduler_of(scenario.subject), scenario.goals
     is_understood = all(setting.is_in_no_table for setting in settings)
-    reasons = {scheduler.units[key].unknown for key in scheduler.cone([goal])}
-    is_understood &= reasons <= {"", *(setting.reason for setting in settings)}
+    reasons = {*scheduler.reasons_unknown([goal])}
+    is_understood &= reasons <= {setting.reason for setting in settings}
     if len(scheduler.possible(goal) if is_understood else scheduler.allowed(goal)) <= 1:
         return True
     devices = {device.name for device in config.devices}
     constants = scenario.cut.constants
-    if len(constants["instances"]) > 1 or any(
-        devices & _resources(config, s.resources) for s in settings
+    if (
+        len(constants["instances"]) > 1
+        or scenario.cut.is_limited
+        or any(devices & _resources(config, s.resources) for s in settings)
     ):
         return False
     (unit,) = constants["instances"]

@@ -50,9 +50,12 @@ def add_scores(*scores: int) -> int:
 
 @dataclass(frozen=True)
 class Node:
+    """`capacity` is its utilization, under a placement-strategy that looks at it."""
+
     name: str
     standby: bool = False
     maintenance: bool = False
+    capacity: tuple[tuple[str, int], ...] = ()
     place: Place | None = unstored_place()
 
 
@@ -61,7 +64,9 @@ class Primitive:
     """`agent` is such as ocf:heartbeat:Filesystem, systemd:nginx or stonith:fence_ipmilan. The meta
     attributes are those in effect; None stands for Pacemaker's default. `on_fail` is by the name of
     the operation. `fail_counts` (by node, summed over operations), `running_on` and `promoted_on`
-    come from the status, if there is one. `promotion_scores` are the attributes master-NAME."""
+    come from the status, if there is one. `promotion_scores` are the attributes master-NAME.
+    `utilization` is read only under a placement-strategy that looks at it, and `is_monitored` only
+    for a resource whose failure is asked about."""
 
     name: str
     agent: str = "ocf:heartbeat:Dummy"
@@ -78,6 +83,8 @@ class Primitive:
     running_on: tuple[str, ...] = ()
     promoted_on: tuple[str, ...] = ()
     promotion_scores: tuple[tuple[str, int], ...] = ()
+    utilization: tuple[tuple[str, int], ...] = ()
+    is_monitored: bool = True
     place: Place | None = unstored_place()
 
     @property
@@ -87,6 +94,11 @@ class Primitive:
     @property
     def is_fence_device(self) -> bool:
         return self.agent.startswith("stonith:")
+
+    @property
+    def says_on_failure(self) -> bool:
+        operations = dict(self.on_fail).keys() & {"monitor", "start"}
+        return bool(operations) or self.migration_threshold < INFINITY
 
     @property
     def uses_locks(self) -> bool:
@@ -103,23 +115,27 @@ class Primitive:
 
 @dataclass(frozen=True)
 class Clone:
-    """`clone_max` is None for as many as there are nodes. More than one instance on a node, and
-    clone-min, are not modelled."""
+    """`clone_max` is None for as many as there are nodes. With `is_unique` (globally-unique), each
+    instance is a service of its own, and a node may run `node_max` of them."""
 
     name: str
     promotable: bool = False
     clone_max: int | None = None
     promoted_max: int = 1
     interleave: bool = False
+    is_unique: bool = False
+    node_max: int = 1
 
 
 @dataclass(frozen=True)
 class Resource:
-    """One primitive, or the members of a `group` in their order; either may be in a `clone`."""
+    """One primitive, or the members of a `group` in their order; either may be in a `clone`.
+    `priority` is read only under a placement-strategy that looks at utilization."""
 
     members: tuple[Primitive, ...]
     group: str = ""
     clone: Clone | None = None
+    priority: int = 0
     place: Place | None = unstored_place()
 
     @property

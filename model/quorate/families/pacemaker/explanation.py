@@ -1,12 +1,13 @@
 """Tells a run of the specs in Pacemaker's words, with the setting that is to blame."""
 
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from quorate.checker.model import Context
 from quorate.families.common.votequorum.explanation import listed
 from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.failures import Effect, Reaction, reaction
 from quorate.families.pacemaker.fencing.explanation import partitions
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.listing import score_text
@@ -20,6 +21,12 @@ from quorate.system.spec.interpreter import SpecRun, SpecState
 from quorate.text import capital, enumerated, written
 
 _MOST_CAUSES = 3
+_EFFECTS: Mapping[str, Effect] = {
+    "fail_and_move": "moves",
+    "fail_and_stay": "stays",
+    "fail_and_empty_node": "empties_node",
+    "fail_and_fence_node": "fences_node",
+}
 
 
 def explain(
@@ -28,6 +35,8 @@ def explain(
     match scenario.kind:
         case "takeover" | "race":
             columns, rows, conclusion = partitions(scenario, instance, run)
+        case "failure":
+            columns, rows, conclusion = _failure(scenario, run)
         case "crash" | "beside":
             columns, rows, conclusion = _placements(scenario, run)
         case "failback":
@@ -63,36 +72,74 @@ def _shown(scenario: Subsystem, placed: Placed) -> dict[str, frozenset[str]]:
     return shown
 
 
+def _failure(scenario: Subsystem, run: SpecRun) -> Told:
+    config, cut = scenario.subject, scenario.cut
+    rows = [Row("All nodes are online.", [Cell(("online",), Look.IDLE)] * len(config.nodes))]
+    node, after = "", Reaction("moves", "")
+    for step in run.steps:
+        placed = _placed(scenario, step.state)
+        event, shown = _scheduled(scenario, placed)
+        cells = _cells(config, shown)
+        if step.action in _EFFECTS:
+            member = scenario.failures.failing[_EFFECTS[step.action]]
+            node, after = cut.nodes[step.arguments["host"].name], reaction(config, member)
+            event = f"{written(member.name)} keeps failing on {written(node)}."
+            cells[node] = Cell((written(member.name), "FAILED"), Look.WAITING)
+        if after.effect == "empties_node":
+            cells[node] = Cell(("standby",), Look.DOWN)
+        elif after.effect == "fences_node":
+            is_clean = step.state["phase"] != "waiting"
+            cells[node] = (
+                Cell(("offline",), Look.DOWN) if is_clean else Cell(("UNCLEAN",), Look.WAITING)
+            )
+        rows.append(Row(event, [*cells.values()]))
+    name, phase = written(scenario.about), run.steps[-1].state["phase"]
+    if phase == "stopped":
+        return (
+            config.names,
+            rows,
+            iter([f"{name} is not moved from {written(node)}: {after.reason}."]),
+        )
+    why = _why_down(scenario, _placed(scenario, run.steps[-1].state), node, phase)
+    return config.names, rows, iter([*why, f"It must leave {written(node)}, since {after.reason}."])
+
+
+def _scheduled(scenario: Subsystem, placed: Placed) -> tuple[str, dict[str, frozenset[str]]]:
+    """What runs where: as a sentence, and by name."""
+    config = scenario.subject
+    shown = _shown(scenario, running(config, placed))
+    rest = {name: nodes - shown.get(f"{name} (promoted)", set()) for name, nodes in shown.items()}
+    where = [f"{name} on {listed(config.corosync, nodes)}" for name, nodes in rest.items() if nodes]
+    if len(where) > 4:
+        where[4:] = [f"{len(where) - 4} more"]
+    return f"Pacemaker runs {enumerated(where)}." if where else "Pacemaker starts nothing.", rest
+
+
+def _cells(config: Config, shown: Mapping[str, frozenset[str]]) -> dict[str, Cell]:
+    cells = {}
+    for node in config.names:
+        names = tuple(name for name, nodes in shown.items() if node in nodes)
+        cells[node] = Cell(names, Look.ACTIVE) if names else Cell(("online",), Look.IDLE)
+    return cells
+
+
 def _placements(scenario: Subsystem, run: SpecRun) -> Told:
-    config, cluster = scenario.subject, scenario.subject.corosync
+    config = scenario.subject
     idle = [Cell(("online",), Look.IDLE)] * len(config.nodes)
     rows, lost = [Row("All nodes are online.", idle)], ""
     for step in run.steps:
         placed, phase = _placed(scenario, step.state), step.state["phase"]
         lost = next((scenario.cut.nodes[host.name] for host in step.state["lost"]), "")
-        shown = {} if phase == "stopped" else _shown(scenario, running(config, placed))
-        rest = {
-            name: nodes - shown.get(f"{name} (promoted)", set()) for name, nodes in shown.items()
-        }
-        where = [f"{name} on {listed(cluster, nodes)}" for name, nodes in rest.items() if nodes]
-        where[4:] = [f"{len(where) - 4} more"] * (len(where) > 4)
+        scheduled, shown = _scheduled(scenario, {} if phase == "stopped" else placed)
         fenced = "is fenced" if config.stonith_enabled else "is assumed to be off"
         fenced = "is not fenced in maintenance-mode" if config.maintenance_mode else fenced
-        event = {"crash": f"{written(lost)} crashes.", "fence": f"{written(lost)} {fenced}."}.get(
-            step.action,
-            f"Pacemaker runs {enumerated(where)}." if where else "Pacemaker starts nothing.",
-        )
-        cells = []
-        for node in config.names:
-            names = [name for name, nodes in rest.items() if node in nodes]
-            if node == lost:
-                is_clean = phase in {"clean", "recovered"} and not config.maintenance_mode
-                cells.append(
-                    Cell(("offline",), Look.DOWN) if is_clean else Cell(("UNCLEAN",), Look.WAITING)
-                )
-            else:
-                cells.append(Cell(tuple(names), Look.ACTIVE) if names else idle[0])
-        rows.append(Row(event, cells))
+        events = {"crash": f"{written(lost)} crashes.", "fence": f"{written(lost)} {fenced}."}
+        cells = _cells(config, shown)
+        if lost and phase in {"clean", "recovered"} and not config.maintenance_mode:
+            cells[lost] = Cell(("offline",), Look.DOWN)
+        elif lost:
+            cells[lost] = Cell(("UNCLEAN",), Look.WAITING)
+        rows.append(Row(events.get(step.action, scheduled), [*cells.values()]))
     placed = _placed(scenario, run.steps[-1].state)
     if scenario.kind == "beside":
         return config.names, rows, _why_apart(scenario, placed)
@@ -121,33 +168,43 @@ def _why_down(scenario: Subsystem, placed: Placed, lost: str, phase: str) -> Ite
     name, node = written(scenario.about), written(lost)
     down = "is not promoted" if scenario.resource.is_promotable else "stays stopped"
     has_quorum = lost in fencing.quorate_after_crash or config.no_quorum_policy == "ignore"
-    if phase in {"running", "recovered"}:
+    after = f"After {'its failure on' if scenario.kind == 'failure' else 'the crash of'} {node}"
+    (goal,), scheduler = scenario.goals, scheduler_of(config)
+    is_held = not running(config, placed)[goal]
+    if phase in {"running", "recovered"} and scheduler.fewest(goal) > 1 and not is_held:
+        node_max = scenario.resource.clone.node_max if scenario.resource.clone else 1
+        yield (
+            f"{f'{after}, some' if lost else 'Some'} instances of {name} stay stopped: with "
+            f"clone-node-max={node_max} they need {scheduler.fewest(goal)} nodes, and have "
+            f"{len(placed[goal])}."
+        )
+    elif phase in {"running", "recovered"}:
         causes = [*causes_of(config, scenario.goals, placed, {lost} - {""})] or ["no node is used"]
-        when = f"After the crash of {node}, {name} {down}" if lost else f"{name} cannot run at all"
+        when = f"{after}, {name} {down}" if lost else f"{name} cannot run at all"
         more = "; and more" * (len(causes) > _MOST_CAUSES)
         yield f"{when}: {'; '.join(causes[:_MOST_CAUSES])}{more}."
         yield from [*dict.fromkeys(_remedies(config, placed, lost))][:_MOST_CAUSES]
-        scheduler = scheduler_of(config)
-        if all(len(scheduler.possible(key) - {lost}) > 1 for key in placed):
+        if any(scheduler.crowding(key) and not nodes for key, nodes in placed.items()):
+            yield "Resources of equal priority may be placed in any order (rule P6)."
+        elif all(len(scheduler.possible(key) - {lost}) > 1 for key in placed):
             yield "Only scores choose among these nodes, and quorate allows every choice (rule P1)."
     elif fencing.resets_after_crash(lost):
-        yield f"After the crash of {node}, {name} {down}: SBD resets the nodes that are left."
+        yield f"{after}, {name} {down}: SBD resets the nodes that are left."
         yield "Without a disk, SBD needs quorum, and with two_node both nodes (rules B1 and B2)."
     elif has_quorum and not config.stonith_enabled:
-        scheduler = scheduler_of(config)
         members = (config.primitive[key.primitive] for key in scheduler.required(scenario.goals))
         user = written(next(filter(scheduler.shares_a_disk, members)).name)
         yield (
-            f"After the crash of {node}, {name} hangs: {user} takes part in the locks of a shared "
+            f"{after}, {name} hangs: {user} takes part in the locks of a shared "
             f"disk, which stay blocked until {node} is fenced, and fencing is off."
         )
         yield "Set up fencing. Without it, the agent of the DLM refuses even to start (rule P9)."
     elif has_quorum:
         why = fencing.why_not_fenced(lost)
-        yield f"After the crash of {node}, {name} {down}: no device can fence {node} ({why})."
+        yield f"{after}, {name} {down}: no device can fence {node} ({why})."
         yield f"{node} stays UNCLEAN, and every start waits for its fencing (rule F3)."
     else:
-        yield f"After the crash of {node}, {name} {down}: the other nodes have no quorum."
+        yield f"{after}, {name} {down}: the other nodes have no quorum."
         yield f"With no-quorum-policy={config.no_quorum_policy}, they start nothing (rules N2, N3)."
 
 
@@ -177,6 +234,11 @@ def causes_of(
             elif near:
                 other, by = _unit_name(config, near[0]), written(unit.avoids[near[0]])
                 reasons.append(f"{by} keeps {name} away from {other}, on {written(node)}")
+            elif crowding := scheduler.crowding(key):
+                kinds = enumerated([*map(written, crowding.names)], "or")
+                reasons.append(
+                    f"other resources can leave it too little {kinds} on {written(node)}"
+                )
         resource, reasons = config.resource[key.primitive], [*dict.fromkeys(reasons)]
         if reasons and resource is not config.resource[goals[0].primitive]:
             reasons[0] = f"it needs {written(resource.name)}, and {reasons[0]}"

@@ -5,8 +5,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
 from itertools import pairwise
+from math import ceil
 from typing import Any, NamedTuple
 
+from quorate.families.pacemaker.capacity import Crowding, crowding
 from quorate.families.pacemaker.config import (
     INFINITY,
     Colocation,
@@ -54,6 +56,11 @@ class Cut:
     nodes: Mapping[str, str]
     """The real name of each node of the spec."""
     constants: Mapping[str, Any]
+
+    @property
+    def is_limited(self) -> bool:
+        """It has the constants of `spec.Limited` too."""
+        return "crowded" in self.constants
 
     @property
     def sizes(self) -> dict[str, list[str]]:
@@ -161,6 +168,10 @@ class Scheduler:
                 used = f"its fail count there is {times}, which uses up its migration-threshold"
                 yield node, f"{name} may not run on {written(node)}{expires}: {used}"
         for host in config.nodes:
+            for kind, amount in member.utilization:
+                if (capacity := dict(host.capacity).get(kind, 0)) < amount:
+                    needs = f"{name} needs {written(kind)}={amount}"
+                    yield host.name, f"{needs}, and {written(host.name)} has {capacity}"
             if host.standby or (host.maintenance and host.name not in member.running_on):
                 state = "standby" if host.standby else "maintenance"
                 yield host.name, f"{written(host.name)} is in {state}"
@@ -348,19 +359,82 @@ class Scheduler:
                 followers[primary].append(key)
         return followers
 
-    def suiting(self, key: Key, *, every: bool) -> frozenset[str]:
-        """P4: the nodes on which `every` follower is allowed, or those that are looked at in any
-        case. Whether the followers of another group are depends on the order of the CIB."""
+    def followers(self, key: Key, *, every: bool) -> list[Key]:
+        """P4: the unit and `every` follower, or those that are looked at in any case. Whether the
+        followers of another group are depends on the order of the CIB."""
         top = self.config.resource
 
-        def followers(primary: Key) -> Iterator[Key]:
+        def direct(primary: Key) -> Iterator[Key]:
             resource = top[primary.primitive]
             is_seen = every or not resource.group or resource is top[key.primitive]
             return (k for k in self._followers[primary] if is_seen or top[k.primitive] is resource)
 
-        if not self.companions(top[key.primitive]):
+        return closure([key], direct)
+
+    def suiting(self, key: Key, *, every: bool) -> frozenset[str]:
+        """The nodes on which those followers are allowed."""
+        if not self.companions(self.config.resource[key.primitive]):
             return frozenset()
-        return frozenset.intersection(*map(self.allowed, closure([key], followers)))
+        return frozenset.intersection(*map(self.allowed, self.followers(key, every=every)))
+
+    @cached_property
+    def _crowding(self) -> Mapping[str, Crowding]:
+        def hosts(resource: Resource) -> frozenset[str]:
+            key = Key(resource.members[0].name)
+            # What is not managed stays where it is, even on a node that it is banned from.
+            is_open = self.units[key].unmanaged or self.units[key].unknown
+            return frozenset(self.config.names) if is_open else self.allowed(key)
+
+        return crowding(self.config, hosts)
+
+    def crowding(self, key: Key) -> Crowding | None:
+        """P6. None if other resources cannot keep it from a node."""
+        name = self.config.resource[key.primitive].name
+        return None if key.is_promoted else self._crowding.get(name)
+
+    def _room(self, key: Key) -> frozenset[str]:
+        resource, found = self.config.resource[key.primitive], self.crowding(key)
+        keys = [Key(m.name) for m in resource.members if m.target_role != "Stopped"]
+        rooms = [self.allowed(other).difference(self.units[other].doubts) for other in keys]
+        if self.companions(resource):
+            rooms.append(self.suiting(Key(resource.members[0].name), every=True))
+        return found.room.intersection(*rooms) if found else frozenset()
+
+    def _why_room_is_unknown(self, key: Key) -> str:
+        """Scores narrow the nodes of a resource before their capacity is looked at."""
+        top = self.config.resource
+        resource = top[key.primitive]
+        if not self.crowding(key):
+            return ""
+        if resource.clone and (resource.group or resource.clone.node_max > 1):
+            return (
+                f"nodes may lack room for the clone {written(resource.name)}, which is not modelled"
+            )
+        for c in self._partners[resource.name]:
+            if top[c.resource] is resource:
+                is_with_clone = top[c.primary].clone and c.primary_role == "Started"
+                is_modelled = c.score <= -INFINITY or (c.score >= INFINITY and is_with_clone)
+            else:
+                is_modelled = bool(self.companions(resource))
+            if not is_modelled:
+                what = (
+                    f"the constraint {written(c.id)} narrows the nodes of {written(resource.name)}"
+                )
+                return f"{what}, which may lack room; that is not modelled"
+        return ""
+
+    def fewest(self, key: Key) -> int:
+        """P7: the number of nodes that all instances of a globally unique clone need; else 1."""
+        clone, count = self.config.resource[key.primitive].clone, len(self.config.nodes)
+        if key.is_promoted or not (clone and clone.is_unique):
+            return 1
+        instances = count if clone.clone_max is None else clone.clone_max
+        return min(count, ceil(instances / clone.node_max))
+
+    def _is_stacked(self, key: Key) -> bool:
+        resource = self.config.resource[key.primitive]
+        is_first = key == Key(resource.members[0].name)
+        return is_first and resource.clone is not None and resource.clone.node_max > 1
 
     def possible(self, key: Key) -> frozenset[str]:
         """The nodes that neither it nor anything that it follows is banned from."""
@@ -398,9 +472,13 @@ class Scheduler:
         return closure(self.required(goals), lambda key: (*units[key].follows, *units[key].avoids))
 
     def why_unknown(self, goals: Iterable[Key]) -> str | None:
-        return next(filter(None, (self.units[key].unknown for key in self.cone(goals))), None)
+        return next(self.reasons_unknown(goals), None)
 
-    def _leader(self, key: Key) -> Key:
+    def reasons_unknown(self, goals: Iterable[Key]) -> Iterator[str]:
+        for key in self.cone(goals):
+            yield from filter(None, (self.units[key].unknown, self._why_room_is_unknown(key)))
+
+    def _leader(self, key: Key, apart: Sequence[Key] = ()) -> Key:
         """The first primary that the unit accompanies wherever it goes, or else the unit."""
         seen = {key}
         while len((unit := self.units[key]).follows) == 1:
@@ -408,7 +486,8 @@ class Scheduler:
             other = self.units[primary]
             is_free = not (unit.avoids or unit.doubts or unit.unmanaged or other.unmanaged)
             fits = unit.instances >= other.instances and self.allowed(key) >= self.possible(primary)
-            if primary in seen or not (is_free and fits):
+            is_own = key in apart or self.crowding(key) or self._is_stacked(key)
+            if primary in seen or is_own or not (is_free and fits):
                 break
             seen.add(key := primary)
         return key
@@ -418,13 +497,20 @@ class Scheduler:
         return {key: self._leader(key) for key in self.units}
 
     def cut(
-        self, goals: Sequence[Key], beside: Sequence[tuple[Key, Key]] = (), *, merge: bool = True
+        self,
+        goals: Sequence[Key],
+        beside: Sequence[tuple[Key, Key]] = (),
+        *,
+        merge: bool = True,
+        apart: Sequence[Key] = (),
     ) -> Cut:
         """`beside` has units with what they use. To `merge` is to make one unit of a primary and
-        those that accompany it wherever it goes."""
+        those that accompany it wherever it goes, except for those that are kept `apart`."""
         config, units = self.config, self.units
-        leader = self._leaders if merge else {key: key for key in units}
         required, cone = self.required(goals), self.cone([*goals, *(key for _, key in beside)])
+        leader = self._leaders if merge else {key: key for key in cone}
+        if apart:
+            leader = {key: self._leader(key, apart) for key in cone}
         kept = [*dict.fromkeys(leader[key] for key in cone)]
         name = {key: f"u{number}" for number, key in enumerate(kept)}
         unit = {key: name[leader[key]] for key in cone}
@@ -434,6 +520,11 @@ class Scheduler:
             "suits_all": {name[key]: self.suiting(key, every=True) for key in kept},
             "preferred": {name[key]: self.suiting(key, every=False) for key in kept},
         }
+        is_limited = any(self.crowding(key) or self._is_stacked(key) for key in kept) or any(
+            self.fewest(goal) > 1 for goal in goals
+        )
+        if is_limited:
+            tables["room"] = {name[key]: self._room(key) for key in kept}
         crashes = self._crashes([config.primitive[key.primitive] for key in required])
         columns = [*crashes.values(), *(row for table in tables.values() for row in table.values())]
         order = sorted(config.names, key=lambda node: [node in column for column in columns])
@@ -447,11 +538,33 @@ class Scheduler:
             "beside": {u: {unit[b] for a, b in beside if unit[a] == u} for u in name.values()},
             "unmanaged": {name[key] for key in kept if units[key].unmanaged},
             "required": {unit[key] for key in required},
-            "can_start": all(map(self.possible, required)),
+            "can_start": all(map(self.possible, required)) and all(map(self._can_be_whole, goals)),
             "has_rivals": any(units[key].avoids for key in kept),
             "sticky": all(self.stickiness(config.primitive[k.primitive]) > 0 for k in required),
         }
+        if is_limited:
+            constants |= self._limits(goals, kept, unit)
         return Cut(unit, {short: node for node, short in host.items()}, constants)
+
+    def _can_be_whole(self, goal: Key) -> bool:
+        primaries = closure([goal], lambda other: self.units[other].follows)
+        counts = (len(self.possible(goal)), *(self.units[key].instances for key in primaries))
+        return min(counts) >= self.fewest(goal)
+
+    def _limits(
+        self, goals: Sequence[Key], kept: Sequence[Key], unit: Mapping[Key, str]
+    ) -> dict[str, Any]:
+        """The constants of `spec.Limited`, but for those with nodes."""
+        crowded = {key: found for key in kept if (found := self.crowding(key))}
+        firsts = {key: Key(self.config.resource[key.primitive].members[0].name) for key in crowded}
+        return {
+            "crowded": {unit[key] for key in crowded},
+            "first": {unit[key]: unit[firsts.get(key, key)] for key in kept},
+            "filled": {unit[key]: crowded[key].filled if key in crowded else 0 for key in kept},
+            "stacked": {unit[key] for key in kept if self._is_stacked(key)},
+            "fewest": {unit[key]: self.fewest(key) for key in (*kept, *goals)},
+            "whole": {unit[goal] for goal in goals if self.fewest(goal) > 1},
+        }
 
     def stickiness(self, member: Primitive) -> int:
         default = int(self.config.resource[member.name].clone is not None)

@@ -56,6 +56,10 @@ class PacemakerScenario(Subsystem):
                 yield "at first, all nodes run; then one crashes, and nothing else fails"
                 yield "fence devices work, also for a node without power, and every action succeeds"
                 yield "of the nodes that constraints leave open, scores may choose any"
+            case "failure":
+                yield "at first, all nodes run; then the resource fails, and again at every start on that node"
+                yield "it works on the other nodes, its stop succeeds, and nothing else fails"
+                yield "of the nodes that constraints leave open, scores may choose any"
             case "failback":
                 yield "the node of a resource crashes, is fenced and returns; nothing else fails"
             case "start" | "stop" | "all":

@@ -41,7 +41,8 @@ def placements(
     as others are."""
     scheduler = scheduler_of(config)
     cut = scheduler.cut(goals, merge=False)
-    instance = SpecInstance(spec.Placement, cut.sizes, cut.constants)
+    whole = spec.LimitedPlacement if cut.is_limited else spec.Placement
+    instance = SpecInstance(whole, cut.sizes, cut.constants)
     units = {key: instance.member(spec.Unit, name) for key, name in cut.unit.items()}
     hosts = {node: instance.member(spec.Host, name) for name, node in cut.nodes.items()}
     order: list[Key] = []

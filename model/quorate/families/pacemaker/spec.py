@@ -1,9 +1,11 @@
-"""The scheduler of Pacemaker 2.1. The rules P and O are listed in docs/pacemaker.md.
+"""The scheduler of Pacemaker 2.1. The rules P, R and O are listed in docs/pacemaker.md.
 
-`Placement` is its choice of nodes, `Failback` its choice when a node returns, and `Transition` the
-order of its actions. The constants come from placement.py and ordering.py.
+`Scheduling` is its choice of nodes, which `Placement` follows through the crash of a node and
+`Failure` through that of a resource. `Failback` is its choice when a node returns, and `Transition`
+the order of its actions. The constants come from placement.py, failures.py and ordering.py.
 """
 
+from functools import cache
 from typing import Literal
 
 import quorate as q
@@ -17,7 +19,7 @@ class Unit(q.Sort):
     """What the scheduler places: a primitive with its instances, or the promoted role."""
 
 
-class Placement(q.Spec):
+class Scheduling(q.Spec):
     """Of the nodes that are open to a unit, scores may choose any (P1)."""
 
     instances: q.Const[dict[Unit, int]]
@@ -66,8 +68,12 @@ class Placement(q.Spec):
             chosen <= hosts
             and len(chosen) <= self.instances[unit]
             and (len(chosen) == self.instances[unit] or hosts & self.certain[unit] <= chosen)
-            and (chosen <= self.preferred[unit] or not hosts & self.suits_all[unit])
+            and self.suits_followers(unit, chosen, hosts)
         )
+
+    def suits_followers(self, unit: Unit, chosen: set[Host], hosts: set[Host]) -> bool:
+        """P4"""
+        return chosen <= self.preferred[unit] or not hosts & self.suits_all[unit]
 
     def runs(self) -> bool:
         return all(self.placed[unit] for unit in self.required)
@@ -80,6 +86,8 @@ class Placement(q.Spec):
         self.placed = {unit: set(plan[unit]) for unit in Unit}
         self.phase = "running" if self.phase == "new" else "recovered"
 
+
+class Placement(Scheduling):
     @q.fault
     def crash(self, host: Host) -> None:
         q.require(self.phase == "running" and (self.has_rivals or self.runs()))
@@ -119,6 +127,119 @@ class Placement(q.Spec):
     @q.sometimes
     def is_running(self) -> bool:
         return self.phase == "running" and self.runs()
+
+
+class Failure(Scheduling):
+    """R1, R2: a unit keeps failing on its node, with one of four effects."""
+
+    moves: q.Const[set[Unit]]
+    stays: q.Const[set[Unit]]
+    empties_node: q.Const[set[Unit]]
+    fences_node: q.Const[set[Unit]]
+    leaving: q.Const[set[Unit]]
+    """When the unit moves, the node is closed to these."""
+    pulled: q.Const[set[Unit]]
+    """The unit and its primaries, which that node then no longer suits (P4)."""
+
+    closed: set[Host] = set()
+
+    def open_to(self, unit: Unit, plan: dict[Unit, set[Host]]) -> set[Host]:
+        hosts = super().open_to(unit, plan)
+        return hosts - self.closed if unit in self.leaving else hosts
+
+    def suits_followers(self, unit: Unit, chosen: set[Host], hosts: set[Host]) -> bool:
+        if unit not in self.pulled:
+            return super().suits_followers(unit, chosen, hosts)
+        is_preferred = chosen <= self.preferred[unit] - self.closed
+        return is_preferred or not (hosts - self.closed) & self.suits_all[unit]
+
+    def is_on(self, units: set[Unit], host: Host) -> bool:
+        return (
+            self.phase == "running" and self.runs() and any(host in self.placed[u] for u in units)
+        )
+
+    def empty(self, host: Host) -> None:
+        self.lost = {host}
+        for unit in Unit:
+            self.placed[unit].discard(host)
+
+    @q.fault
+    def fail_and_move(self, host: Host) -> None:
+        q.require(self.is_on(self.moves, host))
+        self.closed = {host}
+        self.phase = "clean"
+
+    @q.fault
+    def fail_and_stay(self, host: Host) -> None:
+        q.require(self.is_on(self.stays, host))
+        self.closed = {host}
+        self.phase = "stopped"
+
+    @q.fault
+    def fail_and_empty_node(self, host: Host) -> None:
+        q.require(self.is_on(self.empties_node, host))
+        self.empty(host)
+        self.phase = "clean"
+
+    @q.fault
+    def fail_and_fence_node(self, host: Host) -> None:
+        q.require(self.is_on(self.fences_node, host))
+        self.empty(host)
+        self.phase = "clean" if host in self.keeps_quorum & self.can_be_fenced else "waiting"
+
+    @q.always
+    def runs_elsewhere(self) -> bool:
+        if self.phase == "recovered":
+            return self.runs()
+        return self.phase not in {"waiting", "stopped"}
+
+    @q.sometimes
+    def has_failed(self) -> bool:
+        return bool(self.closed | self.lost)
+
+
+class Limited(Scheduling):
+    """Nodes may be full (P6), and the instances of a globally unique clone may share one (P7)."""
+
+    crowded: q.Const[set[Unit]]
+    first: q.Const[dict[Unit, Unit]]
+    """The first member of its group, which is placed for all."""
+    room: q.Const[dict[Unit, set[Host]]]
+    filled: q.Const[dict[Unit, int]]
+    """Other resources can fill at most so many of the nodes with room."""
+    stacked: q.Const[set[Unit]]
+    fewest: q.Const[dict[Unit, int]]
+    """So many nodes hold all its instances."""
+    whole: q.Const[set[Unit]]
+    """These count as running only with all their instances."""
+
+    def with_room(self, unit: Unit, plan: dict[Unit, set[Host]]) -> set[Host]:
+        return self.open_to(self.first[unit], plan) & self.room[unit]
+
+    def fits(self, unit: Unit, plan: dict[Unit, set[Host]]) -> bool:
+        if unit in self.unmanaged and self.phase != "new":
+            return super().fits(unit, plan)
+        count, most, filled = len(plan[unit]), self.instances[unit], self.filled[unit]
+        roomy = len(self.with_room(unit, plan))
+        lacks_room = unit in self.crowded and (
+            roomy <= filled or (roomy <= filled + count and count < most)
+        )
+        shares_nodes = unit in self.stacked and count >= self.fewest[unit]
+        is_allowed = plan[unit] <= self.open_to(unit, plan) and count <= most
+        return super().fits(unit, plan) or (is_allowed and (lacks_room or shares_nodes))
+
+    def runs(self) -> bool:
+        return super().runs() and all(len(self.placed[u]) >= self.fewest[u] for u in self.whole)
+
+
+class LimitedPlacement(Limited, Placement):
+    pass
+
+
+class LimitedFailure(Limited, Failure):
+    def with_room(self, unit: Unit, plan: dict[Unit, set[Host]]) -> set[Host]:
+        hosts = super().with_room(unit, plan)
+        return hosts - self.closed if unit in self.pulled else hosts
 
 
 class Failback(q.Spec):
@@ -200,9 +321,14 @@ class Transition(q.Spec):
         return task not in self.done or self.waits_for[task] <= self.done
 
 
-class MayLeaveStopped(Placement):
+class MayLeaveStopped(Scheduling):
     def fits(self, unit: Unit, plan: dict[Unit, set[Host]]) -> bool:
         return not plan[unit] or super().fits(unit, plan)
+
+
+@cache
+def may_leave_stopped(whole: type[Scheduling]) -> type[Scheduling]:
+    return type("MayLeaveStopped", (MayLeaveStopped, whole), {"__module__": __name__})
 
 
 class SkipsOrders(Transition):

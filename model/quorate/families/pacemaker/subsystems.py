@@ -7,12 +7,15 @@ from typing import Literal, TypeAlias, assert_never
 
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, add_scores
+from quorate.families.pacemaker.failures import Failures
 from quorate.families.pacemaker.fencing import problems
 from quorate.families.pacemaker.ordering import Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import Cut, Key, scheduler_of
 from quorate.families.pacemaker.problem import Problem
 
-Kind: TypeAlias = Literal["takeover", "race", "crash", "beside", "failback", "start", "stop", "all"]
+Kind: TypeAlias = Literal[
+    "takeover", "race", "crash", "failure", "beside", "failback", "start", "stop", "all"
+]
 
 
 @dataclass(frozen=True)
@@ -52,7 +55,13 @@ class Subsystem:
         return self.goals
 
     @cached_property
+    def failures(self) -> Failures:
+        return Failures(self.subject, self.goals[0])
+
+    @cached_property
     def cut(self) -> Cut:
+        if self.kind == "failure":
+            return self.failures.cut
         return scheduler_of(self.subject).cut(
             self.goals, self.uses if self.kind == "beside" else ()
         )
@@ -87,7 +96,11 @@ class Subsystem:
             case "race":
                 return problems.race(self.subject, self.about)
             case "crash" | "beside":
-                return Problem((spec.Placement,), self.cut.sizes, self.cut.constants)
+                placement = spec.LimitedPlacement if self.cut.is_limited else spec.Placement
+                return Problem((placement,), self.cut.sizes, self.cut.constants)
+            case "failure":
+                failure = spec.LimitedFailure if self.cut.is_limited else spec.Failure
+                return Problem((failure,), self.cut.sizes, self.failures.constants)
             case "failback":
                 return self._failback()
             case "start" | "stop" | "all":

@@ -245,6 +245,17 @@ class Cib:
             pairs.setdefault(name, Setting(value, pair, doubt))
         return pairs
 
+    def utilization(self, owners: Sequence[Element]) -> tuple[tuple[str, int], ...]:
+        """Of the first owner, without the amounts that are 0."""
+        settings = self.settings(owners, "utilization")
+        options, amounts = Options(self, settings, owners[0].get("uname", owners[0].id)), []
+        for name in sorted(settings):
+            if re.fullmatch("[0-9]{1,9}", text := options.text(name)):
+                amounts.append((name, int(text)))
+            elif text:
+                options.leave_out(name)
+        return tuple((name, amount) for name, amount in amounts if amount)
+
     def holds(self, rule: Element, context: Context, depth: int = 0) -> bool | None:
         """None if that depends on a date to come, or on what the context does not say."""
         self.spend(1)

@@ -69,7 +69,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
         config = Config(
             corosync.name,
             corosync,
-            tuple(node.node(cib) for node in members),
+            tuple(node.node(cib, has_capacity=reader.uses_utilization) for node in members),
             tuple(resources),
             tuple(sorted(locations, key=lambda c: (c.id, c.resource, c.node, c.score, c.role))),
             tuple(sorted(constraints.colocations, key=lambda c: (c.id, c.resource, c.primary))),

@@ -41,10 +41,11 @@ class CibNode:
     def setting(self, name: str) -> Setting | None:
         return self.transient.get(name) or self.permanent.get(name)
 
-    def node(self, cib: Cib) -> Node:
+    def node(self, cib: Cib, *, has_capacity: bool) -> Node:
         options = cib.known(NODE_ATTRIBUTES, self.permanent | self.transient, self.name)
         standby, maintenance = options.flag("standby"), options.flag("maintenance")
-        return Node(self.name, standby, maintenance, place=cib.place(self.element))
+        capacity = cib.utilization([self.element]) if has_capacity else ()
+        return Node(self.name, standby, maintenance, capacity, place=cib.place(self.element))
 
 
 def read_nodes(cib: Cib) -> list[CibNode]:

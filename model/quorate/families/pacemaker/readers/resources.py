@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, get_args
 
@@ -22,6 +22,7 @@ from quorate.families.pacemaker.readers.cib import (
     Context,
     Options,
     Setting,
+    milliseconds,
     score_of,
 )
 from quorate.families.pacemaker.readers.devices import DeviceReader
@@ -56,6 +57,8 @@ class ResourceReader:
     aliases: dict[str, str] = field(default_factory=dict)
     derived: dict[str, list[str]] = field(default_factory=dict)
     has_priorities: bool = False
+    _monitored: set[str] = field(default_factory=set)
+    _priorities: dict[str, int] = field(default_factory=dict)
     _names: set[str] = field(default_factory=set)
 
     def read(self) -> list[Resource]:
@@ -67,6 +70,10 @@ class ResourceReader:
     @cached_property
     def _devices(self) -> DeviceReader:
         return DeviceReader(self.cib, self.nodes, self.cluster)
+
+    @cached_property
+    def uses_utilization(self) -> bool:
+        return self.cluster.text("placement-strategy", "default").lower() != "default"
 
     def _name(self, element: Element) -> str:
         name = self.cib.name(element)
@@ -83,6 +90,10 @@ class ResourceReader:
         if top.tag == "bundle":
             name = self._name(top)
             cib.leave_out(f"the bundle {written(name)}", top, [name])
+            if self.uses_utilization and any(part.tag == "utilization" for part in top.walk()):
+                cib.leave_out(
+                    f"the utilization of the bundle {written(name)}", top, (), "placement"
+                )
             self.aliases |= {self._name(inner): name for inner in top.all("primitive")}
             return Resource((Primitive(name, "bundle", place=place),), place=place)
         cib.check_xml(top, [top.id])
@@ -105,7 +116,16 @@ class ResourceReader:
             self.derived |= {parent.id: [] for parent in parents}
         is_promotable = clone is not None and clone.promotable
         primitives = tuple(self._primitive(member, parents, is_promotable) for member in members)
-        return Resource(primitives, group, clone, place=place)
+        is_fatal = self.cluster.flag("start-failure-is-fatal", True)
+        if not is_fatal or any(member.says_on_failure for member in primitives):
+            primitives = tuple(
+                replace(p, is_monitored=p.name in self._monitored) for p in primitives
+            )
+        if clone and clone.is_unique and any(member.fail_counts for member in primitives):
+            what = f"the fail counts of single instances of {written(clone.name)}"
+            cib.leave_out(what, top, [clone.name], "placement")
+        priority = self._priorities.get(top.id, 0) if self.uses_utilization else 0
+        return Resource(primitives, group, clone, priority, place=place)
 
     def _meta(self, owners: Sequence[Element], context: Context) -> Options:
         """Those of the first owner, which inherits from the others and from the defaults."""
@@ -118,13 +138,19 @@ class ResourceReader:
             ):
                 if old in self.cluster.settings:
                     settings.setdefault(new, self.cluster.settings[old])
-        return self.cib.known(META_ATTRIBUTES, settings, owners[0].id, owners[0].id)
+        meta = self.cib.known(META_ATTRIBUTES, settings, owners[0].id, owners[0].id)
+        self._priorities[owners[0].id] = meta.score("priority", 0)
+        return meta
 
     def _clone(self, element: Element) -> Clone:
         name, meta = self._name(element), self._meta([element], Context(agent=("", "", "")))
-        meta.expect("globally-unique", False)
-        meta.expect("clone-node-max", "1")
         is_promotable = element.tag == "master" or meta.flag("promotable")
+        node_max, version = meta.score("clone-node-max", 1), self.cib.version
+        is_unique = meta.flag("globally-unique", node_max > 1 and version >= (3,))
+        is_open = not version and "globally-unique" not in meta.settings
+        is_tied = is_unique and (is_promotable or meta.flag("interleave"))
+        if node_max < 1 or is_open or is_tied:
+            meta.expect("clone-node-max", "1")
         if is_promotable:
             meta.expect("promoted-node-max", "1")
             meta.expect("master-node-max", "1")
@@ -136,6 +162,8 @@ class ResourceReader:
             clone_max and max(0, clone_max),
             max(0, promoted_max) if is_promotable else 1,
             meta.flag("interleave"),
+            is_unique,
+            max(1, node_max) if is_unique else 1,
         )
 
     def _primitive(self, element: Element, parents: list[Element], promotable: bool) -> Primitive:
@@ -153,11 +181,11 @@ class ResourceReader:
         self._check_misplaced(name, settings)
         parameters = Options(cib, settings, name, (name,))
         is_device = agent.startswith("stonith:")
-        on_fail = self._on_fail(own, context)
+        on_fail = self._on_fail(own, context, promotable)
         if is_device:
             self.devices.append(self._devices.read(element, kind[2], settings, meta))
         else:
-            self._check_unmodelled(element, agent, meta, [*own, *parents])
+            self._check_unmodelled(element, agent, meta)
             self._check_history(
                 name, dict(on_fail), is_cloned=any(p.tag != "group" for p in parents)
             )
@@ -187,6 +215,7 @@ class ResourceReader:
             running_on=tuple(n.name for n in self.nodes if name in n.roles),
             promoted_on=tuple(n.name for n in self.nodes if n.roles.get(name) == "Promoted"),
             promotion_scores=tuple((node, score_of(s.value) or 0) for node, s in scores if s),
+            utilization=cib.utilization(own) if self.uses_utilization else (),
             place=cib.place(element),
         )
 
@@ -200,9 +229,7 @@ class ResourceReader:
                     text = f"Pacemaker ignores {what}; make it a meta attribute"
                     self.cib.note(NoteKind.DOUBTFUL, element, text)
 
-    def _check_unmodelled(
-        self, element: Element, agent: str, meta: Options, owners: list[Element]
-    ) -> None:
+    def _check_unmodelled(self, element: Element, agent: str, meta: Options) -> None:
         cib, name = self.cib, element.id
         if guest := meta.text("remote-node"):
             self.remote_nodes.append(CibNode(guest, element, "container"))
@@ -210,10 +237,6 @@ class ResourceReader:
         if agent == "ocf:pacemaker:remote":
             self.remote_nodes.append(CibNode(name, element, "remote"))
             cib.leave_out(f"the remote node {written(name)}", element, [name])
-        if cib.settings(owners, "utilization") and (
-            self.cluster.text("placement-strategy", "default").lower() != "default"
-        ):
-            cib.leave_out(f"the utilization of {written(name)}", element, [name])
 
     def _check_history(self, name: str, on_fail: Mapping[str, OnFail], *, is_cloned: bool) -> None:
         """A failure in the status can do more than its fail count says."""
@@ -233,7 +256,9 @@ class ResourceReader:
                     what += f" on {written(node.name)} (code {failure.code}) in the status"
                     self.cib.leave_out(what, failure.element, [name])
 
-    def _on_fail(self, own: list[Element], context: Context) -> tuple[tuple[str, OnFail], ...]:
+    def _on_fail(
+        self, own: list[Element], context: Context, promotable: bool
+    ) -> tuple[tuple[str, OnFail], ...]:
         cib, name = self.cib, own[0].id
         operations: dict[tuple[str, str], list[Element]] = {}
         for owner in reversed(own):
@@ -244,6 +269,9 @@ class ResourceReader:
                     overriding.setdefault((op.get("name"), role), []).append(op)
             operations |= overriding
         written_ops = [op for ops in operations.values() for op in ops]
+        monitors = operations.get(("monitor", "Promoted" if promotable else ""), [])
+        if any(milliseconds(op.get("interval")) for op in monitors):
+            self._monitored.add(name)
         if self._deciding.isdisjoint([None, *written_ops]):
             return ()
         for op in written_ops:
@@ -255,10 +283,15 @@ class ResourceReader:
                 self._on_fail_of(op, name, context)
                 for op in ops or [Element("op", {"name": action})]
             }
-            if len({value or "restart" for value in values}) > 1:
+            unusual = sorted(value for value in values if value and value != "restart")
+            # An unpromoted instance that only restarts does not change what the promoted one does.
+            deciding = monitors if action == "monitor" and promotable else ops
+            if unusual and any(
+                self._on_fail_of(op, name, context) != unusual[0] for op in deciding
+            ):
                 what = f"different values of on-fail for {action} of {written(name)}"
-                cib.leave_out(what, ops[0], [name])
-            result += [(action, value) for value in sorted(filter(None, values))[:1]]
+                cib.leave_out(what, ops[0], [name], "failure")
+            result += [(action, value) for value in unusual[:1] or filter(None, values)]
         return tuple(sorted(result))
 
     @cached_property

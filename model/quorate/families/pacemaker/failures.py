@@ -1,0 +1,119 @@
+"""What follows when a resource itself keeps failing on its node (rules R)."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any, Literal, NamedTuple, TypeAlias, get_args
+
+from quorate.families.pacemaker.config import INFINITY, Config, Primitive, Resource
+from quorate.families.pacemaker.ordering import closure
+from quorate.families.pacemaker.placement import Cut, Key, scheduler_of
+from quorate.text import written
+
+Effect: TypeAlias = Literal["moves", "stays", "empties_node", "fences_node"]
+
+
+class Reaction(NamedTuple):
+    """`reason` is a clause that names the setting."""
+
+    effect: Effect
+    reason: str
+
+
+def is_configured(config: Config, resource: Resource) -> bool:
+    """Whether the configuration says how to react to its failure."""
+    return not config.start_failure_is_fatal or any(m.says_on_failure for m in resource.members)
+
+
+def reaction(config: Config, member: Primitive) -> Reaction:
+    """R1, R2: its monitor fails, and so does every start on that node."""
+    name, on_fail = written(member.name), dict(member.on_fail)
+    if unmanaged := scheduler_of(config).units[Key(member.name)].unmanaged:
+        return Reaction("stays", unmanaged)
+    if not member.is_monitored:
+        role = " for the role Promoted" if config.resource[member.name].is_promotable else ""
+        return Reaction("stays", f"{name} has no monitor operation{role}, so nothing notices")
+    is_restarted = on_fail.get("monitor", "restart") == "restart"
+    operation = "start" if is_restarted and member.migration_threshold > 1 else "monitor"
+    value = on_fail.get(operation, "restart")
+    reason = f"the {operation} of {name} has on-fail={value}"
+    if value == "standby":
+        return Reaction("empties_node", reason)
+    if value == "fence" and config.stonith_enabled:
+        return Reaction("fences_node", reason)
+    if value == "fence":
+        return Reaction("stays", f"{reason}, which without fencing means stop")
+    if value in {"block", "stop", "ignore"}:
+        return Reaction("stays", reason)
+    if member.migration_threshold < INFINITY:
+        return Reaction(
+            "moves", f"it reaches its migration-threshold of {member.migration_threshold}"
+        )
+    if value == "restart" and config.start_failure_is_fatal:
+        return Reaction("moves", "a start that fails bans it from the node")
+    setting = reason if value == "demote" else "start-failure-is-fatal is false"
+    return Reaction("stays", f"{setting}, and no migration-threshold ends the attempts there")
+
+
+@dataclass(frozen=True)
+class Failures:
+    """Those of a resource that runs, or is promoted, on one node."""
+
+    config: Config
+    goal: Key
+
+    @cached_property
+    def failing(self) -> Mapping[Effect, Primitive]:
+        """Of the members with one effect the last, whose ban must reach all before it."""
+        members = self.config.resource[self.goal.primitive].members
+        wanted = (member for member in members if member.target_role != "Stopped")
+        return {reaction(self.config, member).effect: member for member in wanted}
+
+    def key(self, effect: Effect) -> Key:
+        return self.goal if self.goal.is_promoted else Key(self.failing[effect].name)
+
+    @cached_property
+    def _primaries(self) -> list[Key]:
+        """What moves, and all on one node that it must run beside."""
+        if "moves" not in self.failing:
+            return []
+        units = scheduler_of(self.config).units
+        followed = closure([self.key("moves")], lambda key: units[key].follows)
+        return [key for key in followed if units[key].instances == 1]
+
+    @cached_property
+    def _is_pulled(self) -> bool:
+        """P4 says where its primaries go."""
+        scheduler, resource = scheduler_of(self.config), self.config.resource[self.goal.primitive]
+        return bool(scheduler.companions(resource)) and all(
+            self.key("moves") in scheduler.followers(key, every=False) for key in self._primaries
+        )
+
+    @cached_property
+    def assumed_to_move(self) -> list[Key]:
+        """The primaries that only scores take away from the node."""
+        top = self.config.resource
+        own = top[self.goal.primitive]
+        has_dependents = any(top[c.primary] is own for c in self.config.colocations)
+        if self._is_pulled:
+            return []
+        return [
+            key for key in self._primaries[1:] if has_dependents or top[key.primitive] is not own
+        ]
+
+    @cached_property
+    def cut(self) -> Cut:
+        return scheduler_of(self.config).cut([self.goal], apart=[*map(self.key, self.failing)])
+
+    @cached_property
+    def constants(self) -> dict[str, Any]:
+        unit = self.cut.unit
+        primaries = {unit[key] for key in self._primaries}
+        effects: dict[str, set[str]] = {effect: set() for effect in get_args(Effect)}
+        effects |= {effect: {unit[self.key(effect)]} for effect in self.failing}
+        return {
+            **self.cut.constants,
+            **effects,
+            "leaving": effects["moves"] if self._is_pulled else primaries,
+            "pulled": primaries,
+        }
