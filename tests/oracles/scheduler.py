@@ -2,13 +2,16 @@
 
     python -m tests.oracles.scheduler 2000       # generated clusters
     python -m tests.oracles.scheduler FOLDER     # cts/scheduler/xml of Pacemaker's sources
+    python -m tests.oracles.scheduler FOLDER --unknown   # how many of those have an UNKNOWN claim
 
-A cluster is started, loses a node, gets it back and is stopped. Each placement must be one that the
-spec can reach, and each order of actions that a transition graph allows must be a run of the spec.
+A cluster is started, has a resource fail, loses a node, gets it back and is stopped. Each placement
+must be one that the spec can reach, and each order of actions that a transition graph allows must
+be a run of the spec. Where the spec only stops more than the cluster does, that is counted.
 """
 
 import os
 import random
+import re
 import shutil
 import subprocess
 import sys
@@ -17,7 +20,7 @@ from collections import Counter
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass, field, replace
 from functools import partial
-from itertools import combinations, product
+from itertools import combinations, count, product
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
@@ -51,7 +54,7 @@ def add(parent, tag, **attributes):
 def add_pairs(parent, tag, name, pairs):
     block = add(parent, tag, id=name)
     for key, value in pairs.items():
-        add(block, "nvpair", id=f"{name}-{key.replace('#', '.')}", name=key, value=value)
+        add(block, "nvpair", id=f"{name}-{re.sub('[#:]', '.', key)}", name=key, value=value)
 
 
 def draw(rng, chance, **choices):
@@ -191,6 +194,88 @@ def add_constraints(rng, configuration, kinds, targets, *, is_opt_in):
                     add(members, "resource_ref", id=name)
 
 
+def add_features(cib, rng):
+    """Those that most clusters lack, and a status with the attributes and tickets for them."""
+    configuration, status, ids = cib.find("configuration"), add(cib, "status"), count()
+    sometimes, constraints = partial(draw, rng), configuration.find("constraints")
+    nodes, resources = [*configuration.iter("node")], configuration.find("resources")[1:]
+    primitives = [primitive for resource in resources for primitive in resource.iter("primitive")]
+    transient = {node: {} for node in nodes}
+
+    def new(parent, tag, **attributes):
+        return add(parent, tag, id=f"f{next(ids)}", **attributes)
+
+    def pairs(parent, tag, values):
+        add_pairs(parent, tag, f"f{next(ids)}", values)
+
+    def ban(tag, **attributes):
+        location = new(constraints, "rsc_location", rsc=rng.choice(resources).get("id"))
+        new(new(location, "rule", score="-INFINITY"), tag, **attributes)
+
+    if rng.random() < 0.25:
+        strategy = {"placement-strategy": rng.choice(["utilization", "balanced", "minimal"])}
+        pairs(configuration.find("crm_config"), "cluster_property_set", strategy)
+        for node in nodes:
+            pairs(node, "utilization", sometimes(0.95, cpu=[2, 4, 4, 6, 8], memory=[4, 8]))
+        for primitive in primitives:
+            pairs(
+                primitive, "utilization", sometimes(0.5, cpu=[1, 2, 3]) | sometimes(0.2, memory=[3])
+            )
+        for resource in resources:
+            if resource.find(".//nvpair[@name='priority']") is None:
+                pairs(resource, "meta_attributes", sometimes(0.3, priority=[1, 9]))
+    for clone in (resource for resource in resources if resource.tag == "clone"):
+        if rng.random() < 0.25:
+            unique = {"globally-unique": "true", **sometimes(0.6, clone_node_max=[2, 3])}
+            pairs(clone, "meta_attributes", unique)
+        if clone.find(".//nvpair[@name='promotable']") is not None:
+            for primitive in clone.iter("primitive"):
+                new(
+                    primitive.find("operations"),
+                    "op",
+                    name="monitor",
+                    interval="9s",
+                    role="Promoted",
+                )
+            if rng.random() < 0.15:
+                name = [*clone.iter("primitive")][-1].get("id")
+                transient[rng.choice(nodes)][f"master-{name}"] = rng.choice(["-INFINITY", -5])
+            if rng.random() < 0.15:
+                then = rng.choice([other for other in resources if other is not clone])
+                actions = {"first_action": rng.choice(["demote", "stop"]), "then_action": "start"}
+                actions |= sometimes(0.6, symmetrical=["false"])
+                new(constraints, "rsc_order", first=clone.get("id"), then=then.get("id"), **actions)
+    for primitive in primitives:
+        reactions = ["restart", "block", "stop", "ignore", "standby", "fence"]
+        for key, value in sometimes(0.08, on_fail=reactions).items():
+            for operation in primitive.iter("op"):
+                operation.set(key, value)
+    if rng.random() < 0.15:
+        for node in nodes:
+            pairs(node, "instance_attributes", sometimes(0.9, os=["8.2", "8.9", "8.10", "9"]))
+        kind = sometimes(0.8, type=["version", "version", "string", "integer", "number"])
+        operation = rng.choice(["lt", "gte", "eq"])
+        ban("expression", attribute="os", operation=operation, value="8.10", **kind)
+    if rng.random() < 0.1:
+        dates = [
+            {"operation": "lt", "end": "2021-03-04"},
+            {"operation": "gt", "start": "2021-03-04"},
+        ]
+        ban("date_expression", **rng.choice(dates))
+    if rng.random() < 0.15:
+        for node in nodes:
+            transient[node] |= sometimes(0.9, pingd=[0, 100, 100])
+        ban("expression", attribute="pingd", operation="lt", value="1")
+    if rng.random() < 0.15:
+        more = sometimes(0.5, rsc_role=["Promoted", "Started"], loss_policy=["demote", "fence"])
+        new(constraints, "rsc_ticket", rsc=rng.choice(resources).get("id"), ticket="site", **more)
+        state = {"granted": rng.choice(["true", "true", "false"])} | sometimes(
+            0.2, standby=["true"]
+        )
+        add(add(status, "tickets"), "ticket_state", id="site", **state)
+    return {node.get("uname"): values for node, values in transient.items()}
+
+
 def read_graph(path):
     """A vertex has a `task` if something is really carried out. Live migrations have none. What
     waits for a loop, or for an action that the graph lacks, is left out."""
@@ -203,6 +288,10 @@ def read_graph(path):
         elif name == "stonith":
             task = Task("fence", "", node)
         graph.add_node(action.get("id"), task=task)
+        if task and action.find("attributes").get("CRM_meta_globally_unique") == "true":
+            graph.graph.setdefault("instances", {})[action.get("id")] = action.find(
+                "primitive"
+            ).get("id")
         if name == "migrate_from":
             graph.graph.setdefault("arrivals", []).append(
                 (action.find("primitive").get("id"), node)
@@ -246,12 +335,15 @@ class Run:
 
 @dataclass
 class Simulator:
-    """A cluster in crm_simulate. `placed` follows from the graphs, not from quorate's reader."""
+    """A cluster in crm_simulate. `placed` follows from the graphs, not from quorate's reader, as
+    does the node of each of the `instances` of unique clones. Agents set the `attributes`."""
 
     cib: ET.Element
     folder: Path
     placed: dict = field(default_factory=dict)
     graphs: list = field(default_factory=list)
+    attributes: dict = field(default_factory=dict)
+    instances: dict = field(default_factory=dict)
 
     @property
     def text(self):
@@ -259,7 +351,8 @@ class Simulator:
 
     def copy(self):
         placed = {key: set(nodes) for key, nodes in self.placed.items()}
-        return Simulator(ET.fromstring(self.text), self.folder, placed, self.graphs)
+        cib = ET.fromstring(self.text)
+        return replace(self, cib=cib, placed=placed, instances=dict(self.instances))
 
     def transition(self, *arguments):
         before, after, plan = (self.folder / name for name in ("in.xml", "out.xml", "graph.xml"))
@@ -275,13 +368,33 @@ class Simulator:
         self.cib, graph = ET.parse(after).getroot(), read_graph(plan)
         self.cib.set("validate-with", "none")  # Validating again would take most of the time.
         self.graphs.append(graph)
-        tasks = [graph.nodes[vertex]["task"] for vertex in networkx.topological_sort(graph)]
-        for action, primitive, node in filter(None, tasks):
-            nodes = self.placed.setdefault(Key(primitive, action in {"promote", "demote"}), set())
-            (nodes.add if action in RISING else nodes.discard)(node)
+        tasks = {v: graph.nodes[v]["task"] for v in networkx.topological_sort(graph)}
+        for vertex, task in tasks.items():
+            if task:
+                self.carry_out(task, graph.graph.get("instances", {}).get(vertex))
         for primitive, node in graph.graph.get("arrivals", ()):
             self.placed.setdefault(Key(primitive.partition(":")[0]), set()).add(node)
-        return any(tasks)
+        return any(tasks.values())
+
+    def carry_out(self, task, instance):
+        action, primitive, node = task
+        if action == "fence":
+            self.lose(node)
+            return
+        if instance and action == "start":
+            self.instances[instance] = (primitive, node)
+        elif action == "stop" and self.instances.get(instance) == (primitive, node):
+            del self.instances[instance]
+        nodes = self.placed.setdefault(Key(primitive, action in {"promote", "demote"}), set())
+        if action in RISING:
+            nodes.add(node)
+        elif action == "demote" or (primitive, node) not in self.instances.values():
+            nodes.discard(node)
+
+    def lose(self, node):
+        self.instances = {name: at for name, at in self.instances.items() if at[1] != node}
+        for nodes in self.placed.values():
+            nodes.discard(node)
 
     def settle(self, *arguments):
         for number in range(MOST_TRANSITIONS):
@@ -306,17 +419,30 @@ class Simulator:
                 for resource in config.resources
                 for member in resource.members * resource.is_promotable
             }
+            scores |= self.attributes.get(name, {})
+            for key, score in [*scores.items()]:
+                resource = config.resource.get(key.removeprefix("master-"))
+                if resource and resource.clone.is_unique:
+                    instances = range(resource.clone.clone_max or len(config.nodes))
+                    scores |= {f"{key}:{instance}": score for instance in instances}
             attributes = add(state, "transient_attributes", id=number)
             add_pairs(attributes, "instance_attributes", f"status-{number}", scores)
         return self.settle()
 
     def crash(self, node, *, keeps_quorum):
-        for nodes in self.placed.values():
-            nodes.discard(node)
+        self.lose(node)
         return self.settle("-f", node, "-q", str(int(keeps_quorum)))
 
     def runs(self, keys):
         return all(self.placed.get(key) for key in keys)
+
+    def serves(self, config, goal):
+        """A unique clone with all the instances that its nodes can hold."""
+        clone, nodes = config.resource[goal.primitive].clone, len(config.nodes)
+        if goal.is_promoted or not (clone and clone.is_unique):
+            return self.runs([goal])
+        wanted = min(nodes if clone.clone_max is None else clone.clone_max, nodes * clone.node_max)
+        return sum(name == goal.primitive for name, _ in self.instances.values()) >= wanted
 
 
 def scheduled(run, state, scenario, simulator):
@@ -339,20 +465,20 @@ def scheduled(run, state, scenario, simulator):
 
 
 def is_comparable(scheduler, goals):
-    """The model takes unmanaged resources for running, and assumes that agents set attributes which
-    keep rules from banning a node. crm_simulate runs no agent."""
+    """The model takes unmanaged resources for running, and assumes that agents change the
+    attributes of roles in a takeover. crm_simulate runs no agent."""
     units = [scheduler.units[key] for key in scheduler.cone(goals)]
-    return not any(unit.unmanaged or any(c.condition for c in unit.locations) for unit in units)
+    rules = (location for unit in units for location in unit.locations)
+    is_open = any(rule.now == "holds until a takeover" for rule in rules)
+    return not is_open and not any(unit.unmanaged for unit in units)
 
 
-def runs_without_its_primary(scheduler, key, seen):
-    """A clone that it requires runs on the node of a primary that an order holds back."""
-    units = scheduler.units
+def outlives(scheduler, goals, seen):
+    """Something runs although what it was ordered after, or a primary that an order holds back,
+    does not. The spec stops it, so it can only refute too much."""
     return any(
-        not seen[primary] and not all(seen[k] for k in held_back_by(scheduler, primary))
-        for other in scheduler.required([key])
-        if seen[other] and scheduler.config.resource[other.primitive].clone
-        for primary in units[other].follows
+        seen.get(key) and not all(map(seen.get, held_back_by(scheduler, key)))
+        for key in scheduler.cone(goals)
     )
 
 
@@ -389,18 +515,10 @@ class Comparison:
         scheduler = scheduler_of(config)
         units = scheduler.units
         seen = {key: frozenset(simulator.placed.get(key, ())) for key in units}
-        one_way = {order.id for order in config.orders if not order.symmetrical}
         self.counts["placements"] += 1
         for key in wrongly_placed(config, lost, seen):
-            # Under symmetrical=false, what runs already goes on without what it was started after.
-            if any(
-                not seen[first] and by in one_way
-                for other in scheduler.required([key])
-                for first, by in units[other].after.items()
-            ):
-                self.counts["outlives its first"] += 1
-            elif seen[key] and runs_without_its_primary(scheduler, key, seen):
-                self.counts["outlives its primary"] += 1
+            if outlives(scheduler, [key], seen):
+                self.counts["spec stops more"] += 1
             elif is_comparable(scheduler, [key]):
                 self.differences.append(f"{key} cannot be on {sorted(seen[key])} without {lost}")
 
@@ -409,7 +527,9 @@ class Comparison:
         config = read_cib(simulator.text)[0]
         for name, member in config.primitive.items():
             real = [simulator.placed.get(Key(name, role), set()) for role in (False, True)]
-            if [set(member.running_on), set(member.promoted_on)] != real:
+            # crm_simulate lets the monitor of a promotion succeed that an order holds back.
+            promoted = real[1] or set(member.promoted_on if config.orders else ())
+            if [set(member.running_on), set(member.promoted_on)] != [real[0], promoted]:
                 self.differences.append(f"{name} is read as on {member.running_on}, not {real}")
         return config
 
@@ -421,8 +541,9 @@ class Comparison:
         for claim in self.claims(config, "comes-back-after-crash"):
             is_refuted = self.claimed_run(claim, before, node, after) and not self.always_solves
             goals = claim.scenario.goals
-            self.counts["comes back" if after.runs(goals) else "stays down"] += 1
-            if not after.runs(goals) and not is_refuted and is_proved(claim):
+            is_back = after.serves(config, goals[0])
+            self.counts["comes back" if is_back else "stays down"] += 1
+            if not is_back and not is_refuted and is_proved(claim):
                 self.differences.append(f"PROVED, but {claim.about} stays down without {node}")
         return after
 
@@ -433,6 +554,9 @@ class Comparison:
         run, keys = Run(scenario.instance), [*scenario.cut.unit]
 
         def differ(simulator, when):
+            if outlives(scheduler_of(scenario.subject), scenario.goals, simulator.placed):
+                self.counts["spec stops more"] += 1
+                return
             places = {
                 f"{k.primitive}{'*' * k.is_promoted}": sorted(simulator.placed.get(k, ()))
                 for k in keys
@@ -483,22 +607,51 @@ class Comparison:
             if not state:
                 self.differences.append(f"{claim.about}: the spec cannot move it along {owners}")
 
-    def cluster(self, cib, folder, rng):
+    def failure(self, config, before, rng):
+        """The monitor of one resource fails for as long as it is restarted on its node. A start
+        that fails is beyond crm_simulate, since it is the controller that counts it."""
+        cases = [
+            (claim, member, min(before.placed[claim.scenario.goals[0]]))
+            for claim in self.claims(config, "moves-after-failure")
+            if before.runs(claim.scenario.goals)
+            for member in claim.scenario.resource.members
+            if member.target_role != "Stopped"
+            if member.migration_threshold < 3
+            or dict(member.on_fail).get("monitor", "restart") != "restart"
+        ]
+        if not cases:
+            return
+        claim, member, node = rng.choice(cases)
+        (goal,), after = claim.scenario.goals, before.copy()
+        interval = 9000 if goal.is_promoted else 10_000
+        for _ in range(2):
+            if node in after.placed[goal]:
+                after.settle("-i", f"{member.name}_monitor_{interval}@{node}=1")
+        has_moved = bool(after.placed[goal] - {node})
+        self.counts["moves away" if has_moved else "does not move"] += 1
+        if not has_moved and not claim.provided and is_proved(claim):
+            self.differences.append(f"PROVED, but {member.name} does not leave {node}")
+
+    def cluster(self, cib, folder, rng, attributes=()):
+        tickets = cib.findall("status/tickets")
         for status in cib.findall("status"):
             cib.remove(status)
-        add(cib, "status")
+        add(cib, "status").extend(tickets)
+        cib.attrib.pop("execution-date", None)
         cib.set("crm_feature_set", "3.16.1")  # With an old one, injected fail counts are ignored.
-        simulator = Simulator(cib, folder)
+        simulator = Simulator(cib, folder, attributes=dict(attributes))
         config = read_cib(simulator.text)[0]
         corosync = replace(
             config.corosync, two_node=config.corosync.two_node and rng.random() < 0.8
         )
         simulator.boot(config, config.names)
-        self.status(simulator)
+        config = self.status(simulator)
+        self.failure(config, replace(simulator, graphs=[]), rng)
         fragile = [
             (name, node)
             for name, member in config.primitive.items()
             if member.migration_threshold == 1 and not config.resource[name].clone
+            if not member.on_fail
             for node in simulator.placed.get(Key(name), ())
         ]
         if fragile:
@@ -524,7 +677,9 @@ def compare_seed(seed, *, always_solves=True):
     comparison = Comparison(always_solves=always_solves)
     with tempfile.TemporaryDirectory() as folder:
         try:
-            comparison.cluster(generate(seed), Path(folder), random.Random(seed))
+            cib = generate(seed)
+            attributes = add_features(cib, random.Random(f"features {seed}"))
+            comparison.cluster(cib, Path(folder), random.Random(seed), attributes)
         except Unsettled:
             comparison.counts["unsettled"] += 1
     return comparison
@@ -538,7 +693,7 @@ def compare_file(path):
     except InputError:
         comparison.counts["refused"] += 1
         return comparison
-    if config.unmodelled or any(unit.unknown for unit in scheduler_of(config).units.values()):
+    if config.unmodelled or scheduler_of(config).why_unknown(scheduler_of(config).units):
         return comparison
     comparison.counts["modelled"] += 1
     with tempfile.TemporaryDirectory() as folder:
@@ -560,7 +715,27 @@ def compare_all(compare, cases, workers=2):
     return sum((comparison.counts for comparison in results.values()), Counter()), differences
 
 
+def count_unknown(paths):
+    """The files with an UNKNOWN claim, and how many have each reason, without its names."""
+    files, reasons = 0, Counter()
+    for path in paths:
+        config = read_cib(path.read_text(encoding="utf-8"))[0]
+        constraints = (*config.locations, *config.colocations, *config.orders)
+        names = {*config.resource, *config.names, *(constraint.id for constraint in constraints)}
+        texts = filter(None, {why_unknown(config, claim) for claim in claims_of(config)})
+        own = {" ".join("X" if w.rstrip(",") in names else w for w in t.split()) for t in texts}
+        reasons.update({re.sub(r"(?<=remote node )\S+", "X", text) for text in own})
+        files += bool(own)
+    return files, reasons
+
+
 if __name__ == "__main__":
+    if "--unknown" in sys.argv:
+        paths = sorted(Path(sys.argv[1]).glob("*.xml"))
+        unknown, by_reason = count_unknown(paths)
+        print(*(f"{number:4} {text}" for text, number in by_reason.most_common()), sep="\n")
+        print(f"{unknown} of {len(paths)} files have an UNKNOWN claim")
+        sys.exit()
     if sys.argv[1].isdigit():
         quickly = partial(compare_seed, always_solves=False)
         totals, different = compare_all(quickly, range(int(sys.argv[1])))

@@ -230,8 +230,9 @@ class Scheduler:
         if wait.first.action in RISING:
             first = self.key_of(wait.first)
             (unit.follows if wait.on_one_node else unit.after).setdefault(first, wait.order.id)
-        elif wait.first.action == "demote" and not wait.order.symmetrical:
-            # Only what can be promoted can be demoted.
+        elif not wait.order.symmetrical and self.config.resource[wait.first.primitive].clone:
+            # The scheduler waits for ever for the stop of a clone that has no node, and for the
+            # demotion of one that cannot be promoted.
             unit.after.setdefault(self.key_of(wait.first.inverse), wait.order.id)
 
     def _not_modelled(self, units: Mapping[Key, Unit]) -> Iterator[tuple[str, str]]:

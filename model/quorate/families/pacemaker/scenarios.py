@@ -57,7 +57,7 @@ class PacemakerScenario(Subsystem):
                 yield "fence devices work, also for a node without power, and every action succeeds"
                 yield "of the nodes that constraints leave open, scores may choose any"
             case "failure":
-                yield "at first, all nodes run; then the resource fails, and again at every start on that node"
+                yield "at first, all nodes run; then the resource fails, and every restart there"
                 yield "it works on the other nodes, its stop succeeds, and nothing else fails"
                 yield "of the nodes that constraints leave open, scores may choose any"
             case "failback":

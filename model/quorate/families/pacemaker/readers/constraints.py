@@ -262,18 +262,12 @@ class ConstraintReader:
             role = part.options.choice(
                 "role", _ROLES, options.choice("rsc-role", _ROLES, "Started")
             )
-            policy = options.text("loss-policy", "stop").lower()
+            if role != "Promoted" or options.text("loss-policy").lower() == "stop":
+                role = "Started"
             for key, _ in self._pairs(product(part.names, [name])):
-                resource = self.resources[key]
-                is_active = any(member.running_on for member in resource.members)
-                if is_revoked and is_active and policy in {"fence", "freeze"}:
-                    what = f"loss-policy={policy} after the loss of the ticket in the constraint"
-                    self._leave_out(what, element, [key])
-                ticket = Ticket(element.id, name, key, "Started", is_revoked)
-                if role == "Promoted" and policy != "stop":
-                    ticket = replace(ticket, role=role)
-                if ticket.role == "Started" or resource.is_promotable:
-                    self.tickets.append(replace(ticket, place=self.cib.place(element)))
+                if role == "Started" or self.resources[key].is_promotable:
+                    place = self.cib.place(element)
+                    self.tickets.append(Ticket(element.id, name, key, role, is_revoked, place=place))
 
     @cached_property
     def _granted(self) -> Mapping[str, bool]:

@@ -36,7 +36,9 @@ class CibNode:
     roles: dict[str, str] = field(default_factory=dict)
     fail_counts: dict[str, int] = field(default_factory=dict)
     failures: dict[str, list[Failure]] = field(default_factory=lambda: defaultdict(list))
-    is_online: bool = False
+    is_offline: bool = False
+    has_attributes: bool = False
+    """The status shows all of its attributes."""
 
     def setting(self, name: str) -> Setting | None:
         return self.transient.get(name) or self.permanent.get(name)
@@ -74,8 +76,10 @@ def _read_state(cib: Cib, state: Element, node: CibNode) -> None:
     if {state.get("in_ccm", "0").lower(), state.get("crmd", "0")} & {"false", "no", "0", "offline"}:
         text = f"{written(node.name)} is offline; the claims are about the cluster with all nodes"
         cib.note(NoteKind.NOW, state, text)
+        node.is_offline = True
         return
-    node.is_online = True
+    # The short output of pcs status, which the readers of text turn into a status, lacks them.
+    node.has_attributes = state.get("has-attributes") != "false"
     node.transient = cib.settings(state.all("transient_attributes"), "instance_attributes")
     for name, setting in node.transient.items():
         if match := re.fullmatch(r"fail-count-([^#:]+)(?::\d+)?(?:#.*)?", name):
@@ -130,5 +134,5 @@ def contexts(cib: Cib, nodes: list[CibNode], cluster_name: str) -> dict[str, Con
         values |= {"#cluster-name": cluster_name} if cluster_name else {}
         values |= {"#site-name": values["site-name"]} if values.get("site-name") else {}
         current = {name: s.value for name, s in (node.permanent | node.transient).items()}
-        result[node.name] = Context(values, current=current if node.is_online else None)
+        result[node.name] = Context(values, current=current if node.has_attributes else None)
     return result
