@@ -3,7 +3,7 @@ makes of them."""
 
 import shlex
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import cached_property
 from itertools import combinations, pairwise, product
@@ -267,7 +267,9 @@ class ConstraintReader:
             for key, _ in self._pairs(product(part.names, [name])):
                 if role == "Started" or self.resources[key].is_promotable:
                     place = self.cib.place(element)
-                    self.tickets.append(Ticket(element.id, name, key, role, is_revoked, place=place))
+                    self.tickets.append(
+                        Ticket(element.id, name, key, role, is_revoked, place=place)
+                    )
 
     @cached_property
     def _granted(self) -> Mapping[str, bool]:
