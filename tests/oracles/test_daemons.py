@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -100,13 +101,19 @@ def test_a_node_has_no_route_out():
 
 
 def files_of_daemons():
-    folders = ("/dev/shm", "/run", "/var/lib/corosync", "/var/log/corosync", "/etc/corosync")
+    folders = (
+        *("/dev/shm", "/run", "/var/lib/corosync", "/var/log/corosync", "/etc/corosync"),
+        *("/var/lib/pacemaker/cib", "/var/log/pacemaker", "/usr/sbin", "/usr/lib/ocf/resource.d"),
+    )
     paths = (path for folder in folders for path in Path(folder).glob("*"))
-    return {path for path in paths if "corosync" in str(path) or path.name.startswith("qb-")}
+    return {
+        path for path in paths if re.search("corosync|pacemaker|/qb-|stand_in|quorate", str(path))
+    }
 
 
-@pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGKILL"])
-def test_a_signal_leaves_no_process_and_no_file(name):
+def assert_signal_leaves_nothing(name, line, programs):
+    """It comes in the first step of the run, while these programs run."""
+
     def is_alive(process):
         try:
             return process.is_running() and process.status() != psutil.STATUS_ZOMBIE
@@ -114,19 +121,18 @@ def test_a_signal_leaves_no_process_and_no_file(name):
             return False
 
     script = (
-        "import sys, time; from quorate.families.common.votequorum import reproduction as r\n"
+        "from quorate.families.common.votequorum import reproduction as r\n"
         "r.make = lambda real, *_: (print(flush=True), real._ask('a', 'sleep 600'))\n"
         "import signal; signal.signal(signal.SIGINT, signal.default_int_handler)\n"
         "from quorate.cli import main; main()"
     )
-    cluster = Cluster("pair", PAIR.nodes, device=Device(on_node="a"))
-    line, before = line_about(cluster, "survives-crash(1)"), files_of_daemons()
+    before = files_of_daemons()
     command = [sys.executable, "-c", script, "reproduce", line]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
         try:
             assert process.stdout.readline() == b"\n"
             started = psutil.Process(process.pid).children(recursive=True)
-            assert {"corosync", "corosync-qnetd"} <= {p.name() for p in started if is_alive(p)}
+            assert programs <= {p.name() for p in started if is_alive(p)}
             os.kill(process.pid, getattr(signal, name))
             process.wait(60)
         finally:
@@ -137,3 +143,10 @@ def test_a_signal_leaves_no_process_and_no_file(name):
         psutil.wait_procs(started, 0.1)
     assert not started
     assert files_of_daemons() == before
+
+
+@pytest.mark.parametrize("name", ["SIGINT", "SIGTERM", "SIGKILL"])
+def test_a_signal_leaves_no_process_and_no_file(name):
+    cluster = Cluster("pair", PAIR.nodes, device=Device(on_node="a"))
+    line = line_about(cluster, "survives-crash(1)")
+    assert_signal_leaves_nothing(name, line, {"corosync", "corosync-qnetd"})

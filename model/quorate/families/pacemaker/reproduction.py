@@ -412,8 +412,8 @@ def _seen(scenario: PacemakerScenario, real: Pacemakers) -> Iterator[str]:
     if scenario.kind == "crash":
         if failures := max(map(real.failures, real.running), key=len, default=[]):
             yield (
-                f"Pacemaker failed to fence {listed(cluster, failures)} in "
-                f"{number_of(len(failures), 'attempt')}; stonith-max-attempts was {ATTEMPTS}."
+                f"Pacemaker has given up fencing {listed(cluster, failures)} after "
+                f"{number_of(len(failures), 'attempt')}, of at most {ATTEMPTS} here."
             )
     elif scenario.kind == "takeover":
         if waiting := {order.target for order in real.pending}:
