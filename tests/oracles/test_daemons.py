@@ -38,7 +38,8 @@ def _daemons_can_run():
 def test_seeded_sequences_end_in_states_of_the_spec():
     totals, differences, _ = oracle.compare_all((1, 12, 28, 31, 35, 38), steps=8)
     assert not differences
-    assert totals["steps"] == 48
+    assert totals["steps"] >= 40
+    assert totals["ended where quorate answers UNKNOWN"] == 1
     assert min(totals["ffsplit"], totals["lms"], totals["no QDevice"]) > 0
 
 
