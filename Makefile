@@ -16,7 +16,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help verify recheck recheck-sample test types-windows sweep oracles test-spawn diagrams wheel lowest bench bench-peers mutants clean
+.PHONY: help verify recheck recheck-sample test types-windows sweep oracles test-spawn diagrams wheel lowest newest bench bench-peers mutants clean
 
 help:
 	@echo 'make verify    decide every claim in proofs/ and draw the gallery in diagrams/;'
@@ -31,6 +31,7 @@ help:
 	@echo 'make diagrams  the same as make verify'
 	@echo 'make wheel     build the packages, and try the wheel in a fresh environment'
 	@echo 'make lowest    try quorate with the lowest versions that pyproject.toml allows'
+	@echo 'make newest PYTHON=...  try quorate on the newest Python, with the newest versions'
 	@echo 'make bench     run the benchmarks; BENCH=--write updates docs/benchmarks.md'
 	@echo 'make bench-peers  measure quorate beside TLC, ABC, mypyvy and Spacer; PEERS=--help'
 	@echo 'make mutants   break the models on purpose; MUTANTS=--write updates docs/soundness.md'
@@ -90,7 +91,10 @@ wheel: $(READY)
 	grep -q PROVED review/*.html
 
 lowest:
-	"$(PYTHON)" tests/lowest_versions.py
+	"$(PYTHON)" tests/other_versions.py lowest
+
+newest:
+	"$(PYTHON)" tests/other_versions.py newest
 
 # Confirms the certificates of make verify with every installed solver, against the claims.
 recheck: $(READY)

@@ -5,10 +5,11 @@ import contextlib
 import io
 import sys
 import traceback
-import types
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
+from importlib.machinery import ModuleSpec, SourceFileLoader
+from importlib.util import module_from_spec
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -167,7 +168,9 @@ def _together(files: Iterable[Path], settings: Settings) -> dict[Claim, Path]:
 def _run(file: Path) -> dict[str, Any]:
     """The names that the file defines. It can import the files beside it. If it defines a spec, it
     stays a module, since annotations and source are found through that."""
-    module = types.ModuleType(f"_quorate_file_{digest(str(file.resolve()))}")
+    name = f"_quorate_file_{digest(str(file.resolve()))}"
+    # Since Python 3.15, looking up the source of a module without a loader warns.
+    module = module_from_spec(ModuleSpec(name, SourceFileLoader(name, str(file))))
     module.__file__, source, folder = str(file), b"", str(file.resolve().parent)
     sys.modules[module.__name__] = module
     sys.path.append(folder)

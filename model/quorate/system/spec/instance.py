@@ -9,7 +9,15 @@ from typing import Annotated, Any, ClassVar
 
 from quorate.errors import InputError, Place
 from quorate.system.spec.language import ANY, CONSTANT, Fairness, Mark, Role, Size, Sort, Spec
-from quorate.system.spec.types import Members, SortType, Type, UnsupportedType, parts, type_of
+from quorate.system.spec.types import (
+    Members,
+    SortType,
+    Type,
+    UnsupportedType,
+    parts,
+    type_of,
+    unaliased,
+)
 
 MISSING: Any = object()
 """The start of an attribute that may begin with any value of its type."""
@@ -128,6 +136,7 @@ class SpecInstance:
 
 
 def _is_constant(annotation: Any) -> bool:
+    annotation = unaliased(annotation)
     return typing.get_origin(annotation) is Annotated and CONSTANT in annotation.__metadata__
 
 

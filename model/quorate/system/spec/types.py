@@ -6,6 +6,7 @@ import itertools
 import types
 import typing
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Annotated, Any, Literal, TypeAlias, assert_never
 
@@ -98,10 +99,16 @@ def type_of(annotation: Any, constants: Mapping[str, Any], within: tuple[type, .
     def inner(annotation: Any, *records: type) -> Type:
         return type_of(annotation, constants, (*within, *records))
 
+    if alias := _alias_of(annotation):
+        # A generic alias may be its own argument, as in Pair[Pair[int]], but not without end.
+        if within.count(alias) > _MOST_NESTED:
+            raise UnsupportedType(f"{alias.__name__} contains itself; refer to others by a q.Sort")
+        return inner(_meaning(annotation), alias)
     origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
     if origin is Annotated:
         ranges = [extra for extra in arguments[1:] if isinstance(extra, Range)]
-        return _bounded(arguments[0], ranges, constants) if ranges else inner(arguments[0])
+        base = inner(arguments[0])
+        return _bounded(base, ranges, constants) if ranges else base
     if annotation is bool:
         return BoolType()
     if annotation is int:
@@ -140,6 +147,33 @@ def type_of(annotation: Any, constants: Mapping[str, Any], within: tuple[type, .
     )
 
 
+def _alias_of(annotation: Any) -> Any:
+    """What a `type` statement has made, with or without arguments; None for other annotations."""
+    alias = typing.get_origin(annotation) or annotation
+    return alias if type(alias).__name__ == "TypeAliasType" else None
+
+
+def unaliased(annotation: Any) -> Any:
+    """The annotation that a `type` statement names. What is wrong with it is left to `type_of`."""
+    with suppress(UnsupportedType):
+        for _ in range(_MOST_NESTED):
+            annotation = _meaning(annotation) if _alias_of(annotation) else annotation
+    return annotation
+
+
+def _meaning(annotation: Any) -> Any:
+    alias, arguments = _alias_of(annotation), typing.get_args(annotation)
+    try:
+        value = alias.__value__
+    except NameError as error:
+        raise UnsupportedType(f"{alias.__name__} cannot be read ({error}); define it") from None
+    given = dict(zip(alias.__type_params__, arguments, strict=False))
+    if parameters := getattr(value, "__parameters__", ()):
+        return value[tuple(given.get(parameter, parameter) for parameter in parameters)]
+    return given.get(value, value) if isinstance(value, typing.TypeVar) else value
+
+
+_MOST_NESTED = 5
 _TYPES = "use bool, int, Literal, an Enum, a q.Sort, None, set, dict, tuple or a frozen dataclass"
 _REMEDIES = {
     str: 'list its values, as in Literal["idle", "busy"]',
@@ -151,8 +185,8 @@ _REMEDIES = {
 }
 
 
-def _bounded(base: Any, ranges: list[Range], constants: Mapping[str, Any]) -> IntType:
-    if base is not int or len(ranges) > 1:
+def _bounded(base: Type, ranges: list[Range], constants: Mapping[str, Any]) -> IntType:
+    if base != IntType() or len(ranges) > 1:
         raise UnsupportedType("q.Range bounds an int once; write Annotated[int, q.Range(0, 3)]")
     low, high = (
         constants.get(bound) if isinstance(bound, str) else bound

@@ -1,6 +1,7 @@
-"""Installs quorate with the lowest versions that pyproject.toml allows, and tries it there.
+"""Installs quorate in a new environment, and tries it there: `lowest` with the lowest versions that
+pyproject.toml allows, and `newest` with the newest ones, for the newest Python.
 
-`make lowest` runs this. It needs only the standard library.
+`make lowest` and `make newest` run this. It needs only the standard library.
 """
 
 import json
@@ -8,12 +9,29 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
 import tomllib
 import venv
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
+
+INSTALL = ("python", "-m", "pip", "install", "--quiet", "--no-compile")
+
+VERDICTS = {
+    "proofs/clusters/three-nodes.toml": {"no-split-brain": "proved"},
+    "proofs/corosync/five-plain.conf": {"no-split-brain": "proved", "survives-crash(3)": "refuted"},
+    "proofs/proxmox/one-replica": {
+        "no-dual-activity": "proved",
+        "comes-back-after-crash": "refuted",
+    },
+    "proofs/pacemaker/unfenced.crm": {
+        "comes-back-after-crash": "proved",
+        "no-dual-activity": "refuted",
+    },
+    "proofs/specs/lock_server.py": {"served": "proved"},
+}
 
 CLUSTER = """\
 version = "2008"
@@ -46,7 +64,7 @@ def lowest_requirements():
     return [re.sub(r">=([\w.]+)[^;]*", r"==\1", line, count=1) for line in requirements]
 
 
-def try_quorate(folder):
+def runner(folder):
     programs = folder / "venv" / ("Scripts" if os.name == "nt" else "bin")
     # Without a PATH to an installed Graphviz, the embedded one draws.
     environment = {**os.environ, "PYTHONPATH": "", "GITHUB_ACTIONS": "", "PATH": str(programs)}
@@ -65,9 +83,35 @@ def try_quorate(folder):
         assert done.returncode == code, f"exit code {done.returncode}\n{done.stdout}{done.stderr}"
         return done.stdout
 
-    install = ("python", "-m", "pip", "install", "--quiet", "--no-compile")
-    run(*install, *lowest_requirements())
-    run(*install, "--no-build-isolation", "--no-deps", str(ROOT))
+    return run
+
+
+def try_each_family(run):
+    for path, verdicts in VERDICTS.items():
+        code = int("refuted" in verdicts.values())
+        claims = (word for claim in verdicts for word in ("--claim", claim))
+        [result] = json.loads(
+            run("quorate", "check", str(ROOT / path), *claims, "--json", code=code)
+        )
+        found = {
+            (row["claim"], row["verdict"]) for row in result["findings"] if row["kind"] == "claim"
+        }
+        assert found == set(verdicts.items()), (path, found)
+
+
+def try_newest(folder):
+    run = runner(folder)
+    run(*INSTALL, str(ROOT), "pytest", "hypothesis")
+    try_each_family(run)
+    # The compiler of specs reads syntax trees, code objects and annotations, which change.
+    run("pytest", "-p", "no:cacheprovider", "-W", "default", str(ROOT / "tests" / "system" / "spec"))
+
+
+def try_lowest(folder):
+    run = runner(folder)
+    run(*INSTALL, *lowest_requirements())
+    run(*INSTALL, "--no-build-isolation", "--no-deps", str(ROOT))
+    try_each_family(run)
     (folder / "cluster.toml").write_text(CLUSTER, encoding="utf-8")
 
     [result] = json.loads(run("quorate", "check", "cluster.toml", "--json", "-o", "out", code=1))
@@ -94,4 +138,4 @@ def try_quorate(folder):
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as name:
         venv.create(Path(name, "venv"), with_pip=True)
-        try_quorate(Path(name))
+        {"lowest": try_lowest, "newest": try_newest}[sys.argv[1]](Path(name))
