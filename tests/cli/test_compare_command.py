@@ -69,3 +69,36 @@ def test_a_promise_that_is_lost_with_the_kind_of_witness_is_worse(compared):
     share = SHARE.replace("2008", "2019")
     found = compared(share, share.replace("file-share", "cloud"), "--json")
     assert json.loads(found.stdout)["worse"] == ["survives-isolation(1)"]
+
+
+LOCK = """\
+import quorate as q
+
+class Node(q.Sort):
+    sizes = (2, 3)
+
+class Lock(q.Spec):
+    holders: set[Node] = set()
+
+    @q.action
+    def enter(self, node: Node) -> None:
+        q.require(len(self.holders) < 1)
+        self.holders.add(node)
+
+    @q.always
+    def alone(self) -> bool:
+        return len(self.holders) <= 1
+"""
+
+
+@pytest.mark.parametrize(("name", "differing"), [("Lock", ["alone (Lock, 2 Node)"]), ("Mutex", [])])
+def test_a_spec_that_goes_from_proved_to_refuted_is_worse(tmp_path, name, differing):
+    good, bad = tmp_path / "good.py", tmp_path / "bad.py"
+    good.write_text(LOCK, encoding="utf-8")
+    bad.write_text(LOCK.replace("< 1", "< 2").replace("Lock", name), encoding="utf-8")
+    run = quorate("compare", good, bad, "--json")
+    result = json.loads(run.stdout)
+    assert (run.returncode, result["worse"]) == (1, [f"alone ({name}, 2 Node)"])
+    assert result["differing"] == differing
+    back = quorate("compare", bad, good, "--json")
+    assert (back.returncode, json.loads(back.stdout)["differing"]) == (0, differing)

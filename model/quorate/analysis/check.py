@@ -216,8 +216,8 @@ def compare(before: AnyPath, after: AnyPath, *, limits: Limits | None = None) ->
     results = [solve(Selection(side.family, side.config), limits or Limits()) for side in both]
     old, new = both
     return Comparison(
-        by_title(results[0]),
-        by_title(results[1]),
+        by_title(results[0], beside=results[1]),
+        by_title(results[1], beside=results[0]),
         changed_lines(old.family.dump(old.config), new.family.dump(new.config)),
         (old.config.name, new.config.name),
         (old.family.describe(old.config), new.family.describe(new.config)),

@@ -24,11 +24,12 @@ def is_comparable(before: Query, after: Query) -> bool:
     return is_promised or before.sentence == after.sentence
 
 
-def by_title(results: Iterable[Result]) -> dict[str, Result]:
-    """The results of the claims themselves. Claim files may use a title more than once; it then
-    gets the name of the subject, and a number if that is not enough."""
+def by_title(results: Iterable[Result], beside: Iterable[Result] = ()) -> dict[str, Result]:
+    """The results of the claims themselves. A title that occurs more than once, here or in the
+    results `beside` them, gets the name of the subject, and a number if that is not enough."""
     claims = [result for result in results if result.is_claim]
-    uses, seen, titled = Counter(result.title for result in claims), Counter[str](), {}
+    uses = Counter(r.title for r in claims) | Counter(r.title for r in beside if r.is_claim)
+    seen, titled = Counter[str](), {}
     for result in claims:
         subject = f" ({result.claim.subject.name})" if uses[result.title] > 1 else ""
         title = result.title + subject
@@ -89,7 +90,16 @@ class Comparison:
     def worse(self) -> list[str]:
         """The titles of the claims that are as expected before, and are not, or are unknown, after.
         A promise that was kept counts even if it is no promise any more."""
-        return [title for title in self.shared if _is_worse(self.before[title], self.after[title])]
+        return [title for title in self.after if self._has_become_worse(title)]
+
+    def _has_become_worse(self, title: str) -> bool:
+        after = self.after[title]
+        if title in self.before:
+            return _is_worse(self.before[title], after)
+        # The spec has been renamed, or is refuted at a size that it did not have.
+        namesakes = [result for result in self.before.values() if result.title == after.title]
+        is_refuted = after.counterexample is not None
+        return is_refuted and bool(namesakes) and all(_is_worse(r, after) for r in namesakes)
 
     @property
     def exit_code(self) -> int:
