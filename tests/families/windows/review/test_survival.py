@@ -322,3 +322,16 @@ def test_storage_that_may_fail_with_a_risk_is_mentioned(risks, groups, pool, sai
     cluster = Cluster("c", nodes, NodeAndCloudMajority(), cloud, groups=groups, pool=pool)
     matrix = survival(cluster, Exposure(risks=risks), 60).matrix(lambda _: "run")
     assert matrix.storage_may_fail is said
+
+
+def test_a_fault_that_leaves_a_group_without_a_node_is_survived_only_partly(rows):
+    assert rows["the site Y fails"][0].word == "partly"
+
+
+@pytest.mark.parametrize(("nodes", "word"), [('"A", "B"', "partly"), ('"A", "B", "C"', "runs")])
+def test_isolation_is_survived_only_partly_if_the_node_that_is_cut_off_may_win(nodes, word):
+    quorum = 'quorum.mode = "node-majority"'
+    imported = parse_native(f'version = "2022"\nnodes = [{nodes}]\n{quorum}\n', "c.toml")
+    matrix = survival(imported.cluster, Exposure(), 60).matrix(lambda _: "run")
+    [row] = (row for row in matrix.rows if "cut off" in row.name)
+    assert (row.word, word in matrix.legend) == (word, True)

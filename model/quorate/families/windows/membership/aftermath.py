@@ -157,11 +157,13 @@ class Aftermath:
 
     def runs_alone(self, first: Incident, *then: Incident) -> bool:
         """Whether, in some run, only the node that the last incident cut off goes on."""
+        # Runs that leave equal clusters may differ in just this, so none is left out.
+        every = (led for run in self._first for led in self._after_incident(run, first))
         return any(
             run.steps
             and run.steps[-1].action == action_name(ActionLabel.ISOLATION)
             and self._ways.running(run.final) == run.steps[-1].inputs["node"]
-            for run in self._after_all(first, *then)
+            for run in (self._after_all(first, *then) if then else every)
         )
 
     # Runs that were found.

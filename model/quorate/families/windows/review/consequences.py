@@ -235,11 +235,12 @@ class Consequences:
         yield f"this may be {', or '.join(map(among, in_order))}"
 
 
-def runs_cut_off(aftermath: Aftermath, first: Incident, second: Incident) -> bool:
-    """Whether the second incident may cut off the only node that keeps running. The cluster then
+def runs_cut_off(aftermath: Aftermath, *incidents: Incident) -> bool:
+    """Whether the last incident may cut off the only node that keeps running. The cluster then
     runs, but its clients may not reach it."""
-    is_cut = isinstance(second, OneNode) and second.fault is NodeFault.ISOLATION
-    return is_cut and aftermath.runs_alone(first, second)
+    last = incidents[-1]
+    is_cut = isinstance(last, OneNode) and last.fault is NodeFault.ISOLATION
+    return is_cut and aftermath.runs_alone(*incidents)
 
 
 def crowded(cluster: Cluster, nodes: int) -> Iterator[str]:

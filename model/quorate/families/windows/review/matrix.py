@@ -88,7 +88,8 @@ class MatrixRow:
     """Incidents with the same effect. `name` is their short heading, and `happens` has a
     clause for each; `example` is one for the first alone. `alone` is the effect of one of them, and
     `then` describes it in words. `after` has a cell for each row of the table: what happens after
-    this and then that."""
+    this and then that. If `partly`, a group may have no node left after one of them, or the only
+    node that still runs may be the one that is cut off."""
 
     name: str
     happens: tuple[str, ...]
@@ -96,6 +97,12 @@ class MatrixRow:
     alone: MatrixCell
     then: tuple[str, ...]
     after: tuple[PairCell, ...]
+    partly: bool = False
+
+    @property
+    def word(self) -> str:
+        """The worst that is true of one incident alone, as `Matrix.legend` explains it."""
+        return PARTLY if self.partly and self.alone.fate is Fate.RUNS_ON else self.alone.fate.value
 
     @property
     def goes_on(self) -> bool:
@@ -173,7 +180,7 @@ class Matrix:
             Fate.RUNS_ON.value: "The cluster keeps running. A group that one fault alone leaves "
             "without a node stays without one.",
             PARTLY: "It keeps running, but perhaps only on a node that is cut off, or without "
-            "a further group.",
+            "a group that has no node left.",
             TIMING: "It can stop if the second fault comes before it has reacted to the first.",
             Fate.MAY_STOP.value: "It stops in some cases, such as when a certain node holds the "
             "witness.",
@@ -182,7 +189,7 @@ class Matrix:
             "refuses the planned stop.",
             Fate.UNKNOWN.value: "This was not decided in time.",
         }
-        words = {row.alone.fate.value for row in self.rows}
+        words = {row.word for row in self.rows}
         words |= {cell.word for row in self.rows if row.goes_on for cell in row.after}
         return {word: meaning for word, meaning in meanings.items() if word in words}
 

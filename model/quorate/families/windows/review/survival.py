@@ -143,6 +143,9 @@ class Survival:
         return crashes == {ModelFate.STOPS}
 
     def _row(self, row: Incidents, anchor: Callable[[Result], str]) -> MatrixRow:
+        aftermath = self.outlook.aftermath
+        is_cut_off = any(runs_cut_off(aftermath, incident) for incident in row)
+
         def cell(*incidents: Incidents, at_once: bool = False) -> MatrixCell:
             fate = _fate(self.outlook.fate(*incidents, at_once=at_once))
             shown = self._run_of(*incidents) if fate.is_stop else None
@@ -157,17 +160,19 @@ class Survival:
             no_node = self._without_node(row, other) if known else ()
             then = self._then(row, other) if known else ()
             second = in_words(other[:1], after=befallen(row[:1]))[0]
-            cut_off = known and any(
-                runs_cut_off(self.outlook.aftermath, *pair) for pair in product(row, other)
-            )
+            cut_off = known and any(runs_cut_off(aftermath, *two) for two in product(row, other))
             then += (CUT_OFF,) if cut_off else ()
+            # Nothing is repaired, so a node that the first incident has cut off stays so.
+            cut_off |= known and is_cut_off
             return PairCell(
                 in_turn, at_once if worse else None, named_groups(no_node), then, second, cut_off
             )
 
         then = self.outlook.consequences[row[0]]
         pairs = tuple(map(pair, self.outlook.rows))
-        return MatrixRow(_name(row), in_words(row), in_words(row[:1])[0], cell(row), then, pairs)
+        offline = offline_groups(aftermath, [(incident,) for incident in row])
+        partly, example = is_cut_off or bool(offline.names), in_words(row[:1])[0]
+        return MatrixRow(_name(row), in_words(row), example, cell(row), then, pairs, partly)
 
     def _then(self, row: Incidents, other: Incidents) -> tuple[str, ...]:
         stop = self.outlook.stopping(row, other)
