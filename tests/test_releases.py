@@ -8,7 +8,9 @@ import copy
 import dataclasses
 import inspect
 import json
+import os
 import re
+import sys
 import zipfile
 from pathlib import Path
 
@@ -17,13 +19,14 @@ import jsonschema
 import pytest
 
 from quorate.checker.claim_files import load_claims
+from quorate.checker.family import families
 from quorate.cli import main
 from tests.cli.running import in_a_process, quorate, refused
 
 pytest_plugins = ["pytester"]
 
 RELEASES = Path(__file__).parent / "testdata" / "releases"
-FIRST, SECOND = "7511d6a", "462b617b"
+FIRST, SECOND, THIRD = "7511d6a", "462b617b", "7ad01d74"
 
 
 def listed(release, file):
@@ -82,7 +85,7 @@ def check_name(entry):
         signature.bind(*instance, **{renamed.get(keyword, keyword): None for keyword in keywords})
 
 
-@pytest.mark.parametrize("release", [FIRST, SECOND])
+@pytest.mark.parametrize("release", [FIRST, SECOND, THIRD])
 def test_every_released_name_is_importable_and_takes_its_arguments(release):
     broken = {}
     for entry in listed(release, "names.txt"):
@@ -108,7 +111,7 @@ def test_a_missing_name_or_argument_is_noticed(entry):
         check_name(entry)
 
 
-@pytest.mark.parametrize("release", [FIRST, SECOND])
+@pytest.mark.parametrize("release", [FIRST, SECOND, THIRD])
 def test_every_released_command_has_its_options(release):
     """`--option=` takes a value. A word without a hyphen is a choice of the argument."""
     for line in listed(release, "commands.txt"):
@@ -176,7 +179,7 @@ def schema_keys(schema, root, path="", seen=()):
 
 @pytest.mark.parametrize(
     ("files", "what"),
-    [(FIRST, "cluster"), (SECOND, "cluster"), (SECOND, "results")],
+    [(FIRST, "cluster"), (SECOND, "cluster"), (SECOND, "results"), (THIRD, "results")],
     indirect=["files"],
 )
 def test_the_schema_has_every_released_key_and_value(files, what):
@@ -284,6 +287,87 @@ def test_an_audit_into_a_stored_folder_rewrites_it_and_exits_with_4(files):
     assert json.loads(run.stdout) == read_json(files / "audit" / "audit.json")
     assert not released - keys(json.loads(run.stdout))
     assert "Single" in (files / "audit" / "index.html").read_text(encoding="utf-8")
+
+
+# The third release
+
+with zipfile.ZipFile(RELEASES / THIRD / "stored.zip") as archive:
+    THIRD_COMMANDS = json.loads(archive.read("results/commands.json"))
+
+of_third = pytest.mark.parametrize("files", [THIRD], indirect=True)
+
+
+@pytest.fixture
+def own_families(files, monkeypatch):
+    """Installs the two families that were written as the manual of the release says."""
+    monkeypatch.syspath_prepend(files / "family")
+    monkeypatch.setenv("PYTHONPATH", str(files / "family"), prepend=os.pathsep)
+    for name in ("votes", "store"):
+        monkeypatch.delitem(sys.modules, name, raising=False)
+    families.cache_clear()
+    yield
+    for name in ("votes", "store"):
+        sys.modules.pop(name, None)
+    families.cache_clear()
+
+
+def verdicts_in(results):
+    findings = (finding for cluster in results for finding in cluster["findings"])
+    return {(f["claim"], f["verdict"], f.get("accepted")) for f in findings if f["kind"] == "claim"}
+
+
+@of_third
+@pytest.mark.usefixtures("own_families")
+@pytest.mark.parametrize("name", THIRD_COMMANDS)
+def test_a_command_of_the_third_release_has_its_keys_verdicts_and_exit_code(files, name):
+    run = quorate(*THIRD_COMMANDS[name]["command"], "--json")
+    assert run.returncode == THIRD_COMMANDS[name]["exit_code"], run.stdout + run.stderr
+    released, current = read_json(files / "results" / f"{name}.json"), json.loads(run.stdout)
+    # Which keys a step has depends on its action, and check may find another shortest run.
+    assert not {key for key in keys(released) - keys(current) if ".steps." not in key}
+    if name.startswith("check"):
+        assert verdicts_in(released) <= verdicts_in(current)
+        schema = json.loads(quorate("schema", "results").stdout)
+        jsonschema.Draft202012Validator(schema).validate(released)
+
+
+@of_third
+@pytest.mark.usefixtures("own_families")
+@pytest.mark.parametrize("line", stored(THIRD, "lines"))
+def test_a_line_of_the_third_release_is_replayed_whole(line):
+    claims = ["--claims", "specs/lock_server.py"] if line.startswith("lines/spec-") else []
+    run = quorate("show", line, *claims)
+    assert run.returncode == 0, run.stderr
+    assert "every step is possible" in run.stdout
+    assert "Today's rules do not allow" not in run.stdout
+
+
+@of_third
+@pytest.mark.usefixtures("own_families")
+@pytest.mark.parametrize(
+    ("folder", "against"),
+    [
+        ("corosync", "corosync/corosync.conf --with corosync/with.toml"),
+        ("proxmox", "proxmox --with proxmox.with.toml"),
+        ("pacemaker", "pacemaker/early-mount.crm --with pacemaker/with.toml"),
+        ("spec", "specs/lock_server.py"),
+        ("family", "family/three.votes"),
+    ],
+)
+def test_certificates_of_the_third_release_are_confirmed_for_their_files(folder, against):
+    run = quorate("recheck", f"certificates/{folder}", "--against", *against.split(), "--json")
+    assert run.returncode == 0, run.stdout + run.stderr
+    assert json.loads(run.stdout)
+
+
+@of_third
+def test_a_certificate_of_the_third_release_is_rejected_for_a_changed_cluster(files):
+    path = files / "pacemaker" / "early-mount.crm"
+    text = path.read_text(encoding="utf-8")
+    path.write_text(text.replace("enabled=true", "enabled=false"), encoding="utf-8")
+    against = ("--against", path, "--with", "pacemaker/with.toml")
+    run = quorate("recheck", "certificates/pacemaker", *against)
+    assert (run.returncode, "stonith_enabled was true and is false" in run.stdout) == (1, True)
 
 
 # The first release

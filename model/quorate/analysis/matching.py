@@ -15,17 +15,17 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Any, TypeAlias, assert_never
 
-from quorate.analysis.check import load
+from quorate.analysis.check import load_all
 from quorate.checker.any_size import AnySizeModel
 from quorate.checker.certify import statement
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.claim_files import CLAIM_FILES
-from quorate.checker.family import families
+from quorate.checker.family import Loaded, families
 from quorate.checker.model import Model, Scenario
 from quorate.checker.query import COVER, Query, QueryKind, queries_about
 from quorate.checker.spec_files import Settings
 from quorate.checker.symmetry import are_one
-from quorate.checker.trace_lines import Families
+from quorate.checker.trace_lines import SCENARIO_VERSION, Families
 from quorate.errors import InputError
 from quorate.evidence.binding import UNREADABLE, Bound
 from quorate.evidence.first_order_data import FirstOrderBound, claim_data
@@ -211,10 +211,14 @@ class Claims:
 
     @classmethod
     def of(
-        cls, files: Iterable[Path], supplement: Path | None = None, settings: Settings | None = None
+        cls, files: Sequence[Path], supplement: Path | None = None, settings: Settings | None = None
     ) -> "Claims":
         """`supplement` belongs to an export. Raises `InputError` for a file without claims."""
-        each = [_claims_in(file, supplement, settings) for file in files]
+        claim_files = [file for file in files if _holds_claims(file)]
+        others = [file for file in files if file not in claim_files]
+        every = [CLAIM_FILES.read(file, None, settings) for file in claim_files]
+        every += load_all(others, supplement, settings) if others else []
+        each = [*map(_claims_in, every)]
         return cls(
             tuple(claim for claims in each for claim in claims.usual),
             tuple(claim for claims in each for claim in claims.by_name),
@@ -226,9 +230,7 @@ class Claims:
         title and its scenario."""
         statement = manifest.statement
         then = json_text(statement.scenario)
-        namesakes = [
-            q for q in self._queries.get(statement.claim, ()) if _scenario(q.claim) == then
-        ]
+        namesakes = [q for q in self._queries.get(statement.claim, ()) if _is_of(then, q.claim)]
         if not namesakes:
             return Match(RuleComparison((self._why_unmatched(statement),)))
         comparisons = [self._compare(query, manifest, stored) for query in namesakes]
@@ -341,7 +343,7 @@ class Claims:
         if not about:
             return f"nobody claims this of {statement.name!r} here"
         then, now = map(json.loads, (json_text(statement.scenario), _scenario(about[0])))
-        where = _difference(then, now)
+        where = _difference(then, _as_far_as_stored(now, then))
         return f"it was proved under another scenario than that of today: {where}; prove it again"
 
     def _model(self, scenario: Scenario) -> tuple[Model, Bound | FirstOrderBound]:
@@ -368,12 +370,7 @@ def _difference(then: object, now: object, key: str = "") -> str:
     return f"{key.lstrip('.')} was {was} and is {is_}"
 
 
-def _claims_in(file: Path, supplement: Path | None, settings: Settings | None) -> Claims:
-    loaded = (
-        CLAIM_FILES.read(file, None, settings)
-        if _holds_claims(file)
-        else load(file, supplement, settings)
-    )
+def _claims_in(loaded: Loaded[Any]) -> Claims:
     family, config = loaded.family, loaded.config
     reasons = {claim: family.why_unknown(config, claim) for claim in family.claims(config)}
     on_request = family.claims_on_request(config)
@@ -393,6 +390,29 @@ def _holds_claims(file: Path) -> bool:
 
 def _is_alike(query: Query, other: Query) -> bool:
     return query.claim.subject == other.claim.subject and are_one(query, other)
+
+
+def _is_of(stored: str, claim: Claim) -> bool:
+    """Whether the stored scenario is that of the claim."""
+    today = _scenario(claim)
+    if stored == today or SCENARIO_VERSION not in today:
+        return stored == today
+    then = json.loads(stored)
+    return bool(then == _as_far_as_stored(json.loads(today), then))
+
+
+def _as_far_as_stored(now: dict[str, Any], then: dict[str, Any]) -> Any:
+    """A scenario with a version has all its fields, so one that the stored scenario lacks is of a
+    later release. If it matters, the systems differ, and those are compared too."""
+
+    def cut(new: Any, old: Any) -> Any:
+        if isinstance(new, dict) and isinstance(old, dict):
+            return {key: cut(new[key], old[key]) for key in new if key in old}
+        if isinstance(new, list) and isinstance(old, list) and len(new) == len(old):
+            return [*map(cut, new, old)]
+        return new
+
+    return cut(now, then) if SCENARIO_VERSION in now else now
 
 
 def _scenario(claim: Claim) -> str:

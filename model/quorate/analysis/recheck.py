@@ -199,7 +199,7 @@ def recheck(
     """
     if isinstance(against, str | PathLike):
         against = [against]
-    if supplement is not None and len(against) != 1:
+    if supplement is not None and not against:
         raise InputError("--with belongs to a single export; name that with --against")
     if complete and not against:
         raise InputError("--complete needs the claims; name their file with --against")

@@ -38,6 +38,9 @@ MOST_ITEMS = 10_000
 MOST_ASSUMED = 64
 """The largest number in the assumptions of a line. A system has a variable or a bit for each."""
 
+SCENARIO_VERSION = "scenario_version"
+"""The key under which a family may store the version of its format."""
+
 _CHECKSUM = "crc32"
 _MALFORMED = (KeyError, TypeError, ValueError, AttributeError, RecursionError)
 

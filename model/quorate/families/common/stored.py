@@ -10,6 +10,7 @@ from dataclasses import MISSING, field, fields, is_dataclass
 from types import UnionType
 from typing import Any, Literal, TypeVar, Union, get_args, get_origin
 
+from quorate.checker.trace_lines import SCENARIO_VERSION
 from quorate.errors import InputError
 
 T = TypeVar("T")
@@ -26,13 +27,13 @@ def unstored_place() -> Any:
 
 
 def stored(family: str, scenario: object) -> dict[str, Any]:
-    return {family: to_json(scenario), "scenario_version": VERSION}
+    return {family: to_json(scenario), SCENARIO_VERSION: VERSION}
 
 
 def read(family: str, kind: type[T], data: Mapping[str, Any]) -> T:
     """The inverse of `stored`. Raises `InputError` for the data of a later release, and
     `KeyError`, `TypeError` or `ValueError` for other data."""
-    if data.get("scenario_version", 1) > VERSION:
+    if data.get(SCENARIO_VERSION, 1) > VERSION:
         raise InputError(_LATER)
     scenario: T = from_json(kind, data[family])
     return scenario

@@ -105,7 +105,7 @@ class Cib:
         self.is_old = int(schema[1]) < 3 if schema else self.version < (2,)
 
     def place(self, element: Element) -> Place:
-        return Place(self.source, element.line)
+        return Place(element.source or self.source, element.line)
 
     def error(self, reason: str, element: Element) -> InputError:
         return InputError(reason, self.place(element))

@@ -23,6 +23,8 @@ class Element:
     attributes: dict[str, str] = field(default_factory=dict)
     line: int | None = None
     children: list["Element"] = field(default_factory=list)
+    source: str = ""
+    """Its file, if that is not the one of the configuration."""
 
     @property
     def id(self) -> str:
@@ -45,7 +47,7 @@ class Element:
             stack += reversed(element.children)
 
     def add(self, tag: str, attributes: dict[str, str], line: int | None = None) -> "Element":
-        self.children.append(child := Element(tag, attributes, line or self.line))
+        self.children.append(child := Element(tag, attributes, line or self.line, [], self.source))
         return child
 
     def add_pairs(self, pairs: Iterable[tuple[str, str]], line: int | None = None) -> None:
