@@ -245,6 +245,8 @@ class Config:
     stonith_enabled: bool = True
     stonith_timeout: int = 60_000
     have_watchdog: bool = False
+    sbd_is_absent: bool = False
+    """have-watchdog is written, and false."""
     watchdog_timeout: int = 0
     priority_fencing_delay: int = 0
     has_priorities: bool = False

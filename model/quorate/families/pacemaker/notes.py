@@ -17,7 +17,7 @@ _LOCAL = {"ext2", "ext3", "ext4", "xfs", "btrfs"}
 def notes_on(config: Config, source: str) -> Iterator[Note]:
     for remarks in (on_fencing, on_sbd, _resources):
         for kind, place, text in remarks(config):
-            yield Note(kind, place or Place(source), text)
+            yield Note(kind, place or Place(source), text, is_reason=kind is NoteKind.UNSUPPORTED)
 
 
 def sets_pingd(member: Primitive) -> bool:

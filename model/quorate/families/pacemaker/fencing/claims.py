@@ -37,6 +37,9 @@ def no_dual_activity(config: Config, resource: Resource) -> Claim:
         )
     elif any(("stop", "ignore") in member.on_fail for member in resource.members):
         provided = SideCondition("every stop succeeds, since on-fail=ignore hides a failed one")
+    if cycling := [written(d.name) for d in fencing.devices if d.cycles and config.stonith_enabled]:
+        is_off = f"the power is off when {cycling[0]} reports success, despite method=cycle"
+        provided = SideCondition(f"{provided.what}, and {is_off}" if provided else is_off)
     hosts = scenario.problem.constants["hosts"]
     skips = _broken(scenario, spec.SkipsFencing)
     can_skip = hosts == set(config.names) and bool(fencing.quorate_after_crash)

@@ -1,6 +1,7 @@
 """Fence devices, levels and SBD as immutable values. Times are in milliseconds."""
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
 from quorate.errors import Place
@@ -10,11 +11,22 @@ Concern: TypeAlias = Literal["takeover", "crash", "race"]
 """A kind of claim that rests on fencing: a node that counts as fenced has stopped, a crashed node
 gets fenced, or some side outlives a split."""
 
-BOARDS = (
-    *("fence_ipmi", "fence_idrac", "fence_drac", "fence_ilo", "fence_imm", "fence_redfish"),
-    *("external/ipmi", "external/riloe"),
-)
-"""How the names of fence agents begin whose device is part of one machine."""
+ALL: tuple[Concern, ...] = ("takeover", "crash", "race")
+SAFETY: tuple[Concern, ...] = ("takeover",)
+RECOVERY: tuple[Concern, ...] = ("crash", "race")
+
+
+@dataclass(frozen=True)
+class Doubt:
+    """Why a proof of such claims would not count, as a sentence without its full stop. The model
+    takes the setting at its best, so a refutation stands."""
+
+    reason: str
+    concerns: tuple[Concern, ...] = ALL
+    place: Place | None = unstored_place()
+
+    def __str__(self) -> str:
+        return self.reason
 
 
 @dataclass(frozen=True)
@@ -29,7 +41,31 @@ class FenceDevice:
     delays: tuple[tuple[str, int], ...] = ()
     random_delay: int = 0
     timeout: int | None = None
-    """pcmk_reboot_timeout, or pcmk_off_timeout if stonith-action is off."""
+    timeout_name: str = "pcmk_reboot_timeout"
+    """The parameter that has the `timeout`: pcmk_off_timeout if stonith-action is off, or the agent
+    cannot reboot."""
+    off_timeout: int | None = None
+    """pcmk_off_timeout, which counts in a level of several devices."""
+    max_delay: int = 0
+    """pcmk_delay_max"""
+    own_delay: int = 0
+    power_wait: int = 0
+    """The agent sleeps for these two within its time-out."""
+    plug: str = ""
+    """The machine that it switches whoever the target is; several are separated by commas."""
+    plugs: tuple[tuple[str, str], ...] = ()
+    """The same for each node that has an entry in a map."""
+    same_as: str = ""
+    """The first device with the same address, unless it is this one. Addresses are not stored."""
+    on_node: str = ""
+    """The node that has its address."""
+    cycles: bool = False
+    unfences: bool = False
+    disks: tuple[str, ...] = ()
+    """The SBD disks that it writes to; none if it takes those of SBD_DEVICE."""
+    doubts: tuple[Doubt, ...] = ()
+    written: Mapping[str, str] = field(default_factory=dict, compare=False, repr=False)
+    """The text of its parameters pcmk_* and delay, for commands that undo a change."""
     place: Place | None = unstored_place()
 
 
@@ -46,8 +82,8 @@ class FenceLevel:
 @dataclass(frozen=True)
 class Sbd:
     """/etc/sysconfig/sbd. `disks` counts the devices in SBD_DEVICE. `watchdog_timeout` is
-    SBD_WATCHDOG_TIMEOUT. With disks, the times in their header count instead: they are known only
-    from the output of `sbd dump`. `has_watchdog` is false for SBD_WATCHDOG_DEV=/dev/null."""
+    SBD_WATCHDOG_TIMEOUT, or the option -1. With disks, the times in their header count instead:
+    they are known only from the output of `sbd dump`. `has_watchdog` is false for /dev/null."""
 
     disks: int = 0
     watchdog_timeout: int = 5000
@@ -55,4 +91,13 @@ class Sbd:
     has_watchdog: bool = True
     disk_watchdog_timeout: int | None = None
     msgwait: int | None = None
+    variable_timeout: int | None = None
+    """SBD_WATCHDOG_TIMEOUT as Pacemaker sees it, if that is not `watchdog_timeout`: 0 if unset."""
+    only_logs: bool = False
+    """With -Z twice, sbd resets nothing."""
+    paths: tuple[str, ...] = ()
+    """Those of the `disks`."""
+    node_name: str = ""
+    """The option -n."""
+    doubts: tuple[Doubt, ...] = ()
     place: Place | None = unstored_place()

@@ -6,18 +6,19 @@ from quorate.checker.notes import NoteKind
 from quorate.errors import Place
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.claims import has_quorate_halves
+from quorate.families.pacemaker.fencing.doubts import doubts_of
 from quorate.families.pacemaker.fencing.rules import fencing_of, seconds
+from quorate.families.pacemaker.fencing.settings import Kind
 from quorate.text import enumerated, written
 
 Remark = tuple[NoteKind, Place | None, str]
+
+_MOST_DOUBTS = 100
 
 
 def some_of(names: list[str], last: str = "and") -> str:
     more = [f"{len(names) - 3} more"] * (len(names) > 3)
     return enumerated([*map(written, names[:3]), *more], last)
-
-
-_FABRIC = {"fence_scsi", "fence_mpath"}
 
 
 def on_fencing(config: Config) -> Iterator[Remark]:
@@ -27,6 +28,8 @@ def on_fencing(config: Config) -> Iterator[Remark]:
         yield NoteKind.WARNING, option("stonith-enabled"), text
     if fencing.why_nothing_starts:
         yield NoteKind.WARNING, option("stonith-enabled"), fencing.why_nothing_starts
+    for doubt in doubts_of(config)[:_MOST_DOUBTS]:
+        yield NoteKind.UNSUPPORTED, doubt.place, doubt.reason
     if not config.has_corosync_conf:
         votes = "two_node is set" if len(config.nodes) == 2 else "each node has one vote"
         text = f"without corosync.conf, quorate assumes that {votes}; name that file too"
@@ -42,7 +45,7 @@ def on_fencing(config: Config) -> Iterator[Remark]:
         for node, ways in fencing.ways.items()
         if ways
         and not fencing.by_watchdog(node)
-        and all(any(map(fencing.is_board, way)) for way in ways)
+        and all(Kind.BOARD in map(fencing.kind, way) for way in ways)
     ]
     if on_board:
         text = (
@@ -51,11 +54,17 @@ def on_fencing(config: Config) -> Iterator[Remark]:
         )
         yield NoteKind.ASSUMED, fencing.ways[on_board[0]][0][0].place, text
     used = [device for device in fencing.devices if config.stonith_enabled]
-    is_sbd = {device: "sbd" in fencing.agent(device) for device in used}
-    if unlisted := [device for device in used if device.hosts is None and not is_sbd[device]]:
+    if unlisted := [d for d in used if d.hosts is None and fencing.kind(d) is not Kind.DISK]:
         text = f"without a host list, {some_of([d.name for d in unlisted])} can fence every node"
         yield NoteKind.ASSUMED, unlisted[0].place, text
-    if fabric := [device for device in used if fencing.agent(device) in _FABRIC]:
+    for device in used:
+        if device.cycles:
+            text = (
+                f"with method=cycle, {written(device.name)} may report success before the power is "
+                "off; set method=onoff"
+            )
+            yield NoteKind.WARNING, device.place, text
+    if fabric := [device for device in used if fencing.kind(device) is Kind.FABRIC]:
         text = (
             f"a node is harmless once {written(fabric[0].name)} has cut it off from the disks; its "
             "addresses and processes live on until it is rebooted"

@@ -13,7 +13,7 @@ from quorate.families.pacemaker.problem import Problem
 def _fencing(config: Config) -> dict[str, Any]:
     fencing = fencing_of(config)
     return {
-        "fencers": {node: fencing.fencers(node) for node in config.names},
+        "fencers": {node: fencing.fencers(node, config.names) for node in config.names},
         "ignores_quorum": config.no_quorum_policy == "ignore",
         "diskless": fencing.is_diskless,
     }

@@ -1,22 +1,32 @@
 """Who can fence whom, with which delay, and whether SBD keeps its promise (rules F and B)."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
 
+from quorate.families.common.machines import same_machine
 from quorate.families.common.votequorum.model import Simulation, has_plain_votes, standings
 from quorate.families.common.votequorum.steps import Situation, events_between
 from quorate.families.pacemaker.config import Config, add_scores
-from quorate.families.pacemaker.fencing.config import BOARDS, FenceDevice
+from quorate.families.pacemaker.fencing.config import FenceDevice
+from quorate.families.pacemaker.fencing.settings import (
+    DELAYS_LENGTHEN_TIMEOUT_SINCE,
+    WAIT_LENGTHENS_TIMEOUT_SINCE,
+    Kind,
+    agent_of,
+)
 from quorate.text import enumerated, written
 
 WATCHDOG = "watchdog"
 """The name of the device that stands for waiting, in a fencing level."""
+STOPPING = frozenset({Kind.BOARD, Kind.SWITCH, Kind.FABRIC, Kind.DISK})
 
-_SBD_AGENTS = {"fence_sbd", "external/sbd"}
-_PRETENDING = {"fence_dummy", "null"}
-_NOT_FENCING = {"fence_kdump", "fence_heuristics_ping", "ssh", "external/ssh", "meatware"}
-"""They need a kernel panic, a node that answers or a person, or only let another device go on."""
+_ONLY_LOGS = "with -Z twice in SBD_OPTS, SBD resets no node"
+
+
+def with_margin(timeout: int) -> int:
+    """F10: the fencer gives up after 1.2 times the time-out, in whole seconds."""
+    return timeout // 1000 * 12 // 10 * 1000
 
 
 def seconds(milliseconds: int) -> str:
@@ -35,18 +45,21 @@ class Fencing:
     def agent(self, device: FenceDevice) -> str:
         return self.config.primitive[device.name].type
 
-    def is_board(self, device: FenceDevice) -> bool:
-        """It is part of the one machine that it switches off."""
-        return self.agent(device).startswith(BOARDS)
+    def kind(self, device: FenceDevice) -> Kind:
+        return agent_of(self.agent(device)).kind
+
+    def is_before(self, version: tuple[int, ...]) -> bool:
+        """False if the CIB names no version."""
+        return () < self.config.version < version
 
     @cached_property
     def devices(self) -> Sequence[FenceDevice]:
-        return [d for d in self.config.devices if self.agent(d) != "fence_watchdog"]
+        return [d for d in self.config.devices if self.kind(d) is not Kind.WATCHDOG]
 
-    @property
+    @cached_property
     def has_disk(self) -> bool:
         """Some device writes to an SBD disk."""
-        return any(self.agent(device) in _SBD_AGENTS for device in self.devices)
+        return any(self.kind(device) is Kind.DISK for device in self.devices)
 
     @property
     def uses_sbd(self) -> bool:
@@ -57,18 +70,24 @@ class Fencing:
     def is_diskless(self) -> bool:
         sbd = self.config.sbd
         has_none = not sbd.disks and sbd.watches_pacemaker if sbd else not self.has_disk
-        return self.uses_sbd and has_none
+        return self.uses_sbd and has_none and not self.config.sbd_is_absent
 
     @property
     def why_nothing_starts(self) -> str:
         """F2, B3"""
-        config, sbd = self.config, self.config.sbd
-        if config.stonith_enabled and not config.devices and not self.uses_sbd:
+        config = self.config
+        if config.sbd_is_absent and self.wait:
+            return (
+                "Pacemaker shuts down, since stonith-watchdog-timeout is set and SBD does not run "
+                "(have-watchdog=false)"
+            )
+        has_sbd = self.uses_sbd and not config.sbd_is_absent
+        if config.stonith_enabled and not config.devices and not has_sbd:
             return "stonith-enabled is true, but without a fence device Pacemaker starts nothing"
-        if sbd and 0 < self.wait < sbd.watchdog_timeout:
+        if 0 < self.wait < self._watchdog_variable:
             return (
                 f"Pacemaker shuts down, since stonith-watchdog-timeout ({seconds(self.wait)}) is "
-                f"shorter than SBD_WATCHDOG_TIMEOUT ({seconds(sbd.watchdog_timeout)})"
+                f"shorter than SBD_WATCHDOG_TIMEOUT ({seconds(self._watchdog_variable)})"
             )
         return ""
 
@@ -95,66 +114,165 @@ class Fencing:
             )
         return users
 
-    def obstacle(self, device: FenceDevice, target: str) -> str:
-        """Why no other node can fence the target with this device; empty if one can."""
-        config, name = self.config, written(device.name)
-        timeout = device.timeout or config.stonith_timeout
-        msgwait = config.sbd.msgwait if config.sbd and self.agent(device) in _SBD_AGENTS else None
+    def levels(self, target: str) -> list[tuple[str, ...]]:
+        levels = (level for level in self.config.levels if level.node == target)
+        return [level.devices for level in sorted(levels, key=lambda level: level.index)]
+
+    def _why_not_tried(self, device: FenceDevice, target: str) -> str:
+        name = written(device.name)
         if not self.lists(device, target):
             return f"{name} lists only {enumerated([*map(written, device.hosts or ['nothing'])])}"
-        if config.primitive[device.name].target_role == "Stopped":
+        if self.config.primitive[device.name].target_role == "Stopped":
             return f"{name} is disabled (target-role=Stopped)"
         if not self.users[device.name] - {target}:
             return f"location constraints keep {name} from every other node"
-        if msgwait and timeout <= msgwait:
-            return f"{name} times out after {seconds(timeout)}, and msgwait is {seconds(msgwait)}"
+        if device.name == WATCHDOG:
+            return "the fencer ignores a device with the id watchdog and another agent"
         return ""
 
-    def _levels(self, target: str) -> list[tuple[str, ...]]:
-        levels = (level for level in self.config.levels if level.node == target)
-        return [level.devices for level in sorted(levels, key=lambda level: level.index)]
+    @cached_property
+    def tried(self) -> Mapping[str, Mapping[str, FenceDevice]]:
+        """F7: for each node, the devices that another may run against it, by their names."""
+        tried = {}
+        for target in self.config.names:
+            in_levels = {name for level in self.levels(target) for name in level}
+            tried[target] = {
+                device.name: device
+                for device in self.devices
+                if self.config.stonith_enabled
+                and (device.name in in_levels or not in_levels)
+                and self.lists(device, target)
+                and not self._why_not_tried(device, target)
+            }
+        return tried
+
+    def timeout_parameter(self, device: FenceDevice, target: str) -> tuple[str, int | None]:
+        """F10: the name and value of the device's time-out. A level of several devices switches
+        off, and then on."""
+        if any(device.name in level and len(level) > 1 for level in self.levels(target)):
+            return "pcmk_off_timeout", device.off_timeout
+        return device.timeout_name, device.timeout
+
+    def timeout(self, device: FenceDevice, target: str) -> int:
+        return self.timeout_parameter(device, target)[1] or self.config.stonith_timeout
+
+    def msgwait(self, device: FenceDevice) -> int:
+        """0 if it is unknown, or the device writes to no disk."""
+        sbd = self.config.sbd
+        return (sbd.msgwait or 0) if sbd and self.kind(device) is Kind.DISK else 0
+
+    @cached_property
+    def _total_timeout(self) -> Mapping[str, int]:
+        """F10: when the fencer gives up on each node, whatever its devices still do."""
+        return {
+            target: with_margin(sum(self.timeout(d, target) + d.max_delay for d in own.values()))
+            for target, own in self.tried.items()
+        }
+
+    def _why_timed_out(self, device: FenceDevice, target: str) -> str:
+        """F10"""
+        timeout, msgwait = self.timeout(device, target), self.msgwait(device)
+        times_out = f"{written(device.name)} times out after {seconds(timeout)}"
+        parts = {"delay": device.own_delay, "power_wait": device.power_wait, "msgwait": msgwait}
+        if sum(parts.values()) >= timeout:
+            times = [f"{name} is {seconds(time)}" for name, time in parts.items() if time]
+            return f"{times_out}, and {enumerated(times or ['its agent needs longer'])}"
+        delay = dict(device.delays).get(target, 0)
+        is_late = device.name in self.tried[target] and delay >= self._total_timeout[target]
+        if is_late and self.is_before(DELAYS_LENGTHEN_TIMEOUT_SINCE):
+            return f"{times_out}, and its delay for {written(target)} is {seconds(delay)}"
+        return ""
+
+    def obstacle(self, device: FenceDevice, target: str) -> str:
+        """Why no other node can fence the target with this device; empty if one can."""
+        if self.kind(device) is Kind.LIMITED and self.lists(device, target):
+            return f"{written(device.name)} {Kind.LIMITED.value}"
+        return self._why_not_tried(device, target) or self._why_timed_out(device, target)
+
+    def _work(self, names: Iterable[str], target: str) -> bool:
+        tried = self.tried[target]
+        return all(name in tried and not self.obstacle(tried[name], target) for name in names)
 
     @cached_property
     def ways(self) -> Mapping[str, Sequence[Sequence[FenceDevice]]]:
         """F7: for each node, the sets of devices that can fence it together, in their order."""
-        known, ways = {device.name: device for device in self.devices}, {}
-        for target in self.config.names:
-            levels = self._levels(target) or [(name,) for name in known]
-            ways[target] = [
-                [known[name] for name in level]
-                for level in levels
-                if self.config.stonith_enabled
-                and all(name in known and not self.obstacle(known[name], target) for name in level)
-                and not {self.agent(known[name]) for name in level} <= _NOT_FENCING
+        return {
+            target: [
+                [tried[name] for name in level]
+                for level in self.levels(target) or [(name,) for name in tried]
+                if level and self._work(level, target)
             ]
-        return ways
+            for target, tried in self.tried.items()
+        }
 
-    def fencers(self, target: str) -> set[str]:
-        """Those that can take part. The devices of a level may be used by different nodes."""
-        devices = (device for way in self.ways[target] for device in way)
-        return {node for device in devices for node in self.users[device.name]} - {target}
+    def fencers(self, target: str, nodes: Collection[str]) -> set[str]:
+        """Those of the `nodes` that can take part, if they are a partition. The devices of a level
+        may be used by different nodes."""
+        others, fencers = set(nodes) - {target}, set[str]()
+        for way in self.ways[target]:
+            users = [self.users[device.name] & others for device in way]
+            if all(users):
+                fencers.update(*users)
+        return fencers
 
     def by_disk(self, target: str) -> bool:
         """Fencing it needs no network."""
-        return any({*map(self.agent, way)} <= _SBD_AGENTS for way in self.ways[target])
+        return any({*map(self.kind, way)} == {Kind.DISK} for way in self.ways[target])
+
+    @property
+    def why_no_wait(self) -> str:
+        """B3: why no node counts as fenced after stonith-watchdog-timeout; empty if one may."""
+        config = self.config
+        if config.sbd_is_absent:
+            return "SBD does not run (have-watchdog=false)"
+        if not config.watchdog_timeout:
+            return "no device uses an SBD disk, and stonith-watchdog-timeout is not set"
+        if config.sbd and not self.wait:
+            return "a negative stonith-watchdog-timeout is 0 without SBD_WATCHDOG_TIMEOUT"
+        return ""
+
+    @property
+    def why_wait_times_out(self) -> str:
+        """B3, in versions before 2.1.8."""
+        timeout = self.config.stonith_timeout
+        if self.config.version >= WAIT_LENGTHENS_TIMEOUT_SINCE or self.wait < with_margin(timeout):
+            return ""
+        return (
+            f"before Pacemaker 2.1.8, fencing ends 20% after stonith-timeout ({seconds(timeout)}), "
+            f"and so before stonith-watchdog-timeout ({seconds(self.wait)})"
+        )
 
     def by_watchdog(self, target: str) -> bool:
         """B3: once no device is left to try, or where a fencing level says so."""
-        config, levels = self.config, self._levels(target)
-        limits = [device for device in config.devices if device not in self.devices]
-        is_next = not levels or any(WATCHDOG in level for level in levels)
-        is_listed = all(self.lists(device, target) for device in limits)
-        return config.stonith_enabled and config.watchdog_timeout != 0 and is_next and is_listed
+        config, levels = self.config, self.levels(target)
+        if not config.stonith_enabled or self.why_no_wait:
+            return False
+        # The time-outs of devices lengthen the operation, so the wait may still end within it.
+        if config.version and self.why_wait_times_out and not self.tried[target]:
+            return False
+        is_next = not levels or any(
+            WATCHDOG in level and self._work({*level} - {WATCHDOG}, target) for level in levels
+        )
+        return is_next and all(self.lists(device, target) for device in self._watchdog_devices)
+
+    @cached_property
+    def _watchdog_devices(self) -> Sequence[FenceDevice]:
+        """The fencer ignores one with another id, and one that is disabled."""
+        return [
+            device
+            for device in self.config.devices
+            if self.kind(device) is Kind.WATCHDOG
+            and device.name == WATCHDOG
+            and self.config.primitive[WATCHDOG].target_role != "Stopped"
+        ]
 
     def can_fence(self, nodes: frozenset[str], target: str) -> bool:
-        ways = self.ways[target]
-        has_device = any(all(self.users[d.name] & nodes for d in way) for way in ways)
-        return has_device or self.by_watchdog(target)
+        return bool(self.fencers(target, nodes)) or self.by_watchdog(target)
 
     def why_not_fenced(self, target: str) -> str:
         """The devices that come closest, as a clause."""
-        config, nodes = self.config, {name.casefold() for name in self.config.names}
-        in_levels = {name for level in self._levels(target) for name in level}
+        nodes = {name.casefold() for name in self.config.names}
+        in_levels = {name for level in self.levels(target) for name in level}
         reasons = []
         for device in self.devices:
             strangers = [host for host in device.hosts or () if host.casefold() not in nodes]
@@ -165,40 +283,79 @@ class Fencing:
                 reasons.append(f"{listed}, which is no node of the cluster")
         missing = sorted(in_levels - {device.name for device in self.devices} - {WATCHDOG})
         reasons += (f"its fencing level names {written(n)}, which is no device" for n in missing)
-        if self.uses_sbd and not self.has_disk and not config.watchdog_timeout:
-            reasons.append("no device uses an SBD disk, and stonith-watchdog-timeout is not set")
+        if self.uses_sbd and not self.has_disk:
+            reasons.append(self.why_no_wait or self.why_wait_times_out)
         return "; ".join([*filter(None, reasons)][:3]) or "no device that powers it off lists it"
+
+    def plugs(self, device: FenceDevice, target: str) -> set[str]:
+        """F9: what the device switches for this target. A board has one plug, without a name."""
+        default = "" if self.kind(device) is Kind.BOARD else target
+        plugs = device.plug or dict(device.plugs).get(target, default)
+        return {plug.strip().casefold().lstrip("0") for plug in plugs.split(",")}
+
+    def why_wrong_machine(self, device: FenceDevice, target: str) -> str:
+        """F9: why it switches one machine for this node and another; empty if it does not."""
+        if self.kind(device) not in STOPPING or same_machine(device.plug, target):
+            return ""
+        plugs, name = self.plugs(device, target), f"the device {written(device.name)}"
+        for other, tried in self.tried.items():
+            if other != target and device.name in tried and plugs & self.plugs(device, other):
+                if device.hosts is None and not device.plugs:
+                    return f"{name} has no pcmk_host_list, so it may switch off the wrong machine"
+                both = f"{written(target)} and {written(other)}"
+                return f"{name} switches the same machine for {both}"
+        return ""
 
     def why_unreliable(self, target: str) -> str:
         """Why a device can report success while the node still runs; empty if none can."""
-        sbd = self.config.sbd
         for way in self.ways[target]:
-            agents = {self.agent(device) for device in way} - _NOT_FENCING
-            name = written(way[0].name)
-            if agents <= _PRETENDING:
-                return f"{name} is a device for tests, which stops no node"
-            is_shared = sum(way in ways for ways in self.ways.values()) > 1
-            if is_shared and all(d.hosts is None and self.is_board(d) for d in way):
-                return f"{name} has no pcmk_host_list, so it may switch off the wrong machine"
-            if sbd and agents <= _SBD_AGENTS:
-                watchdog, msgwait = sbd.disk_watchdog_timeout, sbd.msgwait
-                if not sbd.disks:
-                    return f"SBD_DEVICE is empty, so no node reads the message of {name}"
-                if not sbd.has_watchdog:
-                    return "SBD has no watchdog, so a node that cannot read the disk runs on"
-                if watchdog and msgwait and msgwait <= watchdog:
-                    return (
-                        f"msgwait ({seconds(msgwait)}) does not exceed the watchdog timeout of the "
-                        f"SBD disk ({seconds(watchdog)}), which resets a node that cannot read it"
-                    )
+            reasons = [self._why_node_runs_on(device, target) for device in way]
+            if all(reasons):
+                return reasons[-1]
+        return ""
+
+    def _why_node_runs_on(self, device: FenceDevice, target: str) -> str:
+        kind, name = self.kind(device), written(device.name)
+        if kind is Kind.PRETENDING:
+            return f"{name} is a device for tests, which stops no node"
+        if kind is Kind.CONDITION:
+            return f"{name} stops no node, and shares no fencing level with a device that does"
+        if kind is Kind.DISK and (reason := self._why_message_fails(name)):
+            return reason
+        return self.why_wrong_machine(device, target)
+
+    def _why_message_fails(self, name: str) -> str:
+        """B4"""
+        if self.config.sbd_is_absent:
+            return f"SBD does not run (have-watchdog=false), so no node reads the message of {name}"
+        if (sbd := self.config.sbd) is None:
+            return ""
+        watchdog, msgwait = sbd.disk_watchdog_timeout, sbd.msgwait
+        if not sbd.disks:
+            return f"SBD_DEVICE is empty, so no node reads the message of {name}"
+        if sbd.only_logs:
+            return _ONLY_LOGS
+        if not sbd.has_watchdog:
+            return "SBD has no watchdog, so a node that cannot read the disk runs on"
+        if watchdog and msgwait and msgwait <= watchdog:
+            return (
+                f"msgwait ({seconds(msgwait)}) does not exceed the watchdog timeout of the "
+                f"SBD disk ({seconds(watchdog)}), which resets a node that cannot read it"
+            )
         return ""
 
     @property
+    def _watchdog_variable(self) -> int:
+        """SBD_WATCHDOG_TIMEOUT as Pacemaker sees it; 0 if it is unset or unknown."""
+        if (sbd := self.config.sbd) is None:
+            return 0
+        return sbd.watchdog_timeout if sbd.variable_timeout is None else sbd.variable_timeout
+
+    @property
     def wait(self) -> int:
-        """stonith-watchdog-timeout; 0 if it follows from a watchdog time that is unknown."""
-        config = self.config
-        twice = 2 * config.sbd.watchdog_timeout if config.sbd else 0
-        return twice if config.watchdog_timeout < 0 else config.watchdog_timeout
+        """stonith-watchdog-timeout; 0 if it follows from a variable that is unset or unknown."""
+        wait = self.config.watchdog_timeout
+        return 2 * self._watchdog_variable if wait < 0 else wait
 
     @property
     def why_watchdog_is_late(self) -> str:
@@ -212,8 +369,10 @@ class Fencing:
         if sbd is None:
             unknown = "the watchdog time is unknown without /etc/sysconfig/sbd"
             return f"{held}, and {waits}; {unknown}" if 0 < self.wait <= sync else ""
-        watchdog = f"SBD_WATCHDOG_TIMEOUT is {seconds(sbd.watchdog_timeout)}"
+        name = "SBD_WATCHDOG_TIMEOUT" if sbd.variable_timeout is None else "SBD's watchdog time"
+        watchdog = f"{name} is {seconds(sbd.watchdog_timeout)}"
         reasons = {
+            _ONLY_LOGS: sbd.only_logs,
             "SBD has no watchdog": not sbd.has_watchdog,
             "SBD_PACEMAKER is off, so SBD does not look at quorum": not sbd.watches_pacemaker,
             f"{held}, but {watchdog}, so SBD does not trust quorum": sync > sbd.watchdog_timeout,
@@ -224,7 +383,7 @@ class Fencing:
 
     def delay(self, target: str) -> tuple[int, int]:
         """F8: the shortest and the longest before the node is fenced."""
-        ways = self.ways[target][:1] if self._levels(target) else self.ways[target]
+        ways = self.ways[target][:1] if self.levels(target) else self.ways[target]
         least = [sum(dict(device.delays).get(target, 0) for device in way) for way in ways]
         more = [sum(device.random_delay for device in way) for way in ways]
         return min(least, default=0), max(map(int.__add__, least, more), default=0)

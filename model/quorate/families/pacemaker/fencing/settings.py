@@ -6,19 +6,16 @@ of the plugins of Linux-HA, and `main` in sbd-inquisitor.c.
 """
 
 import enum
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TypeAlias
 
 from quorate.families.common.settings import Entry, Harmless, Modelled, SettingsTable, Touches
-from quorate.families.pacemaker.fencing.config import Concern
+from quorate.families.pacemaker.fencing.config import ALL, RECOVERY, SAFETY, Concern
 from quorate.families.pacemaker.settings import FALSE, TRUE
 
 Table: TypeAlias = SettingsTable[tuple[Concern, ...]]
-
-ALL: tuple[Concern, ...] = ("takeover", "crash", "race")
-SAFETY: tuple[Concern, ...] = ("takeover",)
-RECOVERY: tuple[Concern, ...] = ("crash", "race")
 
 
 class Kind(enum.Enum):
@@ -28,7 +25,8 @@ class Kind(enum.Enum):
     DISK = "writes to an SBD disk"
     WATCHDOG = "names the nodes that SBD resets by itself"
     PRETENDING = "is for tests, and reports success"
-    AUXILIARY = "needs a panic, a node that answers or a person, or only lets another device go on"
+    CONDITION = "stops nothing, and only lets the other devices of its level go on"
+    LIMITED = "fails unless the node has panicked, still answers, or a person helps"
 
 
 @dataclass(frozen=True)
@@ -93,7 +91,8 @@ AGENTS: Mapping[str, Agent] = {
     **_agents("sbd", Agent(Kind.DISK, _PLUG, has_address=False)),
     **_agents("watchdog", Agent(Kind.WATCHDOG)),
     **_agents("dummy true", Agent(Kind.PRETENDING)),
-    **_agents("kdump heuristics_ping compute evacuate false", Agent(Kind.AUXILIARY)),
+    **_agents("heuristics_ping compute evacuate", Agent(Kind.CONDITION)),
+    **_agents("kdump false", Agent(Kind.LIMITED)),
     **_plugins(
         "external/drac5 external/dracmc-telnet external/gcpstonith external/hetzner "
         "external/ibmrsa external/ibmrsa-telnet external/ipmi external/nut external/riloe drac3 "
@@ -108,11 +107,17 @@ AGENTS: Mapping[str, Agent] = {
     ),
     **_plugins("external/sbd", Kind.DISK),
     **_plugins("null dummy", Kind.PRETENDING),
-    **_plugins("external/kdumpcheck external/ssh meatware ssh suicide", Kind.AUXILIARY),
+    **_plugins("external/kdumpcheck external/ssh meatware ssh suicide", Kind.LIMITED),
 }
 
 DELAY_BY_NODE_SINCE = (2, 1, 2)
+DELAYS_LENGTHEN_TIMEOUT_SINCE = (2, 1, 6)
+WAIT_LENGTHENS_TIMEOUT_SINCE = (2, 1, 8)
+TIMEOUT_UNITS_SINCE = (2, 1, 8)
+AUTOMATIC_WAIT_SINCE = (2,)
+"""These are from Pacemaker's ChangeLog."""
 
+_MASKED = re.compile(r"[*<]|xxx|\bx+\b|^(?:lrm://|removed|redacted|hidden|masked|secret)$")
 _QUERIES = ("list", "metadata", "monitor", "status")
 _STOPS = ("reboot", "off", "poweroff")
 
@@ -152,7 +157,7 @@ AGENT_PARAMETERS: Table = SettingsTable(
         Entry("action", Touches(ALL, _STOPS)),
         # With these, success can be reported for a machine that runs, or nothing is done.
         Entry("missing_as_off unknown_are_stopped graceful", Touches(SAFETY, FALSE)),
-        Entry("network_fencing soft_reset", Touches(SAFETY, FALSE)),
+        Entry("network_fencing soft_reset livedangerously", Touches(SAFETY, FALSE)),
         Entry("reset_method", Touches(SAFETY, ("power_cycle",))),
         Entry("help version usage", Touches(ALL, FALSE)),
         Entry("exec runonfail runonwarn poweroff reset statusvar oid", Touches(ALL)),
@@ -217,7 +222,7 @@ AGENT_PARAMETERS: Table = SettingsTable(
         ),
         Entry(
             "ping_count ping_good_count ping_interval ping_maxfail ping_targets ping_timeout "
-            "instance_filtering no_shared_storage record_only livedangerously status_file "
+            "instance_filtering no_shared_storage record_only status_file "
             "log_path request_path response_path recorder_poll_interval recorder_timeout",
             Harmless("it belongs to an agent that no proof relies on to stop a node"),
         ),
@@ -255,6 +260,20 @@ SBD_OPTIONS: Table = SettingsTable(
     ],
 )
 """Those in SBD_OPTS."""
+
+
+def agent_of(name: str) -> Agent:
+    """One that is in no table is taken at its best, and gets a doubt from the reader."""
+    if name in AGENTS:
+        return AGENTS[name]
+    if name.startswith("fence_"):
+        return Agent(Kind.SWITCH, _PLUG)
+    return Agent(Kind.SWITCH, host_lists=HOST_LISTS)
+
+
+def is_masked(value: str) -> bool:
+    """Whether somebody has put a placeholder there, so that equal values need not be equal."""
+    return bool(_MASKED.search(value.lower()))
 
 
 def parameter_name(written: str) -> str:

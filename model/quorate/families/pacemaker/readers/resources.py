@@ -15,7 +15,6 @@ from quorate.families.pacemaker.config import (
     Primitive,
     Resource,
 )
-from quorate.families.pacemaker.fencing.config import FenceDevice
 from quorate.families.pacemaker.readers.cib import (
     TRUTH,
     Cib,
@@ -52,7 +51,6 @@ class ResourceReader:
     cib: Cib
     nodes: Sequence[CibNode]
     cluster: Options
-    devices: list[FenceDevice] = field(default_factory=list)
     remote_nodes: list[CibNode] = field(default_factory=list)
     aliases: dict[str, str] = field(default_factory=dict)
     derived: dict[str, list[str]] = field(default_factory=dict)
@@ -68,7 +66,7 @@ class ResourceReader:
         return sorted((r for r in resources if r.members), key=lambda resource: resource.name)
 
     @cached_property
-    def _devices(self) -> DeviceReader:
+    def devices(self) -> DeviceReader:
         return DeviceReader(self.cib, self.nodes, self.cluster)
 
     @cached_property
@@ -183,7 +181,7 @@ class ResourceReader:
         is_device = agent.startswith("stonith:")
         on_fail = self._on_fail(own, context, promotable)
         if is_device:
-            self.devices.append(self._devices.read(element, kind[2], settings, meta))
+            self.devices.read(element, kind[2], settings, meta)
         else:
             self._check_unmodelled(element, agent, meta)
             self._check_history(

@@ -1,67 +1,166 @@
-"""Reads the settings of SBD."""
+"""Reads the settings of SBD, as `main` in sbd-inquisitor.c does."""
 
+import getopt
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
 from quorate.checker.files import read_text, shown
 from quorate.errors import InputError, Place
-from quorate.families.pacemaker.fencing.config import Sbd
+from quorate.families.pacemaker.fencing.config import RECOVERY, Doubt, Sbd
+from quorate.families.pacemaker.fencing.settings import (
+    SBD_OPTIONS,
+    SBD_VARIABLES,
+    SBD_VARIABLES_READ,
+)
 from quorate.families.pacemaker.readers.cib import TRUTH, milliseconds
+from quorate.text import written
+
+_GETOPT = "czC:DPRTWZhvw:d:n:p:1:2:3:4:5:t:I:F:S:s:r:"
+_NUMERIC = {f"-{letter}" for letter in "SsC12345tIF"}
+_LONGEST_VALUE = 4096
+_ASSIGNMENT = re.compile(r"\s*(?:export\s+)?([A-Za-z_]\w*)=(.*)")
+_VALUE = re.compile(r"""(?:"([^"]*)"|'([^']*)'|([^\s"']*))(?:\s+#.*|\s*)""")
+_HEADER = re.compile(r"\s*Timeout \((watchdog|msgwait)\)\s*: (\d{1,9})\s*$")
+_SHELL = re.compile(r"\s*(?:\.|source)\s|[^#$]*SBD_[A-Z]")
+"""A line that may set a variable in another way. A prompt or a comment has # or $ before that."""
+_ACTION = "(?:reboot|crashdump|off|flush|noflush)"
+
+
+@dataclass(frozen=True)
+class _Variables:
+    values: Mapping[str, tuple[str, Place]]
+
+    def text(self, name: str, default: str = "") -> str:
+        return self.values.get(name, ("", None))[0] or default
+
+    def flag(self, name: str, default: str) -> bool:
+        return TRUTH.get(self.text(name, default).lower(), False)
+
+    def place(self, name: str) -> Place | None:
+        return self.values[name][1] if name in self.values else None
+
+    def refusal(self, name: str, remedy: str) -> InputError:
+        reason = f"{name} has a value that quorate cannot read; {remedy}"
+        return InputError(reason, self.values[name][1])
 
 
 def read_sbd(paths: Sequence[Path]) -> Sbd | None:
     """From /etc/sysconfig/sbd and the output of `sbd dump`, in one file or several."""
     values: dict[str, tuple[str, Place]] = {}
     headers: dict[str, set[int]] = {"watchdog": set(), "msgwait": set()}
+    doubts: list[Doubt] = []
     for path in paths:
         own = {}
-        for number, line in enumerate(read_text(path).splitlines(), 1):
+        for number, line in enumerate(read_text(path).lstrip("\ufeff").splitlines(), 1):
             place = Place(shown(path), number)
-            if match := re.match(r"\s*(?:export\s+)?(SBD_[A-Z_]+)=(.*)", line.lstrip("\ufeff")):
-                value = re.fullmatch(
-                    r"""(?:"([^"]*)"|'([^']*)'|([^\s"']*))(?:\s+#.*|\s*)""", match[2]
-                )
-                if value is None:
-                    raise InputError("this value cannot be read; put it in quotes", place)
-                own[match[1]] = ("".join(value.groups("")).strip(), place)
-            elif match := re.match(r"\s*Timeout \((watchdog|msgwait)\)\s*: (\d{1,9})\s*$", line):
+            if match := _ASSIGNMENT.match(line):
+                if match[1] in SBD_VARIABLES_READ:
+                    own[match[1]] = (_value(match[2], place), place)
+                elif SBD_VARIABLES.entry(match[1]) is None:
+                    reason = f"quorate does not know the variable {written(match[1])} of SBD"
+                    doubts.append(Doubt(reason, SBD_VARIABLES.unknown, place=place))
+            elif match := _HEADER.match(line):
                 headers[match[1]].add(1000 * int(match[2]))
-        for key, (value_text, place) in own.items():
-            if values.setdefault(key, (value_text, place))[0] != value_text:
+            elif _SHELL.match(line):
+                reason = "quorate cannot read a line in the settings of SBD"
+                doubts.append(Doubt(reason, place=place))
+        for key, (text, place) in own.items():
+            if values.setdefault(key, (text, place))[0] != text:
                 raise InputError(f"another file has another {key}; name only one of them", place)
     if not paths:
         return None
+    return _converted(_Variables(values), headers, doubts, Place.of(paths[0]))
 
-    def text(key: str, default: str) -> str:
-        return values.get(key, ("", None))[0] or default
 
-    def refusal(key: str, remedy: str) -> InputError:
-        return InputError(f"{key} has a value that quorate cannot read; {remedy}", values[key][1])
+def _value(text: str, place: Place) -> str:
+    if len(text) > _LONGEST_VALUE:
+        raise InputError(f"this value has over {_LONGEST_VALUE} characters; shorten it", place)
+    value = _VALUE.fullmatch(text)
+    if value is None:
+        raise InputError("this value cannot be read; put it in quotes", place)
+    return "".join(value.groups("")).strip()
 
+
+def _converted(
+    variables: _Variables, headers: Mapping[str, set[int]], doubts: list[Doubt], file: Place
+) -> Sbd:
     for key in ("SBD_DEVICE", "SBD_WATCHDOG_DEV", "SBD_OPTS"):
-        if re.search("[$`]", text(key, "")):
-            raise refusal(key, "write it without variables")
-    flags = text("SBD_OPTS", "")
-    option = re.search(r"(?:^|\s)-1\s*(\d+)", flags)
-    timeout = milliseconds(option[1] if option else text("SBD_WATCHDOG_TIMEOUT", "5"))
-    if timeout is None or timeout < 0:
-        raise refusal("SBD_OPTS" if option else "SBD_WATCHDOG_TIMEOUT", "write a number of seconds")
-    watches_pacemaker = TRUTH.get(text("SBD_PACEMAKER", "yes").lower(), False)
-    disks = re.findall(r"[^;\s]+", text("SBD_DEVICE", "")) + re.findall(r"(?:^|\s)-d", flags)
-    # sbd starts with the watchdog on; each -W switches, as each -P does.
-    switches = "".join(re.findall(r"(?:^|\s)-([WPv]+)(?=\s|$)", flags))
-    has_watchdog = TRUTH.get(text("SBD_WATCHDOG", "yes").lower(), False)
-    if switches.count("W"):
-        has_watchdog = switches.count("W") % 2 == 1
-    if switches.count("P"):
-        watches_pacemaker = switches.count("P") % 2 == 1
+        if re.search("[$`]", variables.text(key)):
+            raise variables.refusal(key, "write it without variables")
+    options = _options(variables, doubts)
+    last = dict(options)
+
+    def switch(option: str, default: bool) -> bool:
+        """Each use of the option turns it over, starting from off."""
+        count = sum(name == option for name, _ in options)
+        return count % 2 == 1 if count else default
+
+    variable = milliseconds(variables.text("SBD_WATCHDOG_TIMEOUT", "0"))
+    if variable is None or variable < 0:
+        raise variables.refusal("SBD_WATCHDOG_TIMEOUT", "write a number of seconds")
+    timeout = variable if variables.text("SBD_WATCHDOG_TIMEOUT") else 5000
+    timeout = 1000 * int(last["-1"]) if "-1" in last else timeout
+    paths = [value for name, value in options if name == "-d"]
+    paths = paths or re.findall(r"[^;\s]+", variables.text("SBD_DEVICE"))
+    watches_pacemaker = switch("-P", variables.flag("SBD_PACEMAKER", "yes"))
+    watches_corosync = switch("-c", variables.flag("SBD_PACEMAKER", "yes"))
+    if watches_pacemaker and not watches_corosync:
+        reason = "quorate does not model an SBD that watches Pacemaker but not corosync"
+        doubts.append(Doubt(reason, place=variables.place("SBD_OPTS")))
+    action = last.get("-r") or variables.text("SBD_TIMEOUT_ACTION", "reboot")
+    doubts += _refused_by_sbd(variables, action, len(paths), watches_pacemaker=watches_pacemaker)
+    has_device = last.get("-w", variables.text("SBD_WATCHDOG_DEV")) != "/dev/null"
+    has_time = bool(paths) or timeout >= 1000
     return Sbd(
-        len(disks) or int(not values and bool(headers["msgwait"])),
+        len(paths) or int(not variables.values and bool(headers["msgwait"])),
         timeout,
         watches_pacemaker,
-        has_watchdog and text("SBD_WATCHDOG_DEV", "") != "/dev/null",
+        has_device and has_time and switch("-W", variables.flag("SBD_WATCHDOG", "yes")),
         max(headers["watchdog"], default=None),
         min(headers["msgwait"], default=None),
-        place=values.get("SBD_WATCHDOG_TIMEOUT", ("", Place.of(paths[0])))[1],
+        variable_timeout=variable if variables.values and variable != timeout else None,
+        only_logs=sum(name == "-Z" for name, _ in options) > 1,
+        paths=tuple(paths),
+        node_name=last.get("-n", ""),
+        doubts=tuple(dict.fromkeys(doubts)),
+        place=variables.place("SBD_WATCHDOG_TIMEOUT") or file,
     )
+
+
+def _options(variables: _Variables, doubts: list[Doubt]) -> list[tuple[str, str]]:
+    """Those of SBD_OPTS with their arguments. Adds to the `doubts`."""
+    place = variables.place("SBD_OPTS")
+    words = [word.strip("'\"") for word in variables.text("SBD_OPTS").split()]
+    try:
+        options, rest = getopt.getopt(words, _GETOPT)
+    except getopt.GetoptError as error:
+        reason = f"quorate does not know the option -{written(error.opt)} as it is in SBD_OPTS"
+        doubts.append(Doubt(reason, SBD_OPTIONS.unknown, place=place))
+        return []
+    if rest:
+        doubts.append(Doubt("SBD_OPTS has a word that is no option", place=place))
+    for name, value in options:
+        if name in _NUMERIC and not re.fullmatch(r"[0-9]{1,9}", value):
+            raise variables.refusal("SBD_OPTS", f"write a number after {name}")
+        if concerns := SBD_OPTIONS.touched(name, value):
+            doubts.append(
+                Doubt(f"quorate does not model {name} in SBD_OPTS", concerns, place=place)
+            )
+    return options
+
+
+def _refused_by_sbd(
+    variables: _Variables, action: str, disks: int, *, watches_pacemaker: bool
+) -> Iterator[Doubt]:
+    """B5"""
+    if not re.fullmatch(f"{_ACTION}(?:,{_ACTION})?", action):
+        place = variables.place("SBD_TIMEOUT_ACTION") or variables.place("SBD_OPTS")
+        yield Doubt(f"SBD does not start with the timeout action {written(action)}", place=place)
+    if disks > 3:
+        reason = "SBD does not start with more than three disks"
+        yield Doubt(reason, place=variables.place("SBD_DEVICE"))
+    if variables.flag("SBD_SYNC_RESOURCE_STARTUP", "no") and not watches_pacemaker:
+        reason = "SBD does not start with SBD_SYNC_RESOURCE_STARTUP unless it watches Pacemaker"
+        yield Doubt(reason, RECOVERY, place=variables.place("SBD_SYNC_RESOURCE_STARTUP"))

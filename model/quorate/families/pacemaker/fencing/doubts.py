@@ -1,0 +1,169 @@
+"""Holds what proofs assume about fencing against the files: that a device works, in time, and
+reaches the right machine."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import lru_cache
+from posixpath import dirname
+
+from quorate.families.common.machines import same_machine
+from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.fencing.config import (
+    ALL,
+    RECOVERY,
+    SAFETY,
+    Concern,
+    Doubt,
+    FenceDevice,
+)
+from quorate.families.pacemaker.fencing.rules import (
+    STOPPING,
+    Fencing,
+    fencing_of,
+    seconds,
+)
+from quorate.families.pacemaker.fencing.settings import AUTOMATIC_WAIT_SINCE, Kind, is_masked
+from quorate.text import written
+
+_RESERVING = {"fence_scsi", "fence_mpath"}
+"""A node unfences itself with these, by registering its key with the disks."""
+
+
+def doubt_about(config: Config, concern: Concern) -> str:
+    """Why a proof of such a claim would not count; empty if it would."""
+    return next((doubt.reason for doubt in doubts_of(config) if concern in doubt.concerns), "")
+
+
+@lru_cache(maxsize=8)
+def doubts_of(config: Config) -> Sequence[Doubt]:
+    fencing = fencing_of(config)
+    doubts = [*_of_sbd(fencing), *_of_plugs(fencing), *_of_unfencing(fencing)]
+    for target in config.names:
+        doubts += _of_devices(fencing, target)
+    return [*dict.fromkeys(doubts)]
+
+
+def _of_devices(fencing: Fencing, target: str) -> Iterator[Doubt]:
+    """That a device may fail matters after a crash only if no other way is left."""
+    doubts = {
+        name: [*device.doubts, *_of_device(fencing, device, target)]
+        for name, device in fencing.tried[target].items()
+    }
+    failing = {name for name, own in doubts.items() if any("crash" in d.concerns for d in own)}
+    has_way = any(failing.isdisjoint(d.name for d in way) for way in fencing.ways[target])
+    waits = fencing.by_watchdog(target)
+    for own in doubts.values():
+        for doubt in own:
+            if doubt.concerns == RECOVERY and (has_way or waits):
+                yield replace(doubt, concerns=("race",))
+            else:
+                yield doubt
+    if waits and not has_way and fencing.why_wait_times_out:
+        place = fencing.config.places.get("stonith-watchdog-timeout")
+        yield Doubt(fencing.why_wait_times_out, ("crash",), place=place)
+
+
+def _of_device(fencing: Fencing, device: FenceDevice, target: str) -> Iterator[Doubt]:
+    name, place = written(device.name), device.place
+    if reason := fencing.why_wrong_machine(device, target):
+        yield Doubt(reason, place=place)
+    if device.on_node:
+        reason = f"the address of {name} is that of the node {written(device.on_node)}"
+        if fencing.kind(device) is Kind.BOARD and device.on_node != target:
+            yield Doubt(f"{reason}, but it is to fence {written(target)}", place=place)
+        else:
+            yield Doubt(f"{reason}, which may be down or cut off", RECOVERY, place=place)
+    primitive = fencing.config.primitive[device.name]
+    failed = {n for n, count in primitive.fail_counts if count >= primitive.migration_threshold}
+    if fencing.users[device.name] - {target} <= failed:
+        reason = f"the device {name} has failed on every node that could fence {written(target)}"
+        yield Doubt(reason, RECOVERY, place=place)
+    timeout = fencing.timeout(device, target)
+    if timeout < needed_timeout(fencing, device, target):
+        reason = f"with its delays, {name} may not fence {written(target)} within its time-out"
+        yield Doubt(f"{reason} of {seconds(timeout)}", RECOVERY, place=place)
+
+
+def needed_timeout(fencing: Fencing, device: FenceDevice, target: str) -> int:
+    """F10: the shortest time-out that the known waits fit into, with a second for the work."""
+    config = fencing.config
+    delay = dict(device.delays).get(target, 0) + device.random_delay
+    # The scheduler adds this delay only in a partition without a majority.
+    if config.has_priorities and len(config.nodes) == 2:
+        delay += config.priority_fencing_delay
+    # A reboot sleeps after switching off, and after switching on.
+    work = 2 * device.power_wait + fencing.msgwait(device)
+    with_work = (delay + work) * 10 // 12 // 1000 * 1000
+    return max(device.own_delay + work, max(delay, with_work) - device.max_delay) + 1000
+
+
+def _of_plugs(fencing: Fencing) -> Iterator[Doubt]:
+    """F9: a plug that two devices switch for different nodes, or that has another node's name."""
+    users: dict[tuple[str, str], tuple[FenceDevice, str]] = {}
+    for target, tried in fencing.tried.items():
+        for device in (d for d in tried.values() if fencing.kind(d) in STOPPING):
+            name, node = written(device.name), written(target)
+            for plug in sorted(p for p in fencing.plugs(device, target) if not is_masked(p)):
+                first, other = users.setdefault(
+                    (device.same_as or device.name, plug), (device, target)
+                )
+                if other != target and first is not device:
+                    what = "address and plug" if plug else "IPMI address"
+                    reason = f"one {what} serves two nodes, in {written(first.name)} and {name}"
+                    yield Doubt(reason, place=device.place)
+                if not same_machine(plug, target):
+                    for named in (n for n in fencing.tried if same_machine(plug, n)):
+                        reason = f"to fence {node}, {name} switches the machine {written(named)}"
+                        yield Doubt(reason, place=device.place)
+
+
+def _of_unfencing(fencing: Fencing) -> Iterator[Doubt]:
+    """F12: where unfencing is on, a node starts nothing before it has been unfenced."""
+    config = fencing.config
+    is_on = any(device.unfences for device in config.devices) or any(
+        primitive.requires == "unfencing" for primitive in config.primitive.values()
+    )
+    for node, tried in fencing.tried.items():
+        reserving = [device for device in tried.values() if fencing.agent(device) in _RESERVING]
+        if is_on and config.stonith_enabled and not tried:
+            yield Doubt(f"no device can unfence {written(node)}", ("crash",))
+        for device in reserving:
+            name = written(device.name)
+            if not is_on:
+                reason = f"the device {name} lacks provides=unfencing, so no node registers with its disks"
+                yield Doubt(reason, place=device.place)
+            elif node not in fencing.users[device.name]:
+                reason = f"the device {name} is kept from {written(node)}, which needs it to unfence itself"
+                yield Doubt(reason, RECOVERY, place=device.place)
+
+
+def _of_sbd(fencing: Fencing) -> Iterator[Doubt]:
+    config, sbd = fencing.config, fencing.config.sbd
+    if not fencing.uses_sbd:
+        return
+    place = config.places.get("stonith-watchdog-timeout")
+    if config.watchdog_timeout < 0 and fencing.is_before(AUTOMATIC_WAIT_SINCE):
+        reason = "quorate does not model a negative stonith-watchdog-timeout in Pacemaker 1"
+        yield Doubt(reason, place=place)
+    if config.watchdog_timeout < 0 and config.sbd_is_absent and sbd is None:
+        reason = "stonith-watchdog-timeout is set, but SBD does not run (have-watchdog=false)"
+        yield Doubt(reason, RECOVERY, place=place)
+    for device in config.devices:
+        if fencing.kind(device) is Kind.WATCHDOG:
+            yield from device.doubts
+    if sbd is None:
+        return
+    yield from sbd.doubts
+    slot = sbd.node_name
+    if fencing.has_disk and slot and slot.casefold() not in map(str.casefold, config.names):
+        reason = f"with -n, SBD reads the messages for {written(slot)}, which is no node"
+        yield Doubt(reason, ALL, place=sbd.place)
+    for device in fencing.devices:
+        # Paths in different folders, such as /dev and /dev/mapper, may well be one disk.
+        are_alike = {*map(dirname, device.disks)} == {*map(dirname, sbd.paths)}
+        differ = {*device.disks} != {*sbd.paths} and not any(map(is_masked, device.disks))
+        if device.disks and are_alike and differ:
+            reason = (
+                f"the device {written(device.name)} writes to other disks than SBD_DEVICE names"
+            )
+            yield Doubt(reason, SAFETY, place=device.place)
