@@ -434,7 +434,7 @@ def test_python_accepts_the_runs_of_the_model_and_no_others():
         ("ab", [f"{PDU} pcmk_delay_base=b:9s"], "split a b", ["runs on b"]),
         ("ab", [PDU], "isolate a", ["runs on b"]),
         ("ab", [f"{DISK} params pcmk_delay_base=a:9s"], "isolate a", ["runs on a"]),
-        ("ab", [f"{DISK} params pcmk_delay_max=9s"], "isolate a", ["runs on a", "runs on b"]),
+        ("ab", [f"{DISK} params pcmk_delay_max=9s"], "isolate a", ["on a", "on b", "stopped"]),
         ("ab", ["property stonith-enabled=false"], "split a b", ["at the same time runs on b"]),
         ("abc", [PDU.replace(" c'", "'")], "crash c", ["while c cannot be fenced"]),
         ("abc", [PDU.replace(" c'", "'")], "shutdown c", ["runs on a or b"]),

@@ -9,6 +9,7 @@ import random
 import re
 import shutil
 import subprocess
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -86,7 +87,8 @@ def test_the_xml_has_these_values():
     files = SHOP.primitive["files"]
     assert (files.stickiness, files.migration_threshold) == (100, 3)
     assert files.parameters == (("device", "/dev/sdb1"), ("directory", "/srv/shop files"))
-    assert SHOP.devices == (FenceDevice("power", ("east", "west"), (("east", 10_000),)),)
+    (power,) = SHOP.devices
+    assert (power.hosts, power.delays) == (("east", "west"), (("east", 10_000),))
     assert SHOP.levels == (FenceLevel("east", 1, ("power",)),)
     condition = "not_defined pingd or pingd lte 0"
     assert SHOP.locations == (
@@ -200,15 +202,23 @@ def test_own_values_come_before_templates_parents_and_defaults():
 @pytest.mark.parametrize(
     ("parameters", "expected"),
     [
-        ("fence_x", {}),
-        ('fence_x pcmk_host_list="A, old"', {"hosts": ("a", "old")}),
-        ('fence_x pcmk_host_map="a:1,b:2"', {"hosts": ("1,b",)}),
-        ("fence_x pcmk_host_list=a pcmk_host_check=none", {}),
+        ("fence_apc", {}),
+        ('fence_apc pcmk_host_list="A, old"', {"hosts": ("a", "old")}),
+        ('fence_apc pcmk_host_map="a:1,b:2"', {"hosts": ("1,b",)}),
+        ("fence_apc pcmk_host_list=a pcmk_host_check=none", {}),
         ("external/ipmi hostname=b", {"hosts": ("b",)}),
-        ("fence_x pcmk_host_list=a delay=5", {"hosts": ("a",), "delays": (("a", 5000),)}),
         (
-            "fence_x pcmk_host_list=b pcmk_delay_base=5 pcmk_delay_max=30s",
-            {"hosts": ("b",), "delays": (("b", 5000),), "random_delay": 25_000},
+            "fence_apc pcmk_host_list=a delay=5",
+            {"hosts": ("a",), "delays": (("a", 5000),), "own_delay": 5000},
+        ),
+        (
+            "fence_apc pcmk_host_list=b pcmk_delay_base=5 pcmk_delay_max=30s",
+            {
+                "hosts": ("b",),
+                "delays": (("b", 5000),),
+                "random_delay": 25_000,
+                "max_delay": 30_000,
+            },
         ),
     ],
 )
@@ -231,7 +241,6 @@ def test_fence_devices_have_the_hosts_and_delays_of_the_fencer(parameters, expec
         ("primitive s Dummy meta is-managed=maybe", "is-managed=maybe", "s"),
         ("primitive s Dummy meta rule #uname eq a target-role=Stopped", "depends on a rule", "s"),
         ("primitive s Dummy meta priority=1 meta priority=2", "set twice", "s"),
-        ("primitive f stonith:fence_scsi meta provides=unfencing", "provides=unfencing", ""),
         ("clone c p meta clone-node-max=2", "clone-node-max", "c"),
         ("group g p q meta ordered=false", "ordered=false", "g"),
         ("order o Mandatory: [ p q ] r", "require-all=false", "p q r"),
@@ -319,7 +328,8 @@ def test_hostile_xml_gets_one_sentence(reason):
     ],
 )
 def test_the_settings_of_sbd_are_read(tmp_path, text, expected):
-    assert read_files(write(tmp_path, {"cib.xml": XML, "sbd": text}))[0].sbd == Sbd(**expected)
+    sbd = read_files(write(tmp_path, {"cib.xml": XML, "sbd": text}))[0].sbd
+    assert replace(sbd, paths=(), variable_timeout=None) == Sbd(**expected)
 
 
 @pytest.mark.parametrize(
@@ -335,7 +345,7 @@ def test_a_folder_is_one_cluster(tmp_path, names):
     write(tmp_path, dict(zip(names, (XML, CONF, "SBD_DEVICE=/dev/a", ""), strict=False)))
     assert PacemakerFiles().recognises(tmp_path, b"")
     config = read_files([tmp_path])[0]
-    assert (config.names, config.has_corosync_conf, config.sbd) == (SHOP.names, True, Sbd(1))
+    assert (config.names, config.has_corosync_conf, config.sbd.disks) == (SHOP.names, True, 1)
 
 
 def test_each_cib_goes_with_the_files_of_its_folder(tmp_path):
@@ -400,4 +410,5 @@ def test_the_export_has_the_same_cluster_and_no_secret(tmp_path):
     assert "SECRET" not in "".join(file.read_text() for file in (tmp_path / "out").iterdir())
     exported = read_files([tmp_path / "out"])[0]
     assert exported == read_files(originals)[0]
-    assert exported.sbd == Sbd(2, disk_watchdog_timeout=15_000, msgwait=30_000)
+    assert (exported.sbd.disks, exported.sbd.disk_watchdog_timeout) == (2, 15_000)
+    assert exported.sbd.msgwait == 30_000

@@ -14,7 +14,13 @@ from quorate.families.common.votequorum import claims as quorum
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, Unmodelled
 from quorate.families.pacemaker.failures import is_configured
-from quorate.families.pacemaker.fencing.claims import no_dual_activity, with_fencing
+from quorate.families.pacemaker.fencing.claims import (
+    is_taken_for_stopped,
+    no_dual_activity,
+    why_quorum_is_unknown,
+    with_fencing,
+)
+from quorate.families.pacemaker.fencing.doubts import doubt_about
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.notes import sets_pingd
 from quorate.families.pacemaker.ordering import closure, ordering_of
@@ -261,7 +267,7 @@ def _stays(config: Config, resource: Resource) -> Claim:
 def why_unknown(config: Config, claim: Claim) -> str | None:
     scenario = claim.scenario
     if not isinstance(scenario, PacemakerScenario):
-        return quorum.why_unknown(config.corosync, claim)
+        return quorum.why_unknown(config.corosync, claim) or why_quorum_is_unknown(config, claim)
     if _involves_fencing(scenario) and config.corosync.unmodelled:
         return config.corosync.unmodelled[0].reason
     settings = [*_touching(scenario)]
@@ -276,6 +282,8 @@ def why_unknown(config: Config, claim: Claim) -> str | None:
                 f"quorate does not model the failback of {written(scenario.about)} among full nodes"
             )
     reason = reason or next((setting.reason for setting in settings), None)
+    if scenario.kind in ("takeover", "race", "crash") and config.stonith_enabled:
+        reason = reason or doubt_about(config, scenario.kind) or None
     return None if reason and _fails_anyway(scenario, settings) else reason
 
 
@@ -320,7 +328,7 @@ def _fails_anyway(scenario: PacemakerScenario, settings: Sequence[Unmodelled]) -
     known = [setting for setting in settings if not setting.is_in_no_table]
     match scenario.kind:
         case "takeover":
-            return _runs_twice_anyway(scenario)
+            return _runs_twice_anyway(scenario) or (not known and is_taken_for_stopped(scenario))
         case "race":
             return not known and _race_is_lost(scenario)
         case "crash":
@@ -354,6 +362,7 @@ def _race_is_lost(scenario: PacemakerScenario) -> bool:
     devices = {device.name for device in config.devices}
     return (
         not any(devices & _resources(config, setting.resources) for setting in config.unmodelled)
+        and not any(device.doubts for device in config.devices)
         and not (fencing.uses_sbd or fencing.stagger or any(map(fencing.sooner, config.names)))
         and all(fencing.can_fence(frozenset(config.names) - {n}, n) for n in config.names)
     )

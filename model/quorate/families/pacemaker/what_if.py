@@ -1,16 +1,25 @@
 """What Pacemaker makes of the rings that given steps leave, for `quorate what-if`."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 
 from quorate.checker.family import Loaded
+from quorate.families.common.votequorum.cluster import Now
 from quorate.families.common.votequorum.explanation import listed
-from quorate.families.common.votequorum.steps import Nodes, Step, read_steps
+from quorate.families.common.votequorum.steps import Nodes, Situation, Step, read_steps
+from quorate.families.common.votequorum.what_if import starting
 from quorate.families.common.votequorum.what_if import what_if as quorum_what_if
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.explanation import causes_of
-from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.fencing.doubts import doubt_about
+from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
+from quorate.families.pacemaker.fencing.simulation import (
+    MOST_IN_RACE,
+    Ending,
+    RaceTooLarge,
+    endings,
+)
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.simulation import TooManyPlacements, placements, running
 from quorate.families.pacemaker.table import Cell, Look, Row, drawn
@@ -26,87 +35,75 @@ _ASSUMED = (
 )
 
 
-@dataclass(frozen=True)
-class _Ending:
-    """The rings that may act, the nodes that were fenced or reset, and those that stay unclean."""
-
-    rings: tuple[Nodes, ...]
-    fenced: Nodes = frozenset()
-    reset: Nodes = frozenset()
-    unclean: Nodes = frozenset()
-
-
 def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatIf:
+    return starting(loaded, loaded.config.corosync, texts, partial(_answer, loaded), now=now)
+
+
+def _answer(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     config = loaded.config
-    answer = quorum_what_if(loaded, config.corosync, texts, now=now)
+    # The steps begin with those to the status, if that is asked for, and there may be none.
+    answer = quorum_what_if(loaded, replace(config.corosync, now=Now()), texts, now=True)
     if answer.reason:
         return answer
     steps = read_steps(texts, config.corosync)
-    reasons = [setting.reason for setting in config.unmodelled if not setting.resources]
-    if config.stonith_enabled and any(step.after.rings[1:] for step in steps[:-1]):
-        reasons.append("fencing ends a split at once, so quorate follows one only as the last step")
-    if config.maintenance_mode:
-        reasons.append("in maintenance-mode, Pacemaker neither fences nor recovers anything")
-    if reasons:
-        return WhatIf(loaded, texts, reason=reasons[0])
-    outcomes = [
-        _outcome(config, steps, quorum, ending)
-        for quorum in answer.outcomes
-        for ending in _endings(config, steps, [frozenset(ring) for ring in quorum.running])
-    ]
-    race = ["which side fences first"] * (len(outcomes) > len(answer.outcomes))
+    last, stopped = _last(config, steps), _stopped(config, steps)
+    if reason := next(filter(None, _reasons(config, steps)), ""):
+        return WhatIf(loaded, texts, reason=reason)
+    try:
+        outcomes = [
+            _outcome(config, steps, quorum, ending)
+            for quorum in answer.outcomes
+            for ending in endings(config, last, quorum.running, stopped)
+        ]
+    except RaceTooLarge:
+        reason = f"the sides can fence each other, which quorate follows for {MOST_IN_RACE} nodes"
+        return WhatIf(loaded, texts, reason=f"{reason} at most")
+    depends_on, assumptions = [*answer.depends_on], [*answer.assumptions, *_ASSUMED]
+    if len(outcomes) > len(answer.outcomes):
+        depends_on.append("which side fences first")
+        if fencing_of(config).stagger == BY_PRIORITY:
+            assumptions.append(BY_PRIORITY)
     return replace(
-        answer,
-        outcomes=outcomes,
-        depends_on=[*answer.depends_on, *race],
-        assumptions=[*answer.assumptions, *_ASSUMED],
-        next_failure="",
+        answer, outcomes=outcomes, depends_on=depends_on, assumptions=assumptions, next_failure=""
     )
 
 
-def _endings(config: Config, steps: Sequence[Step], quorate: Sequence[Nodes]) -> Iterator[_Ending]:
-    fencing, last = fencing_of(config), steps[-1].after
-    rings = last.rings if config.no_quorum_policy == "ignore" else quorate
-    reset: Nodes = frozenset()
-    if fencing.is_diskless:
-        rings = [ring for ring in quorate if len(ring) > 1 or not config.corosync.is_two_node]
-        reset = last.running.difference(*rings)
-    missing, before = set[str](), frozenset(config.names)
+def _last(config: Config, steps: Sequence[Step]) -> Situation:
+    return steps[-1].after if steps else Situation.healthy(config.corosync)
+
+
+def _stopped(config: Config, steps: Sequence[Step]) -> Nodes:
+    """The nodes that are down after leaving in order, and so need no fencing."""
+    stopped, before = frozenset[str](), frozenset(config.names)
     for step in steps:
-        is_clean = step.kind in {"shutdown", "stop"}
-        missing = (
-            missing | (set() if is_clean else before - step.after.running)
-        ) - step.after.running
+        if step.kind in {"shutdown", "stop"}:
+            stopped |= before - step.after.running
         before = step.after.running
-    if not (config.stonith_enabled and rings):
-        yield _Ending(tuple(rings), reset=reset)
+        stopped -= before
+    return stopped
+
+
+def _reasons(config: Config, steps: Sequence[Step]) -> Iterator[str]:
+    """Why there is no answer."""
+    yield from (setting.reason for setting in config.unmodelled if not setting.resources)
+    if config.maintenance_mode:
+        yield "in maintenance-mode, Pacemaker neither fences nor recovers anything"
+    if not config.stonith_enabled:
         return
-
-    def victims(ring: Nodes) -> Nodes:
-        lost = (last.running | missing) - ring
-        is_cut_off = ring <= last.isolated
-        reachable = (n for n in lost if not is_cut_off or fencing.by_disk(n))
-        return frozenset(n for n in reachable if fencing.can_fence(ring, n))
-
-    def delay(ring: Nodes) -> tuple[int, int]:
-        """Until all other rings are gone."""
-        delays = [fencing.delay(node) for other in rings if other != ring for node in other]
-        return max((d[0] for d in delays), default=0), max((d[1] for d in delays), default=0)
-
-    able = [r for r in rings if all(other == r or other <= victims(r) for other in rings)]
-    winners = [ring for ring in able if not any(delay(o)[1] < delay(ring)[0] for o in able)]
-    winners = able if fencing.stagger else winners
-    for ring in winners:
-        unclean = (last.running | missing) - ring - victims(ring)
-        yield _Ending((ring,), victims(ring) - reset, reset, unclean)
-    if not winners:
-        yield _Ending(tuple(rings), reset=reset, unclean=last.running | missing)
-    elif winners[1:] and not fencing.stagger:
-        yield _Ending((), frozenset[str]().union(*map(victims, winners)), reset)
+    if any(step.after.rings[1:] for step in steps[:-1]):
+        yield "fencing ends a split at once, so quorate follows one only as the last step"
+    last = _last(config, steps)
+    is_split = len(last.rings) > 1
+    if is_split or set(config.names) - last.running - _stopped(config, steps):
+        devices = {device.name for device in config.devices}
+        yield from (s.reason for s in config.unmodelled if devices.intersection(s.resources))
+        yield doubt_about(config, "crash")
+    if is_split:
+        yield from (doubt_about(config, "takeover"), doubt_about(config, "race"))
 
 
 def _fate(
-    config: Config, resource: Resource, goal: Key, ending: _Ending, up: Nodes
+    config: Config, resource: Resource, goal: Key, ending: Ending, up: Nodes
 ) -> tuple[str, Nodes]:
     """In words, and the nodes on which it may run."""
     scheduler, cluster = scheduler_of(config), config.corosync
@@ -137,7 +134,7 @@ def _fate(
             )
         texts.append(", or ".join(options))
         everywhere |= nodes
-    outside = up.difference(*ending.rings) & scheduler.possible(goal)
+    outside = up.difference(*ending.rings) & scheduler.ever_possible(goal)
     if (outside and not resource.clone) or (outside and goal.is_promoted):
         until = "" if config.no_quorum_policy == "freeze" else " until it has stopped"
         texts.append(f"if it ran on {listed(cluster, outside, 'or')}, also there{until}")
@@ -145,10 +142,10 @@ def _fate(
 
 
 def _outcome(
-    config: Config, steps: Sequence[Step], quorum: WhatIfOutcome, ending: _Ending
+    config: Config, steps: Sequence[Step], quorum: WhatIfOutcome, ending: Ending
 ) -> WhatIfOutcome:
     cluster, scheduler = config.corosync, scheduler_of(config)
-    up = steps[-1].after.running - ending.fenced - ending.reset
+    up = _last(config, steps).running - ending.fenced - ending.reset
     fates = {
         resource.name: _fate(config, resource, goal, ending, up)
         for resource in config.resources
@@ -159,6 +156,7 @@ def _outcome(
         for nodes, what in (
             (ending.fenced, "fenced"),
             (ending.reset, "reset by SBD"),
+            (ending.surviving, "taken for fenced, but not stopped"),
             (ending.unclean, "UNCLEAN"),
         )
         if nodes

@@ -8,6 +8,7 @@ from quorate.checker.specs import SpecMutant
 from quorate.families.common.votequorum.model import combined
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
+from quorate.families.pacemaker.fencing.doubts import doubt_about
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.text import written
@@ -57,6 +58,29 @@ def no_dual_activity(config: Config, resource: Resource) -> Claim:
         mutants=(SpecMutant("SKIPS_FENCING", "no start waits for fencing", skips),) * can_skip,
         depth_bound=16,
     )
+
+
+def is_taken_for_stopped(scenario: PacemakerScenario) -> bool:
+    """Whether the spec is sure to refute `no_dual_activity`: the others go on without some host,
+    and wait for no fencing, or for one that does not stop it."""
+    fencing, constants = fencing_of(scenario.subject), scenario.problem.constants
+    hosts = constants["hosts"]
+    running_on = hosts
+    if constants["requires_fencing"]:
+        running_on = hosts & constants["unreliable"]
+    return len(hosts) > 1 and bool(running_on & fencing.quorate_after_crash)
+
+
+def why_quorum_is_unknown(config: Config, claim: Claim) -> str | None:
+    """For a claim of corosync: a device that switches off the wrong machine is a second fault."""
+    survives_crash = fencing_of(config).quorate_after_crash == set(config.names)
+    is_asked = claim.name.startswith("survives-") and not claim.name.startswith("survives-witness")
+    # That failure does not depend on fencing: neither half of the nodes has quorum.
+    is_tied = claim.name.startswith("survives-partition") and len(config.nodes) % 2 == 0
+    has_tie_breaker = config.corosync.device or config.corosync.tie_breaker
+    if is_asked and survives_crash and (has_tie_breaker or not is_tied):
+        return doubt_about(config, "quorum") or None
+    return None
 
 
 def has_quorate_halves(config: Config) -> bool:

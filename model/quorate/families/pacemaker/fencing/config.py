@@ -7,12 +7,13 @@ from typing import Literal, TypeAlias
 from quorate.errors import Place
 from quorate.families.common.stored import unstored_place
 
-Concern: TypeAlias = Literal["takeover", "crash", "race"]
+Concern: TypeAlias = Literal["takeover", "crash", "race", "quorum"]
 """A kind of claim that rests on fencing: a node that counts as fenced has stopped, a crashed node
-gets fenced, or some side outlives a split."""
+gets fenced, some side outlives a split, or the nodes that a fault leaves stay up."""
 
 ALL: tuple[Concern, ...] = ("takeover", "crash", "race")
 SAFETY: tuple[Concern, ...] = ("takeover",)
+WRONG_MACHINE: tuple[Concern, ...] = (*ALL, "quorum")
 RECOVERY: tuple[Concern, ...] = ("crash", "race")
 
 

@@ -12,6 +12,7 @@ from quorate.families.pacemaker.fencing.config import (
     ALL,
     RECOVERY,
     SAFETY,
+    WRONG_MACHINE,
     Concern,
     Doubt,
     FenceDevice,
@@ -66,11 +67,12 @@ def _of_devices(fencing: Fencing, target: str) -> Iterator[Doubt]:
 def _of_device(fencing: Fencing, device: FenceDevice, target: str) -> Iterator[Doubt]:
     name, place = written(device.name), device.place
     if reason := fencing.why_wrong_machine(device, target):
-        yield Doubt(reason, place=place)
+        yield Doubt(reason, WRONG_MACHINE, place=place)
     if device.on_node:
         reason = f"the address of {name} is that of the node {written(device.on_node)}"
         if fencing.kind(device) is Kind.BOARD and device.on_node != target:
-            yield Doubt(f"{reason}, but it is to fence {written(target)}", place=place)
+            reason += f", but it is to fence {written(target)}"
+            yield Doubt(reason, WRONG_MACHINE, place=place)
         else:
             yield Doubt(f"{reason}, which may be down or cut off", RECOVERY, place=place)
     primitive = fencing.config.primitive[device.name]
@@ -110,11 +112,11 @@ def _of_plugs(fencing: Fencing) -> Iterator[Doubt]:
                 if other != target and first is not device:
                     what = "address and plug" if plug else "IPMI address"
                     reason = f"one {what} serves two nodes, in {written(first.name)} and {name}"
-                    yield Doubt(reason, place=device.place)
+                    yield Doubt(reason, WRONG_MACHINE, place=device.place)
                 if not same_machine(plug, target):
                     for named in (n for n in fencing.tried if same_machine(plug, n)):
                         reason = f"to fence {node}, {name} switches the machine {written(named)}"
-                        yield Doubt(reason, place=device.place)
+                        yield Doubt(reason, WRONG_MACHINE, place=device.place)
 
 
 def _of_unfencing(fencing: Fencing) -> Iterator[Doubt]:
@@ -130,10 +132,10 @@ def _of_unfencing(fencing: Fencing) -> Iterator[Doubt]:
         for device in reserving:
             name = written(device.name)
             if not is_on:
-                reason = f"the device {name} lacks provides=unfencing, so no node registers with its disks"
+                reason = f"without provides=unfencing, no node registers with the disks of {name}"
                 yield Doubt(reason, place=device.place)
             elif node not in fencing.users[device.name]:
-                reason = f"the device {name} is kept from {written(node)}, which needs it to unfence itself"
+                reason = f"a ban of {name} keeps {written(node)} from unfencing itself"
                 yield Doubt(reason, RECOVERY, place=device.place)
 
 

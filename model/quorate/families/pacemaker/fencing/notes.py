@@ -57,13 +57,12 @@ def on_fencing(config: Config) -> Iterator[Remark]:
     if unlisted := [d for d in used if d.hosts is None and fencing.kind(d) is not Kind.DISK]:
         text = f"without a host list, {some_of([d.name for d in unlisted])} can fence every node"
         yield NoteKind.ASSUMED, unlisted[0].place, text
-    for device in used:
-        if device.cycles:
-            text = (
-                f"with method=cycle, {written(device.name)} may report success before the power is "
-                "off; set method=onoff"
-            )
-            yield NoteKind.WARNING, device.place, text
+    if cycling := [device for device in used if device.cycles]:
+        text = (
+            f"with method=cycle, {some_of([device.name for device in cycling])} may report success "
+            "before the power is off; set method=onoff"
+        )
+        yield NoteKind.WARNING, cycling[0].place, text
     if fabric := [device for device in used if fencing.kind(device) is Kind.FABRIC]:
         text = (
             f"a node is harmless once {written(fabric[0].name)} has cut it off from the disks; its "

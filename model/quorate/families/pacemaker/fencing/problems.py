@@ -3,11 +3,13 @@
 from typing import Any
 
 from quorate.families.common.votequorum import model, proof
+from quorate.families.common.votequorum.steps import Situation
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
-from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.problem import Problem
+from quorate.system.spec.instance import SpecInstance
 
 
 def _fencing(config: Config) -> dict[str, Any]:
@@ -19,11 +21,20 @@ def _fencing(config: Config) -> dict[str, Any]:
     }
 
 
+def _trust(config: Config) -> dict[str, Any]:
+    fencing = fencing_of(config)
+    return {
+        "unreliable": {node for node in config.names if fencing.why_unreliable(node)},
+        "by_watchdog": {node for node in config.names if fencing.by_watchdog(node)},
+        "watchdog_in_time": not fencing.why_watchdog_is_late,
+    }
+
+
 def takeover(config: Config, resource: Resource) -> Problem:
     fencing = fencing_of(config)
     scheduler, members = scheduler_of(config), resource.members
-    unreliable = {node for node in config.names if fencing.why_unreliable(node)}
-    by_watchdog = {node for node in config.names if fencing.by_watchdog(node)}
+    trust = _trust(config)
+    unreliable, by_watchdog = trust["unreliable"], trust["by_watchdog"]
     # A later member of a group waits for the first, so it is the first that can run twice.
     waits = scheduler.requires_fencing(members[0])
     is_tight = waits and config.startup_fencing and not (unreliable or by_watchdog)
@@ -35,9 +46,7 @@ def takeover(config: Config, resource: Resource) -> Problem:
         "requires_quorum": members[0].requires != "nothing",
         "requires_fencing": waits,
         "startup_fencing": config.startup_fencing,
-        "unreliable": unreliable,
-        "by_watchdog": by_watchdog,
-        "watchdog_in_time": not fencing.why_watchdog_is_late,
+        **trust,
     }
     specs: tuple[Any, ...] = (spec.Takeover,)
     lemmas = proof.membership_with_lemmas(config.corosync)
@@ -53,3 +62,28 @@ def race(config: Config, fault: str) -> Problem:
     constants["sooner"] = {node: fencing.sooner(node) for node in config.names}
     constants["staggered"] = bool(fencing.stagger)
     return Problem((spec.FenceRace,), sizes, constants, config.corosync)
+
+
+def aftermath(config: Config, situation: Situation) -> SpecInstance:
+    """Without the options of corosync, which has decided on quorum before."""
+    fencing, names = fencing_of(config), config.names
+    sizes, constants = model.survival_constants(config.corosync, [[]])
+    constants |= {
+        **_fencing(config),
+        **_trust(config),
+        "votes": dict.fromkeys(names, 1),
+        "most_votes": len(names),
+        "two_node": config.corosync.is_two_node,
+        "hosts": set(),
+        "requires_fencing": config.stonith_enabled,
+        "fencers": {
+            node: set[str]().union(*(fencing.fencers(node, ring) for ring in situation.rings))
+            for node in names
+        },
+        "sooner": {node: fencing.sooner(node) for node in names},
+        # Random delays can be equal, and that is an outcome too.
+        "staggered": fencing.stagger == BY_PRIORITY,
+        "isolated": set(situation.isolated),
+        "by_disk": {node for node in names if fencing.by_disk(node)},
+    }
+    return SpecInstance(spec.Aftermath, {"Node": names, **sizes}, constants)

@@ -19,6 +19,7 @@ from quorate.text import enumerated, written
 
 WATCHDOG = "watchdog"
 """The name of the device that stands for waiting, in a fencing level."""
+BY_PRIORITY = "one side runs resources with a higher priority (priority-fencing-delay)"
 STOPPING = frozenset({Kind.BOARD, Kind.SWITCH, Kind.FABRIC, Kind.DISK})
 
 _ONLY_LOGS = "with -Z twice in SBD_OPTS, SBD resets no node"
@@ -389,7 +390,14 @@ class Fencing:
         return min(least, default=0), max(map(int.__add__, least, more), default=0)
 
     def sooner(self, target: str) -> set[str]:
-        return {node for node in self.config.names if self.delay(node)[1] < self.delay(target)[0]}
+        """Those that are fenced before it, even if their priority delays that."""
+        config = self.config
+        least = self.delay(target)[0]
+        if config.has_priorities:
+            least -= config.priority_fencing_delay
+        if least <= 0:
+            return set()
+        return {node for node in config.names if self.delay(node)[1] < least}
 
     @property
     def stagger(self) -> str:
@@ -402,7 +410,7 @@ class Fencing:
                     "the delays happen to be far enough apart; priority-fencing-delay does not "
                     "ensure that, since it is no longer than the delays of the devices"
                 )
-            return "one side runs resources with a higher priority (priority-fencing-delay)"
+            return BY_PRIORITY
         is_fixed = len(config.nodes) == 2 and any(map(self.sooner, config.names))
         if not is_fixed and any(least < most for least, most in map(self.delay, config.names)):
             return "the random delays (pcmk_delay_max) happen to be far enough apart"

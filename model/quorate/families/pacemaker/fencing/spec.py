@@ -1,4 +1,4 @@
-"""Fencing and SBD on corosync's rings. The rules N, F and B are listed in docs/pacemaker.md."""
+"""Fencing and SBD on corosync's rings. The rules N, F and B are in docs/pacemaker-fencing.md."""
 
 import quorate as q
 from quorate.families.common.votequorum.proof import Majority
@@ -150,8 +150,11 @@ class FenceRace(Fencing, Survival):
         """A node that is cut off reaches neither clients nor fence devices."""
         return self.last != "isolation" or node in self.main
 
+    def reaches_device(self, node: Node, target: Node) -> bool:
+        return self.is_connected(node)
+
     def can_order(self, node: Node, target: Node) -> bool:
-        is_able = self.is_connected(node) and node in self.fencers[target]
+        is_able = self.reaches_device(node, target) and node in self.fencers[target]
         return is_able and self.may_fence(node, target)
 
     def is_delayed(self, node: Node, target: Node) -> bool:
@@ -178,6 +181,25 @@ class FenceRace(Fencing, Survival):
     @q.always
     def some_node_serves(self) -> bool:
         return any(self.may_act(n) and self.is_connected(n) for n in Node)
+
+
+class Aftermath(FenceRace, Takeover):
+    """Both specs at once, to run them in Python from the rings that given steps have left."""
+
+    isolated: q.Const[set[Node]]
+    by_disk: q.Const[set[Node]]
+    """An SBD disk fences them, which even an isolated node may reach."""
+
+    def reaches_device(self, node: Node, target: Node) -> bool:
+        return node not in self.isolated or target in self.by_disk
+
+    def can_order(self, node: Node, target: Node) -> bool:
+        """An unreliable device switches nothing off, so it takes part only in `fence`."""
+        return target not in self.unreliable and super().can_order(node, target)
+
+    def fence(self, node: Node, target: Node) -> None:
+        q.require(self.reaches_device(node, target))
+        super().fence(node, target)
 
 
 class SkipsFencing(Takeover):

@@ -172,9 +172,9 @@ class _Device:
         values = {name: self.options.text(name) for name in QUALIFIERS}
         if values["ipport"] in _USUAL_PORTS:
             values["ipport"] = ""
-        if not self.agent.has_address:
-            return _Location("", (self.type, *values.values()))
         host = self._first(("plug", "port") if self._takes_address() else ADDRESSES)
+        if not self.agent.has_address or not (host or self.agent.kind is Kind.BOARD):
+            return _Location("", (self.type, *values.values()))
         return _Location(host, tuple(values.values())) if host and not is_masked(host) else None
 
     def _takes_address(self) -> bool:
@@ -216,7 +216,7 @@ class _Device:
             own = self._own_hosts()
             for node in targets:
                 if own and not any(same_machine(node, host) for host in own):
-                    reason = f"the device {self.name} is to fence {written(node)}, which its own list lacks"
+                    reason = f"the list of the plugin {self.name} lacks its target {written(node)}"
                     self.doubts.append(Doubt(reason, place=self.cib.place(self.element)))
             if self.agent.kind is not Kind.SWITCH:
                 return "", ()
@@ -235,9 +235,7 @@ class _Device:
             mapped = {node: mapped.get(node, node) for node in targets}
             for node in (node for node in targets if same_machine(mapped[node], node)):
                 if not _MANAGEMENT_DOMAIN.search(mapped[node]):
-                    reason = (
-                        f"{self.name} takes the name of {written(node)} for its board's address"
-                    )
+                    reason = f"the address of {self.name} is that of the node {written(node)}"
                     self.doubts.append(Doubt(reason, RECOVERY, place=self.cib.place(self.element)))
         plugs = ((node, mapped.get(node, "").replace(separator, ",")) for node in targets)
         return "", tuple((node, plug) for node, plug in plugs if plug and not is_masked(plug))
@@ -257,7 +255,9 @@ class _Device:
         if self.agent.host_lists or not (text := self.options.text(name)):
             return 0
         if not re.fullmatch(r"[0-9]{1,12}", text):
-            reason = f"{name}={written(text)} of {self.name} is no plain number, so it may fail"
+            reason = (
+                f"the agent of {self.name} may refuse {name}={written(text)}: it takes a number"
+            )
             self.doubts.append(Doubt(reason, RECOVERY, place=self._place(name)))
         return max(0, milliseconds(text) or 0)
 

@@ -116,7 +116,7 @@ def read_cib(
     if supplement:
         corosync, more = supplemented(corosync, Table.read(supplement).only(*KEYS))
         notes += more
-    sbd = read_sbd([path for path in forms if forms[path] == "sbd"])
+    sbd = read_sbd([(shown(path), read_text(path)) for path in forms if forms[path] == "sbd"])
     config = replace(
         convert(cib, options, nodes, corosync),
         sbd=sbd,

@@ -4,9 +4,7 @@ import getopt
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from pathlib import Path
 
-from quorate.checker.files import read_text, shown
 from quorate.errors import InputError, Place
 from quorate.families.pacemaker.fencing.config import RECOVERY, Doubt, Sbd
 from quorate.families.pacemaker.fencing.settings import (
@@ -46,15 +44,16 @@ class _Variables:
         return InputError(reason, self.values[name][1])
 
 
-def read_sbd(paths: Sequence[Path]) -> Sbd | None:
-    """From /etc/sysconfig/sbd and the output of `sbd dump`, in one file or several."""
+def read_sbd(texts: Sequence[tuple[str, str]]) -> Sbd | None:
+    """From /etc/sysconfig/sbd and the output of `sbd dump`, in one text or several. Each comes
+    after the name of its source."""
     values: dict[str, tuple[str, Place]] = {}
     headers: dict[str, set[int]] = {"watchdog": set(), "msgwait": set()}
     doubts: list[Doubt] = []
-    for path in paths:
+    for source, whole in texts:
         own = {}
-        for number, line in enumerate(read_text(path).lstrip("\ufeff").splitlines(), 1):
-            place = Place(shown(path), number)
+        for number, line in enumerate(whole.lstrip("\ufeff").splitlines(), 1):
+            place = Place(source, number)
             if match := _ASSIGNMENT.match(line):
                 if match[1] in SBD_VARIABLES_READ:
                     own[match[1]] = (_value(match[2], place), place)
@@ -69,9 +68,9 @@ def read_sbd(paths: Sequence[Path]) -> Sbd | None:
         for key, (text, place) in own.items():
             if values.setdefault(key, (text, place))[0] != text:
                 raise InputError(f"another file has another {key}; name only one of them", place)
-    if not paths:
+    if not texts:
         return None
-    return _converted(_Variables(values), headers, doubts, Place.of(paths[0]))
+    return _converted(_Variables(values), headers, doubts, Place(texts[0][0]))
 
 
 def _value(text: str, place: Place) -> str:

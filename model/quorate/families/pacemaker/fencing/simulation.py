@@ -1,0 +1,144 @@
+"""Runs the actions of the specs of fencing in Python, for `what-if`."""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from quorate.families.common.votequorum.spec import Node
+from quorate.families.common.votequorum.steps import Nodes, Situation
+from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.fencing.problems import aftermath
+from quorate.families.pacemaker.fencing.spec import Aftermath
+from quorate.system.spec.instance import Method
+from quorate.system.spec.interpreter import Interpreter, SpecState, key
+from quorate.system.spec.language import Disabled, Role
+
+MOST_IN_RACE = 6
+"""Any subset of the nodes in a race may be left, and each is an outcome."""
+
+
+class RaceTooLarge(Exception):
+    """More than `MOST_IN_RACE` nodes can fence each other."""
+
+
+@dataclass(frozen=True)
+class Ending:
+    """The rings that may act, the nodes that were fenced or reset, those that stay unclean, and
+    those that count as fenced although they run."""
+
+    rings: tuple[Nodes, ...]
+    fenced: Nodes
+    reset: Nodes
+    unclean: Nodes
+    surviving: Nodes
+
+
+def endings(
+    config: Config, situation: Situation, quorate: Sequence[Sequence[str]], stopped: Nodes
+) -> list[Ending]:
+    """Every way in which fencing and SBD can come to rest. The `quorate` rings are those of
+    corosync in this situation, and the `stopped` nodes have left in order."""
+    python = Interpreter(aftermath(config, situation))
+
+    def members(names: Sequence[str] | Nodes) -> set[Node]:
+        return {python.instance.member(Node, name) for name in names}
+
+    def begin(rules: Aftermath) -> None:
+        rules.halt(set(Node) - members(situation.running))
+        for ring in situation.rings:
+            rules.regroup(members(ring))
+        rules.quorate = set().union(*map(members, quorate))
+        rules.fenced = members(stopped)
+
+    start = _after(python, next(python.initial_states()), begin)
+    starving = _ask(python, start, lambda rules: _names(filter(rules.starves_watchdog, Node)))
+    describe = partial(_ending, stopped=stopped, starving=starving)
+    ends = (_after(python, state, _finish) for state in _after_race(python, start))
+    found = {_ask(python, end, describe) for end in ends}
+    return sorted(found, key=lambda e: (not e.rings, [*map(sorted, e.rings)], sorted(e.fenced)))
+
+
+def _after(python: Interpreter, state: SpecState, steps: Callable[[Any], object]) -> SpecState:
+    """Many actions run on one copy of the state, which is large."""
+    after = python.step(Method("steps", Role.ACTION, None, (), steps), state, {})
+    return state if after is None else after
+
+
+def _ask(python: Interpreter, state: SpecState, question: Callable[[Any], Any]) -> Any:
+    return python.evaluate(Method("question", Role.ALWAYS, None, (), question), {}, state)
+
+
+def _names(nodes: Iterable[Node]) -> Nodes:
+    return frozenset(node.name for node in nodes)
+
+
+def _tries(action: Callable[..., None], *arguments: Node) -> bool:
+    """The actions check their guards before they change anything."""
+    try:
+        action(*arguments)
+    except Disabled:
+        return False
+    return True
+
+
+def _racing(rules: Aftermath) -> list[Node]:
+    """The nodes that may act and can be fenced. If they are on one side, no order matters."""
+    nodes = [n for n in Node if rules.may_act(n) and any(rules.can_order(m, n) for m in Node)]
+    return nodes if len({frozenset(rules.ring[node]) for node in nodes}) > 1 else []
+
+
+def _after_race(python: Interpreter, start: SpecState) -> Iterator[SpecState]:
+    """The states in which no action is possible on a node in the race, after every order."""
+    racing = _ask(python, start, _racing)
+    if len(racing) > MOST_IN_RACE:
+        raise RaceTooLarge
+
+    def order(target: Node, rules: Aftermath) -> bool:
+        return any(_tries(rules.order_fencing, node, target) for node in Node)
+
+    moves = [
+        move
+        for node in racing
+        for move in (
+            partial(order, node),
+            partial(Aftermath.power_off, node=node),
+            partial(Aftermath.reset, node=node),
+        )
+    ]
+    states, seen = [start], {key(start)}
+    for state in states:
+        following = {key(after): after for after in (_after(python, state, m) for m in moves)}
+        if following.keys() <= {key(state)}:
+            yield state
+        states += (after for name, after in following.items() if name not in seen)
+        seen |= following.keys()
+
+
+def _finish(rules: Aftermath) -> None:
+    for node in Node:
+        _tries(rules.reset, node)
+    for target in Node:
+        if any(_tries(rules.order_fencing, node, target) for node in Node):
+            rules.power_off(target)
+    for node in sorted(rules.running):
+        rules.regroup(rules.ring[node] & rules.running)
+    for action in (rules.fence, rules.wait_for_watchdog):
+        for target in Node:
+            any(_tries(action, node, target) for node in Node)
+
+
+def _ending(rules: Aftermath, stopped: Nodes, starving: Nodes) -> Ending:
+    acting = {frozenset(rules.ring[node]) for node in Node if rules.may_act(node)}
+    cleared = {ring for ring in acting if rules.has_cleared(set(ring))}
+    unclean = set[Node]()
+    if not cleared:
+        unclean.update(*(set(Node) - ring - rules.fenced for ring in acting))
+    off = _names((rules.fenced | rules.ordered) - rules.running)
+    return Ending(
+        tuple(sorted((_names(ring) for ring in cleared or acting), key=sorted)),
+        off - stopped - starving,
+        starving,
+        _names(unclean),
+        _names(rules.fenced & rules.running),
+    )
