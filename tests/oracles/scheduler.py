@@ -229,14 +229,6 @@ def add_features(cib, rng):
             unique = {"globally-unique": "true", **sometimes(0.6, clone_node_max=[2, 3])}
             pairs(clone, "meta_attributes", unique)
         if clone.find(".//nvpair[@name='promotable']") is not None:
-            for primitive in clone.iter("primitive"):
-                new(
-                    primitive.find("operations"),
-                    "op",
-                    name="monitor",
-                    interval="9s",
-                    role="Promoted",
-                )
             if rng.random() < 0.15:
                 name = [*clone.iter("primitive")][-1].get("id")
                 transient[rng.choice(nodes)][f"master-{name}"] = rng.choice(["-INFINITY", -5])
@@ -245,6 +237,12 @@ def add_features(cib, rng):
                 actions = {"first_action": rng.choice(["demote", "stop"]), "then_action": "start"}
                 actions |= sometimes(0.6, symmetrical=["false"])
                 new(constraints, "rsc_order", first=clone.get("id"), then=then.get("id"), **actions)
+    # crm_simulate lets such a monitor succeed even where an order has left out the promotion.
+    ordered = {e.get(key) for e in constraints.iter() for key in ("id", "first", "then")}
+    for clone in (resource for resource in resources if resource.get("id") not in ordered):
+        if clone.find(".//nvpair[@name='promotable']") is not None:
+            for operations in clone.iter("operations"):
+                new(operations, "op", name="monitor", interval="9s", role="Promoted")
     for primitive in primitives:
         reactions = ["restart", "block", "stop", "ignore", "standby", "fence"]
         for key, value in sometimes(0.08, on_fail=reactions).items():
@@ -527,9 +525,7 @@ class Comparison:
         config = read_cib(simulator.text)[0]
         for name, member in config.primitive.items():
             real = [simulator.placed.get(Key(name, role), set()) for role in (False, True)]
-            # crm_simulate lets the monitor of a promotion succeed that an order holds back.
-            promoted = real[1] or set(member.promoted_on if config.orders else ())
-            if [set(member.running_on), set(member.promoted_on)] != [real[0], promoted]:
+            if [set(member.running_on), set(member.promoted_on)] != real:
                 self.differences.append(f"{name} is read as on {member.running_on}, not {real}")
         return config
 
@@ -615,7 +611,7 @@ class Comparison:
             for claim in self.claims(config, "moves-after-failure")
             if before.runs(claim.scenario.goals)
             for member in claim.scenario.resource.members
-            if member.target_role != "Stopped"
+            if member.target_role != "Stopped" and member.is_monitored
             if member.migration_threshold < 3
             or dict(member.on_fail).get("monitor", "restart") != "restart"
         ]
@@ -673,12 +669,12 @@ class Comparison:
         self.counts["clusters"] += 1
 
 
-def compare_seed(seed, *, always_solves=True):
+def compare_seed(seed, *, always_solves=True, features=True):
     comparison = Comparison(always_solves=always_solves)
     with tempfile.TemporaryDirectory() as folder:
         try:
             cib = generate(seed)
-            attributes = add_features(cib, random.Random(f"features {seed}"))
+            attributes = add_features(cib, random.Random(f"features {seed}")) if features else {}
             comparison.cluster(cib, Path(folder), random.Random(seed), attributes)
         except Unsettled:
             comparison.counts["unsettled"] += 1

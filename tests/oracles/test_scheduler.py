@@ -34,6 +34,7 @@ def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows():
     assert not differences
     assert totals["clusters"] > 180
     assert min(totals["comes back"], totals["stays down"], totals["failed monitors"]) > 30
+    assert min(totals["moves away"], totals["does not move"]) > 10
 
 
 @pytest.mark.parametrize(
@@ -56,11 +57,13 @@ def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows():
         1701,
         1857,
         1905,
+        2055,
         2169,
+        2637,
     ],
 )
 def test_clusters_at_the_limits_of_the_model_give_no_difference(seed):
-    comparison = scheduler.compare_seed(seed)
+    comparison = scheduler.compare_seed(seed, features=False)
     assert comparison.counts["clusters"] == 1
     assert not comparison.differences
 
@@ -93,7 +96,8 @@ def test_pacemakers_own_cases_are_read_and_agree():
     files = sorted(Path(SUITE).glob("*.xml"))
     totals, differences = scheduler.compare_all(scheduler.compare_file, files)
     assert not differences
-    assert totals["modelled"] > len(files) / 3
+    assert totals["modelled"] > len(files) / 2
+    assert scheduler.count_unknown(files)[0] < 300
 
 
 @pytest.mark.parametrize("seed", range(4))

@@ -86,7 +86,7 @@ CLUSTER_OPTIONS: Table = SettingsTable(
             _RECORD,
         ),
         Entry("notification-agent notification-recipient", _RECORD, removed=(2,)),
-        Entry("hana_* *_REPL_INFO azure-events*", _AGENTS),
+        Entry("hana_* *_REPL_INFO *_REPL_STATUS azure-events* hostName_*", _AGENTS),
     ],
 )
 
@@ -101,7 +101,7 @@ META_ATTRIBUTES: Table = SettingsTable(
         Entry("priority", Modelled("F5")),
         Entry("allow-migrate", Modelled("O1")),
         Entry(
-            "clone-max clone-node-max globally-unique master-max master-node-max", Modelled("P1")
+            "clone-max clone-node-max globally-unique master-max master-node-max", Modelled("P7")
         ),
         Entry("promotable promoted-max promoted-node-max", Modelled("P1"), since=(2,)),
         Entry("interleave ordered collocated", Modelled("O4")),
@@ -176,7 +176,7 @@ XML: Table = SettingsTable(
         Entry(_paths("node", "@uname @type instance_attributes utilization"), _READ),
         Entry("node/@score", Touches("placement", ("0",))),
         Entry(_paths("resources", _RESOURCES), _READ),
-        Entry("resources/bundle", Modelled("P7"), since=(1, 1, 17)),
+        Entry("resources/bundle", _READ, since=(1, 1, 17)),
         Entry(_paths(_RESOURCES, "meta_attributes instance_attributes utilization"), _READ),
         Entry(_paths("primitive template", "@class @provider @type operations"), _READ),
         Entry("primitive/@template group/primitive operations/op operations/@id-ref", _READ),

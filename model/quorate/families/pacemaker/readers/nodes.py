@@ -99,7 +99,7 @@ def _read_state(cib: Cib, state: Element, node: CibNode) -> None:
                 role = ""
             elif operation != "monitor" or not role:
                 role = "Started"
-        if role:
+        if role and node.roles.get(name) != "Promoted":
             node.roles[name] = role
 
 
