@@ -194,6 +194,19 @@ def add_constraints(rng, configuration, kinds, targets, *, is_opt_in):
                     add(members, "resource_ref", id=name)
 
 
+def add_utilization(rng, configuration, resources, pairs):
+    sometimes = partial(draw, rng)
+    strategy = {"placement-strategy": rng.choice(["utilization", "balanced", "minimal"])}
+    pairs(configuration.find("crm_config"), "cluster_property_set", strategy)
+    for node in configuration.findall("nodes/node"):
+        pairs(node, "utilization", sometimes(0.95, cpu=[2, 4, 4, 6, 8], memory=[4, 8]))
+    for primitive in [primitive for parent in resources for primitive in parent.iter("primitive")]:
+        pairs(primitive, "utilization", sometimes(0.5, cpu=[1, 2, 3]) | sometimes(0.2, memory=[3]))
+    for resource in resources:
+        if resource.find(".//nvpair[@name='priority']") is None:
+            pairs(resource, "meta_attributes", sometimes(0.3, priority=[1, 9]))
+
+
 def add_features(cib, rng):
     """Those that most clusters lack, and a status with the attributes and tickets for them."""
     configuration, status, ids = cib.find("configuration"), add(cib, "status"), count()
@@ -213,17 +226,7 @@ def add_features(cib, rng):
         new(new(location, "rule", score="-INFINITY"), tag, **attributes)
 
     if rng.random() < 0.25:
-        strategy = {"placement-strategy": rng.choice(["utilization", "balanced", "minimal"])}
-        pairs(configuration.find("crm_config"), "cluster_property_set", strategy)
-        for node in nodes:
-            pairs(node, "utilization", sometimes(0.95, cpu=[2, 4, 4, 6, 8], memory=[4, 8]))
-        for primitive in primitives:
-            pairs(
-                primitive, "utilization", sometimes(0.5, cpu=[1, 2, 3]) | sometimes(0.2, memory=[3])
-            )
-        for resource in resources:
-            if resource.find(".//nvpair[@name='priority']") is None:
-                pairs(resource, "meta_attributes", sometimes(0.3, priority=[1, 9]))
+        add_utilization(rng, configuration, resources, pairs)
     for clone in (resource for resource in resources if resource.tag == "clone"):
         if rng.random() < 0.25:
             unique = {"globally-unique": "true", **sometimes(0.6, clone_node_max=[2, 3])}
@@ -267,9 +270,8 @@ def add_features(cib, rng):
     if rng.random() < 0.15:
         more = sometimes(0.5, rsc_role=["Promoted", "Started"], loss_policy=["demote", "fence"])
         new(constraints, "rsc_ticket", rsc=rng.choice(resources).get("id"), ticket="site", **more)
-        state = {"granted": rng.choice(["true", "true", "false"])} | sometimes(
-            0.2, standby=["true"]
-        )
+        state = {"granted": rng.choice(["true", "true", "false"])}
+        state |= sometimes(0.2, standby=["true"])
         add(add(status, "tickets"), "ticket_state", id="site", **state)
     return {node.get("uname"): values for node, values in transient.items()}
 
@@ -620,9 +622,11 @@ class Comparison:
         claim, member, node = rng.choice(cases)
         (goal,), after = claim.scenario.goals, before.copy()
         interval = 9000 if goal.is_promoted else 10_000
+        named = (name for name, at in after.instances.items() if at == (member.name, node))
+        name = next(named, member.name)
         for _ in range(2):
             if node in after.placed[goal]:
-                after.settle("-i", f"{member.name}_monitor_{interval}@{node}=1")
+                after.settle("-i", f"{name}_monitor_{interval}@{node}=1")
         has_moved = bool(after.placed[goal] - {node})
         self.counts["moves away" if has_moved else "does not move"] += 1
         if not has_moved and not claim.provided and is_proved(claim):

@@ -26,7 +26,8 @@ def shop(tmp_path):
     """The started cluster of the readers' tests."""
     simulator = scheduler.Simulator(ET.parse(SHOP).getroot(), tmp_path)
     config = read_cib(simulator.text)[0]
-    return config, simulator.boot(config, config.names)
+    simulator.boot(config, config.names)
+    return read_cib(simulator.text)[0], simulator
 
 
 def test_seeded_clusters_are_placed_and_ordered_as_the_spec_allows():

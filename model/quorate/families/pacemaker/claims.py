@@ -282,8 +282,9 @@ def why_unknown(config: Config, claim: Claim) -> str | None:
                 f"quorate does not model the failback of {written(scenario.about)} among full nodes"
             )
     reason = reason or next((setting.reason for setting in settings), None)
-    if scenario.kind in ("takeover", "race", "crash") and config.stonith_enabled:
-        reason = reason or doubt_about(config, scenario.kind) or None
+    if _involves_fencing(scenario) and config.stonith_enabled:
+        kind = scenario.kind if scenario.kind in ("takeover", "race") else "crash"
+        reason = reason or doubt_about(config, kind) or None
     return None if reason and _fails_anyway(scenario, settings) else reason
 
 
