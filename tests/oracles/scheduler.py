@@ -622,11 +622,9 @@ class Comparison:
         claim, member, node = rng.choice(cases)
         (goal,), after = claim.scenario.goals, before.copy()
         interval = 9000 if goal.is_promoted else 10_000
-        named = (name for name, at in after.instances.items() if at == (member.name, node))
-        name = next(named, member.name)
         for _ in range(2):
             if node in after.placed[goal]:
-                after.settle("-i", f"{name}_monitor_{interval}@{node}=1")
+                after.settle("-i", f"{member.name}_monitor_{interval}@{node}=1")
         has_moved = bool(after.placed[goal] - {node})
         self.counts["moves away" if has_moved else "does not move"] += 1
         if not has_moved and not claim.provided and is_proved(claim):

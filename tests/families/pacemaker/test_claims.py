@@ -253,6 +253,10 @@ def test_missing_and_wrong_constraints_are_found(config, title, expected):
         (("colocation x inf: app other", "colocation y 5: other app"), "loop of colocations"),
         (("colocation x inf: app other", "colocation y -5: app pdu"), "finite score"),
         (("order x other:start app:stop",), "holds back a stop"),
+        (
+            ("clone c other", "order x c:stop app:start symmetrical=false", "order y app c"),
+            "the stop of a clone that needs it",
+        ),
         (("order x other app", "location l other rule 5: date gt 2130-01-01"), "date rule"),
     ],
 )

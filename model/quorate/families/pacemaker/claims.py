@@ -13,7 +13,7 @@ from quorate.errors import Place
 from quorate.families.common.votequorum import claims as quorum
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, Unmodelled
-from quorate.families.pacemaker.failures import is_configured
+from quorate.families.pacemaker.failures import is_asked
 from quorate.families.pacemaker.fencing.claims import (
     is_taken_for_stopped,
     no_dual_activity,
@@ -56,7 +56,7 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
         *(no_dual_activity(config, resource) for resource in single),
         *(_runs_once(config, r) for r in services if r not in single and _is_unique(config, r)),
         *(with_fencing(config, claim) for claim in quorum.quorum_claims(config.corosync)),
-        *(_leaves(config, resource) for resource in single if is_configured(config, resource)),
+        *(_leaves(config, resource) for resource in single if is_asked(config, resource)),
         *_acyclic(config),
         *(claim for resource in services for claim in _order_claims(config, resource)),
         *(_stays(config, resource) for resource in single if scheduler.preferences(resource)),

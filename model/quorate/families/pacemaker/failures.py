@@ -20,8 +20,11 @@ class Reaction(NamedTuple):
     reason: str
 
 
-def is_configured(config: Config, resource: Resource) -> bool:
-    """Whether the configuration says how to react to its failure."""
+def is_asked(config: Config, resource: Resource) -> bool:
+    """Whether the configuration says how to react to its failure. An instance of a globally unique
+    clone leaves the node to another, so the clone as a whole does not move."""
+    if resource.clone and resource.clone.is_unique:
+        return False
     return not config.start_failure_is_fatal or any(m.says_on_failure for m in resource.members)
 
 

@@ -274,12 +274,26 @@ class Scheduler:
                     if wait.order and link == wait.order.id:
                         what = "interleaves a promotion without a colocation"
                         yield wait.then.primitive, f"{by} {what}, which is not modelled"
+        yield from self._waiting_for_own_dependent(units)
         for by, name in self._references():
             if top[name].clone and name != top[name].name:
                 what = "names a resource inside a clone, which is not modelled"
                 yield name, f"the constraint {written(by)} {what}"
         for setting in (setting for setting in config.unmodelled if setting.reach != "failure"):
             yield from ((name, setting.reason) for name in setting.resources if name in top)
+
+    def _waiting_for_own_dependent(self, units: Mapping[Key, Unit]) -> Iterator[tuple[str, str]]:
+        """A start may wait for the stop of a clone that needs this start, which is no loop of
+        actions."""
+        one_way = {o.id for o in self.config.orders if o.first_action not in RISING}
+        for key, unit in units.items():
+            for first, by in (link for link in unit.after.items() if link[1] in one_way):
+                if key in closure([first], lambda k: (*units[k].follows, *units[k].after)):
+                    what = "orders a start after the stop of a clone that needs it"
+                    yield (
+                        key.primitive,
+                        f"the constraint {written(by)} {what}, which is not modelled",
+                    )
 
     def _references(self) -> Iterator[tuple[str, str]]:
         config = self.config
