@@ -247,6 +247,28 @@ def test_a_negative_rule_keeps_a_guest_down_unless_it_is_dropped(tmp_path, rules
     assert [verdict(tmp_path / "pve", claim) for claim in (broken, proved)] == ["refuted", "proved"]
 
 
+@pytest.mark.parametrize(
+    "rules",
+    [
+        "",
+        "node-affinity: home\n\tnodes yew,oak\n\tresources vm:100\n",
+        "node-affinity: home\n\tnodes yew\n\tresources vm:100\n",
+    ],
+    ids=["free", "two nodes", "one node"],
+)
+def test_partners_return_from_maintenance_only_if_a_rule_draws_them(tmp_path, rules):
+    guests = {f"vm:10{n}": {"node": "yew", "state": "started"} for n in range(2)}
+    pair = "resource-affinity: pair\n\taffinity positive\n\tresources vm:100,vm:101\n\n"
+    setup = Setup(NODES[:3], guests, pair + rules)
+    steps = [("maintenance", ["yew"]), ("end-maintenance", ["yew"])]
+    outcome = simulate(setup, steps, tmp_path / "run")
+    fates = {g: Fate(n, state, frozenset(runs)) for g, (n, state, runs) in outcome.fates.items()}
+    model = Simulator(setup.load(tmp_path / "pve").config)
+    (course,) = model.run(["maintenance yew", "end-maintenance yew"])
+    assert model.allows(course, fates)
+    assert (fates["vm:100"].node == "yew") == rules.endswith("yew\n\tresources vm:100\n")
+
+
 def test_a_wrong_priority_is_noticed(tmp_path):
     outcome = simulate(Setup(NODES[:3], DATABASES, RANKED), [("crash", ["oak"])], tmp_path / "run")
     fates = {g: Fate(n, state, frozenset(runs)) for g, (n, state, runs) in outcome.fates.items()}

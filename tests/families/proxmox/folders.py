@@ -1,5 +1,11 @@
 """Writes folders that are laid out like /etc/pve."""
 
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
 from quorate.families.proxmox.readers.files import ProxmoxFiles
 
 NODES = ("oak", "pine", "yew")
@@ -83,4 +89,27 @@ def write(folder, changes=None, files=FILES):
 
 
 def read(folder, changes=None):
-    return ProxmoxFiles().read(write(folder, changes), None)
+    """Each cluster that a test reads is also exported, and must then be the same."""
+    loaded = ProxmoxFiles().read(write(folder, changes), None)
+    is_plain = all(isinstance(text, str | None) for text in (changes or {}).values())
+    if is_plain and sys.platform != "win32":
+        assert exported(folder) == loaded.config
+    return loaded
+
+
+def exported(folder):
+    """What pvecm and ceph would print is copied from the folder."""
+    with TemporaryDirectory() as temporary:
+        export = Path(temporary, "export")
+        script = ProxmoxFiles().export_script().partition("# save FILE")[0]
+        subprocess.run(["sh", "-s", export, folder], input=script, text=True, check=True)
+        for file in folder.glob("*.txt"):
+            shutil.copy(file, export)
+        return ProxmoxFiles().read(export, None).config
+
+
+def unknown(loaded):
+    """The reason of each claim that is UNKNOWN, by its title."""
+    family, config = loaded.family, loaded.config
+    reasons = {claim.title: family.why_unknown(config, claim) for claim in family.claims(config)}
+    return {title: reason for title, reason in reasons.items() if reason}

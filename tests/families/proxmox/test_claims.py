@@ -9,7 +9,7 @@ from quorate.checker.decide import Checker
 from quorate.checker.specs import NO_ERRORS
 from quorate.families.common.votequorum.cluster import Device, Promises, Site
 from quorate.families.proxmox.claims import claims_on_request, guest_claims
-from quorate.families.proxmox.config import Ceph, Replication, Storage, Unmodelled
+from quorate.families.proxmox.config import Ceph, Pool, Replication, Storage, Unmodelled, Zone
 from quorate.families.proxmox.family import Proxmox
 from quorate.families.proxmox.model import Rules
 from quorate.system import Proved, Refuted
@@ -47,7 +47,35 @@ def ending(config, title):
     return explanation.conclusion[0]
 
 
+ON_A_AND_B = (Storage("nas", "nfs", shared=True, nodes=("a", "b")),)
+
+
+def in_rooms(pool):
+    storages = (Storage("ceph", "rbd", shared=True, pool=pool),)
+    return config(ROOMS, vm(1, "a", "ceph"), storages=storages, ceph=Ceph(ROOMS.names, 1))
+
+
 CASES = {
+    "rebalanced among nodes with its storage": (
+        config(3, vm(1, "a", rebalanced=True), prefers(1, a=0, b=0), storages=ON_A_AND_B),
+        BACK,
+        "PROVED",
+    ),
+    "rebalanced guests stay apart": (
+        config(3, vm(1, "a", rebalanced=True), vm(2, "b", rebalanced=True), apart(1, 2)),
+        "never-together of apart",
+        "PROVED",
+    ),
+    "two copies in each room": (
+        in_rooms(Pool(4, 2, (Zone(("a", "b"), 2), Zone(("c", "d"), 2)), is_stretched=True)),
+        "comes-back-after-site of vm:1",
+        "PROVED",
+    ),
+    "one copy in each room": (
+        in_rooms(Pool(4, 2, (Zone(("a", "b"), 1), Zone(("c", "d"), 1)))),
+        "comes-back-after-site of vm:1",
+        "by its CRUSH rule, Ceph may have only 1 of 2 copies",
+    ),
     "no quorum": (config(2, vm(1, "b")), BACK, "stays down, because no node is quorate"),
     "one replica": (
         config(3, vm(1, "b", "zfs"), replications=TO_C),
@@ -236,3 +264,9 @@ def test_a_guest_without_quorum_is_told_with_the_armed_node_that_resets_itself()
     verdict = checker.decide(claim.make_property(model), claim.depth_bound, claim.shown_along)
     conclusion = model.explanation(verdict.trace, claim.frame(None)).conclusion
     assert conclusion[-1] == "After 60 s, b resets itself, with all its guests (rule W8)."
+
+
+def test_the_hint_to_accept_the_failure_of_one_guest_names_it():
+    two = config(3, vm(1, "a", "lvm"), vm(2, "b", "lvm"))
+    *_, hint = Proxmox().remedies(two, [claim_of(two, BACK)])
+    assert 'claim = "comes-back-after-crash", group = "vm:1" and' in hint

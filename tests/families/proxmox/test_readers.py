@@ -16,7 +16,16 @@ from quorate.errors import InputError
 from quorate.families.proxmox.config import Ceph, Guest, NodeRule, Pool, Replication, ResourceRule
 from quorate.families.proxmox.readers.files import ProxmoxFiles
 from quorate.families.proxmox.rules import with_dropped
-from tests.families.proxmox.folders import FILES, NODES, STATUS, STORAGE, corosync_conf, read, write
+from tests.families.proxmox.folders import (
+    FILES,
+    NODES,
+    STATUS,
+    STORAGE,
+    corosync_conf,
+    read,
+    unknown,
+    write,
+)
 
 VM, CT = "nodes/oak/qemu-server/200.conf", "nodes/yew/lxc/300.conf"
 posix = pytest.mark.skipif(sys.platform == "win32", reason="needs links and a POSIX shell")
@@ -67,7 +76,11 @@ def test_files_saved_on_windows_give_the_same_cluster(tmp_path, convert):
         (VM, "sata1: /dev/mapper/lun,shared=1", "nas", ""),
         (VM, "scsi1: zfs:vm-200-disk-1,replicate=no", "nas zfs", "scsi1 (replicate=0)"),
         (VM, "hostpci0: 0000:01:00,pcie=1\nusb0: spice\nserial0: socket", "nas", "hostpci0"),
-        (VM, "usb1: host=046d:c52b", "nas", "usb1"),
+        (VM, "usb1: host=046d:c52b", "nas", ""),
+        (VM, "scsi1: zfs:base-9-disk-0/vm-200-disk-1", "nas zfs", ""),
+        (VM, "scsi1: zfs:vm-9-disk-1", "nas zfs", "scsi1 (not replicated, since guest 9 owns it)"),
+        (CT, "mp0: /mnt/pve/nas/photos,mp=/p\nmp1: /mnt/pve/nas2,mp=/q", "nas", "mp1"),
+        (CT, "mp0: /mnt/pve/nas/../other,mp=/p", "nas", "mp0"),
         (VM, "cicustom: user=local:snippets/u.yml", "local nas", ""),
         (VM, "#scsi1: thin:a\n\n[before-upgrade]\nscsi0: thin:a\nhostpci0: 01:00", "nas", ""),
         (VM, "[special:cloudinit]\nname: old\nscsi3: thin:a", "nas", ""),
@@ -139,8 +152,23 @@ ID  CLASS  WEIGHT   TYPE NAME      STATUS  REWEIGHT  PRI-AFF
         ({VM: ""}, "empty"),
         ({VM: "name: erp\n  scsi0: thin:disk"}, "skips a line"),
         ({VM: "scsi0: nas:a\nide2: thin:vm-200-cloudinit,media=cdrom"}, "cloud-init"),
-        (on_storage("drbd: extra"), "this type of storage"),
-        (on_storage("plugin: extra\n\tshared 1"), "this type of storage"),
+        (on_storage("drbd: extra"), "drbd as a type of storage"),
+        (on_storage("plugin: extra\n\tshared 1"), "plugin as a type of storage"),
+        ({VM: "scsi0: nas:a\npin: oak"}, "pin as a key of a guest"),
+        ({VM: "scsi0: nas:a\nlock: create"}, "lock as a key of a guest"),
+        ({VM: "scsi0: /var/lib/vz/a.raw,shared=1"}, "which is not shared"),
+        ({"replication.cfg": "local: 200-0\n\ttarget yew\n\tpaused 1"}, "paused as a key"),
+        (on_storage("nfs: extra\n\tonly-on oak"), "only-on as a key of a storage"),
+        (on_storage("nfs: extra\n\tserver Pine.example.org"), "that a node serves"),
+        (on_storage("nfs: extra\n\tserver 203.0.113.2", **{"ceph.conf": CEPH}), "a node serves"),
+        (on_storage("cifs: extra\n\tserver git.lan"), "the guest ct:300 serves"),
+        (
+            on_storage("nfs: extra\n\tserver 10.0.0.7", **{CT: "net0: name=e,ip=10.0.0.7/8"}),
+            "the guest ct:300 serves",
+        ),
+        (on_storage("lvm: extra\n\tvgname pve\n\tshared 1"), "system disk"),
+        (on_storage("lvm: extra\n\tbase gone:0\n\tshared 1"), "the base"),
+        (on_storage("rbd: extra", **{"ceph.conf": f"{CEPH}mon new thing = 1"}), "mon_new_thing"),
         (on_storage("nfs: extra\n\tserver 198.51.100.2"), "that a node serves"),
         (on_storage("iscsi: lun\n\tportal pine:3260\n\nlvm: extra\n\tbase lun:0"), "a node serves"),
         (on_storage("rbd: extra"), "no ceph.conf"),
@@ -187,12 +215,16 @@ def together(name, guests):
     ("changes", "phrase"),
     [
         ({"datacenter.cfg": "fencing: hardware"}, "fencing"),
-        ({"datacenter.cfg": "crs: ha=dynamic,ha-auto-rebalance=1"}, "ha-auto-rebalance"),
+        ({"datacenter.cfg": "crs: ha=dynamic,spread=1"}, "spread as an option of crs"),
+        ({"datacenter.cfg": "keyboard: de\nwatchdog: off"}, "watchdog as a key"),
         ({VM: None}, "the file of vm:200"),
         ({VM: None, "nodes/oak/lxc/200.conf": "rootfs: nas:a"}, "the file of vm:200"),
         ({VM: None, "nodes/removed/qemu-server/200.conf": ""}, "the file of vm:200"),
         ({"ha/rules.cfg": "start-order: first\n\tresources vm:200"}, "type of rule"),
-        ({"ha/rules.cfg": rule("node", "not-oak", "200", "nodes oak", "affinity negative")}, "key"),
+        (
+            {"ha/rules.cfg": rule("node", "not-oak", "200", "nodes oak", "weight 3")},
+            "weight as a key",
+        ),
         ({"ha/rules.cfg": together("aa", "200 999") + together("bb", "201 999")}, "connected"),
     ],
 )
@@ -211,6 +243,7 @@ def test_a_setting_of_the_manager_is_unmodelled_for_all_guests(tmp_path, changes
         ("zfspool: extra\n\tshared 1", False, None),
         ("CIFS: extra\n\tshare pve\n\tshared 0", True, None),
         ("nfs: extra\n\tdisable", True, ()),
+        ("iscsi: san\n\tnodes oak,yew\n\nlvm: extra\n\tbase san:0\n\tshared", True, ("oak", "yew")),
         ("rbd: extra\n\tmonhost 203.0.113.77", True, None),
     ],
 )
@@ -498,7 +531,7 @@ def test_the_export_has_the_same_cluster_and_no_secret(tmp_path):
     answers = {"status.txt": STATUS, "ceph-pools.txt": POOLS, "ceph-osds.txt": OSDS}
     commands = {
         "pvecm": f"#!/bin/sh\ncat '{pve}/status.txt'; exit 2",
-        "ceph": f"#!/bin/sh\ncat '{pve}'/ceph-$([ $2 = tree ] && echo osds || echo pools).txt",
+        "ceph": f"#!/bin/sh\ncat '{pve}'/ceph-$(echo $2 | sed 's/tree/osd/')s.txt",
         "timeout": '#!/bin/sh\nshift; exec "$@"',
     }
     write(pve, answers, {})
@@ -573,3 +606,74 @@ def test_a_local_file_that_is_no_disk_is_named_with_its_line(tmp_path, line, nam
         for note in notes(read(tmp_path, {VM: f"{FILES[VM]}{line}\n"}))
     ]
     assert warned == ([f"200.conf:3: vm:200 needs {named}"] if named else [])
+
+
+@pytest.mark.parametrize(
+    ("nodes", "allowed", "dropped"),
+    [
+        ("yew", ["oak", "pine"], ""),
+        ("yew:1", ["oak", "pine"], "priorities"),
+        ("oak,pine,yew", [], "every"),
+    ],
+)
+def test_a_negative_node_rule_has_all_other_nodes(tmp_path, nodes, allowed, dropped):
+    text = rule("node", "avoid", "200", f"nodes {nodes}", "affinity negative")
+    (read_rule,) = read(tmp_path, {"ha/rules.cfg": text}).config.node_rules
+    assert [node for node, _ in read_rule.nodes] == allowed
+    assert (dropped in read_rule.dropped, bool(read_rule.dropped)) == (True, bool(dropped))
+
+
+@pytest.mark.parametrize(("scheduler", "moved"), [("static", ["vm:201"]), ("basic", [])])
+def test_guests_are_rebalanced_by_a_scheduler_that_knows_the_load(tmp_path, scheduler, moved):
+    changes = {
+        "datacenter.cfg": f"crs: ha={scheduler},ha-auto-rebalance=1",
+        "ha/resources.cfg": "vm: 200\n\tauto-rebalance 0\n\nvm: 201\n",
+    }
+    assert [g.id for g in read(tmp_path, changes).config.guests if g.rebalanced] == moved
+
+
+@pytest.mark.parametrize(
+    ("host", "node"), [("10.0.0.7", "yew"), ("203.0.113.2", "pine"), ("10.0.0.70", None)]
+)
+def test_a_qdevice_in_a_guest_or_at_a_monitors_address_is_on_that_node(tmp_path, host, node):
+    device = f"device {{\nmodel: net\nnet {{\nalgorithm: lms\nhost: {host}\n}}\n}}\nprovider"
+    changes = {
+        "corosync.conf": corosync_conf().replace("provider", device),
+        "ceph.conf": CEPH,
+        CT: "rootfs: nas:a\nnet0: name=eth0,ip=10.0.0.7/24",
+    }
+    assert read(tmp_path, changes).config.cluster.device.on_node == node
+
+
+BACK = "comes-back-after-crash of vm:200"
+RESETS = {"no-reset-after-crash", "reset-needs-quorate-side"}
+ONLY_200 = {"ha/resources.cfg": "vm: 200\n"}
+
+
+def with_token(token):
+    return {"corosync.conf": corosync_conf().replace("version: 2", f"token: {token}")}
+
+
+@pytest.mark.parametrize(
+    ("changes", "titles"),
+    [
+        (with_token(40000), {BACK, *RESETS}),
+        (with_token(10000), set()),
+        ({"ha/rules.cfg": rule("node", "aa", "200", "nodes oak", "weight 3")}, {BACK, *RESETS}),
+        ({VM: "scsi0: nas:a\npin: oak"}, {BACK}),
+        ({VM: "scsi0: thin:a\npin: oak"}, set()),
+        ({VM: "scsi0: zfs:a\npin: oak", "replication.cfg": "local: 200-0\n\ttarget yew"}, set()),
+        ({VM: "scsi0: thin:a", "datacenter.cfg": "crs: spread=1"}, RESETS),
+    ],
+    ids=range(7),
+)
+def test_only_claims_that_depend_on_an_unknown_setting_are_unknown(tmp_path, changes, titles):
+    assert unknown(load(write(tmp_path, ONLY_200 | changes))).keys() == titles
+
+
+def test_an_unknown_key_is_named_with_the_line_of_each_guest(tmp_path):
+    reasons = unknown(load(write(tmp_path, {VM: "pin: 1\n", CT: "rootfs: nas:a\npin: 1\n"})))
+    assert [reason.partition("know ")[2] for reason in reasons.values()] == [
+        "pin as a key of a guest (200.conf, line 1)",
+        "pin as a key of a guest (300.conf, line 2)",
+    ]

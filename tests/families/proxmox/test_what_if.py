@@ -37,6 +37,15 @@ TIED = vm(1, "a", tied_by=("hostpci0",))
 @pytest.mark.parametrize(
     ("config", "steps", "expected"),
     [
+        (config(3, ONE), "maintenance a; end-maintenance a", {("", "a")}),
+        (
+            config(3, ONE, vm(2, "a"), together(1, 2)),
+            "maintenance a; end-maintenance a",
+            {("", "b"), ("", "c")},
+        ),
+        (config(3, vm(1, "a", held_by=("usb0",))), "maintenance a", {("", "a")}),
+        (config(3, vm(1, "a", held_by=("usb0",))), "crash a", {("", "b"), ("", "c")}),
+        (config(3, vm(1, "a", rebalanced=True)), "crash c", {("", "a"), ("", "b")}),
         (config(2, ONE), "shutdown b", {("a", "started")}),
         (config(2, ONE), "crash a", {("", "started")}),
         (config(2, ONE), "reboot b", {("", "a"), ("a", "a")}),

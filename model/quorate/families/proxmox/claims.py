@@ -18,9 +18,10 @@ from quorate.families.common.votequorum import proof as quorum_proof
 from quorate.families.common.votequorum.cluster import MOST_FAULTS, Cluster, Node
 from quorate.families.common.votequorum.spec import Membership, Operator
 from quorate.families.proxmox import proof, spec
-from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
+from quorate.families.proxmox.config import Config, Help, NodeRule, ResourceRule
 from quorate.families.proxmox.explanation import GuestExplanation
 from quorate.families.proxmox.model import Cut, Needs, Rules
+from quorate.families.proxmox.simulation import works_after
 from quorate.system import System, Trace
 from quorate.system.grounding import Grounding
 from quorate.system.spec.instance import SpecInstance
@@ -142,7 +143,7 @@ class GuestScenario:
             recovery = proof.AfterCrashes if {*faults} == {("crash",)} else spec.Recovery
             own = (recovery if self.guests else proof.AfterFaults,)
             if not self.guests or _can_disagree(cluster):
-                cut = replace(cut, watched=rules.armed | rules.perhaps_armed)
+                cut = replace(cut, watched=rules.armed | rules.perhaps_armed | rules.armed_by_load)
         elif self.setting == "placement":
             own, faults, cut = (proof.OneRing,), (("crash",),), self._for_placement(cut)
         elif self.setting == "forced":
@@ -450,16 +451,52 @@ def why_unknown(config: Config, claim: Claim) -> str | None:
         return quorum.why_unknown(cluster, claim)
     votes_only = quorum.QuorumScenario(cluster, scenario.faults, risk=scenario.risk)
     if reason := quorum.why_unknown(cluster, replace(claim, scenario=votes_only)):
-        return reason
+        keeps_quorum = cluster.all_votes - max(n.votes for n in cluster.nodes) >= cluster.quorum
+        is_crash = {*scenario.faults} == {("crash",)}
+        if not (is_crash and keeps_quorum and _fails_anyway(scenario, "placement")):
+            return reason
     guests = {*Rules.of(config).related(scenario.guests)} if config.unmodelled else set()
     is_recovery = scenario.setting == "faults" and bool(scenario.guests)
     for setting in config.unmodelled:
         # Where a related guest fails to start, it still takes the same node.
         touched = scenario.guests if setting.only_recovery else guests
         is_touched = not setting.guests or not set(setting.guests).isdisjoint(touched)
-        if is_touched and (is_recovery or not setting.only_recovery):
-            return setting.reason
+        is_spared = scenario.setting in setting.spared or (
+            setting.only_recovery and not is_recovery
+        )
+        if is_touched and not is_spared and not _fails_anyway(scenario, setting.may_help):
+            return setting.told(*scenario.guests[:1])
+    cuts_links = any(risk.links for risk in cluster.risks if risk.name == scenario.risk)
+    if is_recovery and cuts_links and scenario.named.cut.other_monitors:
+        return "a Ceph monitor outside the cluster may side with either part of a divided network"
     return None
+
+
+def _fails_anyway(scenario: GuestScenario, may_help: Help) -> bool:
+    """Whether the guest stays down after the loss of its node, whatever a setting means that can
+    help only so far. Its claim is then decided, and so refuted."""
+    if scenario.setting != "faults" or not scenario.guests or may_help == "yes":
+        return False
+    config, guest = scenario.subject, scenario.subject.guest[scenario.guests[0]]
+    cluster, needs = config.cluster, Rules.of(config).needs(guest.id)
+    site = next(node.site for node in cluster.nodes if node.name == guest.node)
+    if not guest.has_file:
+        return False
+    if scenario.faults[0] == ("crash",):
+        step = f"crash {guest.node}"
+    elif scenario.faults[0] == ("site",) and site in votes.promised_sites(cluster):
+        step = f"lose-site {site}"
+    else:
+        return False
+    if needs.disks <= {guest.node}:
+        return True
+    outcomes = Rules.of(config).outcomes
+    if (key := (scenario.named.cut.anonymous(), scenario.faults[0])) not in outcomes:
+        outcomes[key] = works_after(_only(config, scenario.guests), guest.id, step)
+    if may_help == "no":
+        return False in outcomes[key]
+    has_rules = needs.apart or needs.together or guest.id in Rules.of(config).node_rule
+    return outcomes[key] == {False} and not has_rules
 
 
 def promising(config: Config, name: str) -> Config | None:

@@ -4,14 +4,19 @@ docs/proxmox.md."""
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
+from pathlib import PurePath
 from typing import Literal, TypeAlias
 
 from quorate.errors import Place
 from quorate.families.common.votequorum.cluster import Cluster, Refused
+from quorate.text import escaped
 
 MOST_GUESTS = 5000
+UNLISTED = "any guest"
+"""The id of a guest that stands for all, if a pasted text does not list them."""
 
 State: TypeAlias = Literal["started", "stopped", "disabled", "ignored"]
+Help: TypeAlias = Literal["no", "placement", "yes"]
 ShutdownPolicy: TypeAlias = Literal["conditional", "freeze", "failover", "migrate"]
 
 
@@ -21,7 +26,9 @@ class Guest:
     requested one, and None outside HA. `storages` hold its disks, with any ISO image that it needs
     to start. `tied_by` names what exists only on its node, such as hostpci0 or a bind mount.
     `failback` is false also if its group has nofailback. Unless it `has_file`, its `node` is
-    made up, and an `Unmodelled` says so."""
+    made up, or its disks are missing, and an `Unmodelled` says so. `held_by` names what keeps it
+    from migrating, but not from starting elsewhere (S5). If it is `rebalanced`, the manager moves
+    it by load (R10)."""
 
     id: str
     node: str
@@ -33,6 +40,8 @@ class Guest:
     max_relocate: int = 1
     failback: bool = True
     has_file: bool = True
+    held_by: tuple[str, ...] = ()
+    rebalanced: bool = False
 
 
 @dataclass(frozen=True)
@@ -40,7 +49,8 @@ class NodeRule:
     """A node affinity rule, or an HA group. `nodes` has the priority of each; a name that is no
     node of the cluster may be among them. `dropped` says why the manager runs without the rule
     (R5), as a clause that can follow "because". `absent` are the ids that it names beside
-    `guests`, and that no guest has. Disabled rules are left out."""
+    `guests`, and that no guest has. Disabled rules are left out. A negative rule has the nodes that
+    it names in `avoided`, and all others in `nodes` (R9)."""
 
     name: str
     guests: tuple[str, ...]
@@ -49,6 +59,7 @@ class NodeRule:
     is_group: bool = False
     dropped: str = ""
     absent: tuple[str, ...] = ()
+    avoided: tuple[tuple[str, int], ...] = ()
 
 
 @dataclass(frozen=True)
@@ -64,23 +75,37 @@ class ResourceRule:
 
 
 @dataclass(frozen=True)
+class Zone:
+    """A CRUSH bucket in which a pool keeps at most so many `copies`, each on another of the
+    `hosts`. `monitors` are the nodes whose monitors have it as their location."""
+
+    hosts: tuple[str, ...]
+    copies: int
+    monitors: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
 class Pool:
-    """The defaults are Ceph's. Copies are on different hosts."""
+    """The defaults are Ceph's. Without `zones`, copies are on any different hosts of `Ceph`."""
 
     size: int = 3
     min_size: int = 2
+    zones: tuple[Zone, ...] = ()
+    is_stretched: bool = False
 
 
 @dataclass(frozen=True)
 class Storage:
     """`shared` is what is in effect (S1). `nodes` have the storage: None for all, and empty if it
-    is disabled. `pool` is set only for a pool of the cluster's own Ceph."""
+    is disabled. `pool` is set only for a pool of the cluster's own Ceph. `path` is where its
+    files are on a node, if it has any."""
 
     name: str
     type: str
     shared: bool = False
     nodes: tuple[str, ...] | None = None
     pool: Pool | None = None
+    path: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True)
@@ -106,11 +131,25 @@ class Ceph:
 class Unmodelled:
     """`reason` is a sentence without its full stop. The setting affects the claims about these
     `guests`, or about all guests and watchdogs if it names none. With `only_recovery`, it affects
-    only whether they come back. Settings that affect quorum are in `Cluster.unmodelled`."""
+    only whether they come back. Settings that affect quorum are in `Cluster.unmodelled`.
+
+    `spared` are the settings of scenarios that it does not affect. `may_help` says whether it could
+    undo a failure of the model: not at all, by changing where guests go, or in any way. `places`
+    are by guest, or by "" for all."""
 
     reason: str
     guests: tuple[str, ...] = ()
     only_recovery: bool = False
+    spared: tuple[str, ...] = ()
+    may_help: Help = field(default="yes", compare=False)
+    places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
+
+    def told(self, guest: str = "") -> str:
+        """The reason, with the line that has the setting."""
+        place = self.places.get(guest) or next(iter(self.places.values()), None)
+        if place is None or place.line is None:
+            return self.reason
+        return f"{self.reason} ({escaped(PurePath(place.source).name)}, line {place.line})"
 
 
 @dataclass(frozen=True)
@@ -163,6 +202,8 @@ class Config:
         if not all(1 <= pool.min_size <= pool.size for pool in pools):
             yield "ceph", "min_size must be between 1 and size; correct it"
         if self.ceph and not {*self.ceph.monitors, *(self.ceph.osd_hosts or ())} <= nodes:
+            yield "ceph", "a host of Ceph is not in corosync.conf; correct its name"
+        if any(not {*z.hosts, *z.monitors} <= nodes for pool in pools for z in pool.zones):
             yield "ceph", "a host of Ceph is not in corosync.conf; correct its name"
         if not set(self.maintenance) <= nodes:
             yield "maintenance", "a node in maintenance is not in corosync.conf; correct its name"

@@ -64,8 +64,16 @@ def _nodes_option(nodes: Sequence[tuple[str, int]]) -> str:
 
 
 def _set_nodes(config: Config, rule: NodeRule, decision: str, new: NodeRule) -> _Change:
+    """A negative rule becomes a positive one."""
+    new, was_negative = replace(new, avoided=()), bool(rule.avoided)
+
     def command(rule: NodeRule) -> Command:
-        nodes, strict = ("--nodes", _nodes_option(rule.nodes)), str(int(rule.strict))
+        nodes, strict = (
+            ["--nodes", _nodes_option(rule.avoided or rule.nodes)],
+            str(int(rule.strict)),
+        )
+        if was_negative:
+            nodes += ["--affinity", "negative" if rule.avoided else "positive"]
         if rule.is_group:
             return _run("ha-manager", "groupset", rule.name, *nodes, "--restricted", strict)
         return _run(
@@ -212,7 +220,11 @@ def _ceph(config: Config) -> Iterator[_Change]:
             [_run("pvesh", "create", f"/nodes/{node}/ceph/mon/{node}") for node in nodes],
             [_run("pvesh", "delete", f"/nodes/{node}/ceph/mon/{node}") for node in nodes],
         )
-    thin = {s.name: s.pool for s in config.storages if s.pool and s.pool.size == s.pool.min_size}
+    thin = {
+        s.name: s.pool
+        for s in config.storages
+        if s.pool and s.pool.size == s.pool.min_size and not s.pool.zones
+    }
     if thin and len(rules.osd_hosts) >= 3:
 
         def setting(name: str, pool: Pool) -> Command:

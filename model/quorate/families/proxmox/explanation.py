@@ -85,7 +85,16 @@ def _without_disks(config: Config, rules: Any, guest: Any, name: str, node: Any)
         every = len(rules.monitors) + rules.other_monitors
         vote = " (the QDevice has no vote there)" * bool(nodes.device)
         causes.append(f"{left} of {number_of(every, 'Ceph monitor')} is no majority{vote}")
-    if not rules.has_copies(guest, node):
+    zoned = sorted(rules.pools[guest]) if facts.needs(name).zoned else []
+    if inactive := [pool for pool in zoned if not rules.is_active(pool, node)]:
+        left, least = max(0, rules.copies_left(inactive[0], node)), rules.min_size[inactive[0]]
+        causes.append(
+            f"by its CRUSH rule, Ceph may have only {left} of {rules.copies[inactive[0]]} copies, "
+            f"and min_size is {least}"
+            if left < least
+            else "in stretch mode, Ceph needs a copy in each site that is not wholly down"
+        )
+    elif not rules.has_copies(guest, node):
         pool = min(facts.pools(own), key=facts.spare_copies)
         left = max(
             0, min(pool.size, len(rules.osd_hosts)) - len(rules.osd_hosts - rules.ring[node])
@@ -217,6 +226,7 @@ class GuestExplanation:
             "fence": f"{manager} gets the lock of {node} after 120 s, and takes it for fenced.",
             "recover": f"{manager} recovers {guest} to {node}.",
             "move": f"{manager} migrates {guest} to {node}.",
+            "rebalance": f"{manager} migrates {guest} to {node}, to balance the load.",
             "migrate": f"An operator migrates {guest} to {node}.",
             "take_over": f"{node} becomes the manager of its partition.",
             "go_idle": f"The agent of {node} goes idle, and closes its watchdog.",

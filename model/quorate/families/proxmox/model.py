@@ -11,7 +11,7 @@ from quorate.families.common.votequorum.cluster import Cluster, Promises
 from quorate.families.common.votequorum.model import instance_of
 from quorate.families.common.votequorum.steps import Nodes
 from quorate.families.proxmox import spec
-from quorate.families.proxmox.config import Config, Guest, NodeRule, Pool
+from quorate.families.proxmox.config import Config, Guest, NodeRule, Pool, Zone
 from quorate.system.spec.instance import Method, SpecInstance
 from quorate.system.spec.interpreter import Interpreter, SpecState
 from quorate.system.spec.language import Role
@@ -22,7 +22,8 @@ _NONE: frozenset[str] = frozenset()
 @dataclass(frozen=True)
 class Needs:
     """A guest as the spec sees it. `tiers` are the nodes that it may go to, the highest priority
-    first. `spare_copies` is None unless it is on Ceph."""
+    first. `spare_copies` is None unless it is on Ceph, and `zoned` are its pools with zones. If it
+    `is_accompanied`, it stands for its partners too."""
 
     node: str
     tiers: tuple[Nodes, ...]
@@ -33,6 +34,9 @@ class Needs:
     failback: bool = True
     apart: frozenset[str] = _NONE
     together: frozenset[str] = _NONE
+    is_rebalanced: bool = False
+    is_accompanied: bool = False
+    zoned: tuple[Pool, ...] = ()
 
 
 class Rules:
@@ -59,6 +63,8 @@ class Rules:
         for job in config.replications:
             self.replicas[job.guest] |= {job.target} & set(config.cluster.names)
         self._needs: dict[str, Needs] = {}
+        self.outcomes: dict[object, set[bool]] = {}
+        """What simulations have shown, so that guests that are alike need only one."""
 
     @staticmethod
     @lru_cache(maxsize=4)
@@ -80,12 +86,14 @@ class Rules:
                 guest.node,
                 self._tiers(name),
                 movable & {guest.node, *self._copies(guest)} if is_local else movable,
-                movable,
+                _NONE if guest.held_by else movable,
                 min(map(self.spare_copies, pools), default=None),
                 name in self.started,
                 guest.failback,
                 apart & others,
                 self.bundle[name] & others,
+                is_rebalanced=guest.rebalanced and name in self.started,
+                zoned=tuple(dict.fromkeys(pool for pool in pools if pool.zones)),
             )
         return self._needs[name]
 
@@ -120,6 +128,9 @@ class Rules:
         return frozenset(self.config.cluster.names if hosts is None else hosts)
 
     def spare_copies(self, pool: Pool) -> int:
+        """How many of `osd_hosts` may be missing. The zones of a pool say that by themselves."""
+        if pool.zones:
+            return len(self.osd_hosts)
         return min(pool.size, len(self.osd_hosts)) - pool.min_size
 
     @cached_property
@@ -134,6 +145,12 @@ class Rules:
             guest.node for guest in self.config.guests if guest.state in {"stopped", "disabled"}
         )
         return frozenset(idle) - self.armed
+
+    @cached_property
+    def armed_by_load(self) -> Nodes:
+        """R10: the nodes to which guests may have been moved."""
+        needs = (self.needs(guest) for guest in self.started if self.config.guest[guest].rebalanced)
+        return _NONE.union(*(one.tiers[0] & one.movable for one in needs if one.tiers))
 
     def related(self, guests: Sequence[str]) -> list[str]:
         """These guests, and all that resource affinity rules connect to them."""
@@ -163,11 +180,16 @@ class Rules:
             if kinds.setdefault(self.likeness(guest), guest) == guest
         ]
         kept = frozenset({*asked, *others})
-        guests = tuple(
-            (guest, replace(needs, apart=needs.apart & kept, together=needs.together & kept))
-            for guest in (*asked, *others)
-            for needs in [self.needs(guest)]
-        )
+
+        def within(needs: Needs) -> Needs:
+            return replace(
+                needs,
+                apart=needs.apart & kept,
+                together=needs.together & kept,
+                is_accompanied=bool(needs.together) and needs.together.isdisjoint(kept),
+            )
+
+        guests = tuple((guest, within(self.needs(guest))) for guest in (*asked, *others))
         config = self.config
         cut = Cut(config.cluster, guests, len(asked), not config.disarmed)
         cut = replace(cut, maintenance=frozenset(config.maintenance))
@@ -206,8 +228,13 @@ class Cut:
         if guests:
             values |= self._constants(guests)
             sizes = {"Guest": [*guests], **(sizes or {})}
+        if pools := [*dict.fromkeys(pool for needs in guests.values() for pool in needs.zoned)]:
+            values |= _pool_constants(pools, guests)
+            sizes |= {"Pool": [*values["zones"]], "Zone": [*values["zone_hosts"]]}
         everywhere, every = (frozenset(self.cluster.names),), guests.values()
         features: Mapping[type[spec.Watchdogs], bool] = {
+            spec.CrushRules: bool(pools),
+            spec.Rebalancing: any(needs.is_rebalanced for needs in every),
             spec.Ceph: any(needs.spare_copies is not None for needs in every),
             spec.ResourceAffinity: any(needs.apart or needs.together for needs in every),
             # Without it a guest stays, and is not drawn back after maintenance.
@@ -235,6 +262,8 @@ class Cut:
             **{f: set(getattr(self, f)) for f in ("maintenance", "monitors", "osd_hosts", "named")},
             "asked": set([*guests][: self.asked]),
             "wanted": {name for name, needs in guests.items() if needs.is_wanted},
+            "rebalanced": {name for name, needs in guests.items() if needs.is_rebalanced},
+            "accompanied": {name for name, needs in guests.items() if needs.is_accompanied},
             "failback": {name for name, needs in guests.items() if needs.failback},
             "priority": {
                 (name, node): priority(needs, node)
@@ -250,6 +279,7 @@ class Cut:
         for _, needs in self.guests:
             yield from [frozenset({needs.node})] * (not self.starts_anywhere)
             yield from (*needs.tiers, needs.disks, needs.movable)
+            yield from (frozenset(zone.hosts) for pool in needs.zoned for zone in pool.zones)
         yield from (self.maintenance, self.monitors, self.osd_hosts, self.watched, self.named)
 
     def in_order(self) -> "Cut":
@@ -291,6 +321,10 @@ class Cut:
         def listed(names: Iterable[str]) -> tuple[str, ...]:
             return tuple(sorted(nodes(names)))
 
+        def pool_of(pool: Pool) -> Pool:
+            zones = (Zone(listed(z.hosts), z.copies, listed(z.monitors)) for z in pool.zones)
+            return replace(pool, zones=tuple(zones))
+
         if device:
             paths = None if device.reached_by is None else listed(device.reached_by)
             device = replace(device, on_node=node.get(device.on_node or ""), reached_by=paths)
@@ -313,6 +347,7 @@ class Cut:
                     tiers=tuple(map(nodes, needs.tiers)),
                     disks=nodes(needs.disks),
                     movable=nodes(needs.movable),
+                    zoned=tuple(map(pool_of, needs.zoned)),
                 ),
             )
             for name, needs in self.with_numbered_guests().guests
@@ -320,6 +355,22 @@ class Cut:
         fields = ("maintenance", "monitors", "osd_hosts", "watched", "named")
         renamed: dict[str, Any] = {field: nodes(getattr(self, field)) for field in fields}
         return replace(self, cluster=cluster, guests=guests, **renamed)
+
+
+def _pool_constants(pools: Sequence[Pool], guests: Mapping[str, Needs]) -> dict[str, Any]:
+    name = {pool: f"pool{number}" for number, pool in enumerate(pools, 1)}
+    zones_of = {p: {f"{name[p]}zone{n}": zone for n, zone in enumerate(p.zones, 1)} for p in pools}
+    zones = {key: zone for some in zones_of.values() for key, zone in some.items()}
+    return {
+        "pools": {guest: {name[pool] for pool in needs.zoned} for guest, needs in guests.items()},
+        "stretched": {name[pool] for pool in pools if pool.is_stretched},
+        "copies": {name[p]: min(p.size, sum(zone.copies for zone in p.zones)) for p in pools},
+        "min_size": {name[pool]: pool.min_size for pool in pools},
+        "zones": {name[pool]: set(zones_of[pool]) for pool in pools},
+        "zone_copies": {key: zone.copies for key, zone in zones.items()},
+        "zone_hosts": {key: set(zone.hosts) for key, zone in zones.items()},
+        "zone_monitors": {key: set(zone.monitors) for key, zone in zones.items()},
+    }
 
 
 def ask(instance: SpecInstance, state: SpecState, question: Callable[[Any], Any]) -> Any:

@@ -15,6 +15,7 @@ _R = TypeVar("_R", NodeRule, ResourceRule)
 def with_dropped(config: Config) -> Config:
     """Sets or clears `dropped` of every rule. Each check sees all rules, so a rule that fails one
     check can still make another rule fail."""
+    config = replace(config, node_rules=tuple(_complemented(r, config) for r in config.node_rules))
     reasons: dict[int, str] = {}
     for rules, reason in _conflicts(config):
         for rule in rules:
@@ -26,6 +27,14 @@ def with_dropped(config: Config) -> Config:
     return replace(
         config, node_rules=marked(config.node_rules), resource_rules=marked(config.resource_rules)
     )
+
+
+def _complemented(rule: NodeRule, config: Config) -> NodeRule:
+    """R9"""
+    if not rule.avoided:
+        return rule
+    others = (name for name in config.cluster.names if name not in dict(rule.avoided))
+    return replace(rule, nodes=tuple((name, 0) for name in others))
 
 
 def members(rule: Rule) -> set[str]:
@@ -67,6 +76,11 @@ def _conflicts(config: Config) -> Iterator[tuple[Sequence[Rule], str]]:
         indices = {index for guest in guests for index in node_rules_of.get(guest, ())}
         return [config.node_rules[index] for index in sorted(indices)]
 
+    for node_rule in config.node_rules:
+        if any(priority for _, priority in node_rule.avoided):
+            yield [node_rule], "it is negative, and gives its nodes priorities"
+        elif node_rule.avoided and not node_rule.nodes:
+            yield [node_rule], "it is negative, and names every node"
     for guest, indices in node_rules_of.items():
         if len(indices) > 1:
             both = placing([guest])

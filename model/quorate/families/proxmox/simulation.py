@@ -15,7 +15,12 @@ from quorate.families.common.names import StepError, bare, names_in
 from quorate.families.common.votequorum import steps as quorum
 from quorate.families.common.votequorum.cluster import Cluster
 from quorate.families.common.votequorum.explanation import Standings, quorate_rings
-from quorate.families.common.votequorum.model import MOST_STATES, Simulation, standings
+from quorate.families.common.votequorum.model import (
+    MOST_STATES,
+    Simulation,
+    TooManyStates,
+    standings,
+)
 from quorate.families.common.votequorum.spec import Node
 from quorate.families.common.votequorum.steps import Nodes, Situation
 from quorate.families.proxmox import spec
@@ -138,6 +143,9 @@ def _next_steps(rules: Any) -> tuple[list[Any], list[Any], bool]:
         if action == "recover" or (rules.can_move(guest) and rules.may_move(guest)):
             targets = rules.choices(guest)
             chosen += [(action, {"guest": guest, "node": target}) for target in sorted(targets)]
+        if isinstance(rules, spec.Rebalancing):
+            targets = rules.targets(guest)
+            chosen += [("rebalance", {"guest": guest, "node": to}) for to in sorted(targets)]
     return certain, chosen, not any(map(rules.is_pending, rules.located))
 
 
@@ -402,3 +410,19 @@ class Simulator:
             if tuple(seen[other] for other in related) not in rows:
                 return False
         return True
+
+
+def works_after(config: Config, guest: str, step: str) -> set[bool]:
+    """Whether the guest runs with its disks after the step, for each choice of the manager. Empty
+    if that is not known."""
+    try:
+        simulator = Simulator(config, boots_after_reset=False)
+        courses = simulator.run([step])
+    except (Open, StepError, TooManyStates):
+        return set()
+    number, member = simulator.guests[guest]
+    return {
+        ask(simulator.parts[number].instance, state, lambda rules: rules.works(member))
+        for course in courses
+        for state in course.states[number]
+    }

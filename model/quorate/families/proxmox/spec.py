@@ -192,7 +192,9 @@ class NodeAffinity(Guests):
         return {n for n in super().eligible(guest) if self.priority[guest, n] > 0}
 
     def choices(self, guest: Guest) -> set[Node]:
-        nodes = super().choices(guest)
+        return self.highest(guest, super().choices(guest))
+
+    def highest(self, guest: Guest, nodes: set[Node]) -> set[Node]:
         return {
             n
             for n in nodes
@@ -247,6 +249,27 @@ class ResourceAffinity(NodeAffinity):
         self.crowded.discard(guest)
 
 
+class Rebalancing(ResourceAffinity):
+    """R10. The load is not modelled, so each such move is possible at any time."""
+
+    rebalanced: q.Const[set[Guest]]
+
+    def targets(self, guest: Guest) -> set[Node]:
+        node = self.located[guest]
+        is_with_partners = all(self.located[g] == node for g in self.together[guest])
+        nodes = self.highest(guest, self.eligible(guest)) - self.taken(guest) - {node}
+        return nodes if guest in self.rebalanced and is_with_partners else set()
+
+    @q.action
+    def rebalance(self, guest: Guest, node: Node) -> None:
+        """Its partners go along, as far as they can."""
+        q.require(node in self.targets(guest))
+        self.migrate_to(guest, node)
+        for g in self.together[guest]:
+            if self.can_move(g) and node in self.movable[g]:
+                self.migrate_to(g, node)
+
+
 class Ceph(Guests):
     """C3, if Ceph's network divides as corosync's does."""
 
@@ -271,6 +294,46 @@ class Ceph(Guests):
         return super().has_disks(guest, node) and (guest not in self.on_ceph or serves)
 
 
+class Pool(q.Sort):
+    """A pool of Ceph whose CRUSH rule is not the default one."""
+
+
+class Zone(q.Sort):
+    """A bucket in which one pool keeps some of its copies."""
+
+
+class CrushRules(Ceph):
+    """C4, C5"""
+
+    pools: q.Const[dict[Guest, set[Pool]]]
+    stretched: q.Const[set[Pool]]
+    copies: q.Const[dict[Pool, int]]
+    min_size: q.Const[dict[Pool, int]]
+    zones: q.Const[dict[Pool, set[Zone]]]
+    zone_copies: q.Const[dict[Zone, int]]
+    zone_hosts: q.Const[dict[Zone, set[Node]]]
+    zone_monitors: q.Const[dict[Zone, set[Node]]]
+
+    def lost_in(self, zone: Zone, node: Node) -> int:
+        return min(self.zone_copies[zone], len(self.zone_hosts[zone] - self.ring[node]))
+
+    def copies_left(self, pool: Pool, node: Node) -> int:
+        return self.copies[pool] - sum(self.lost_in(z, node) for z in self.zones[pool])
+
+    def is_active(self, pool: Pool, node: Node) -> bool:
+        zones, left = self.zones[pool], self.copies_left(pool, node)
+        has_enough = left >= self.min_size[pool]
+        if pool not in self.stretched:
+            return has_enough
+        if any(not (self.zone_hosts[z] | self.zone_monitors[z]) & self.ring[node] for z in zones):
+            return left >= 1
+        return has_enough and all(self.lost_in(z, node) < self.zone_copies[z] for z in zones)
+
+    def has_copies(self, guest: Guest, node: Node) -> bool:
+        are_active = all(self.is_active(pool, node) for pool in self.pools[guest])
+        return are_active and super().has_copies(guest, node)
+
+
 class Maintenance(Guests):
     """M2. It changes no vote."""
 
@@ -288,8 +351,11 @@ class Maintenance(Guests):
 
     def choices(self, guest: Guest) -> set[Node]:
         choices = super().choices(guest)
-        back = {n for n in choices if self.evacuated_from[guest] == n}
+        back = self.way_back(guest, choices)
         return back if back else choices
+
+    def way_back(self, guest: Guest, choices: set[Node]) -> set[Node]:
+        return {n for n in choices if self.evacuated_from[guest] == n}
 
     def migrate_to(self, guest: Guest, node: Node) -> None:
         source = self.located[guest]
@@ -422,6 +488,15 @@ class Operations(Locks, Maintenance):
     shutdown_policy: q.Const[Literal["conditional", "freeze", "failover", "migrate"]] = (
         "conditional"
     )
+
+    accompanied: q.Const[set[Guest]]
+    """Each also stands for partners that are always on its node."""
+
+    def way_back(self, guest: Guest, choices: set[Node]) -> set[Node]:
+        """M2: partners count before the node that they came from."""
+        if guest in self.accompanied and self.located[guest] in choices:
+            return set()
+        return super().way_back(guest, choices)
 
     @q.action
     def go_down(self, nodes: set[Node]) -> None:

@@ -7,7 +7,7 @@ from quorate.errors import Place
 from quorate.families.common.votequorum import conf_file
 from quorate.families.common.votequorum.explanation import listed
 from quorate.families.common.votequorum.model import has_plain_votes
-from quorate.families.proxmox.config import Config
+from quorate.families.proxmox.config import UNLISTED, Config
 from quorate.families.proxmox.explanation import called
 from quorate.families.proxmox.model import Rules
 from quorate.text import enumerated, escaped, number_of, written
@@ -20,6 +20,8 @@ def describe(config: Config) -> str:
     managed = sum(guest.state not in {None, "ignored"} for guest in config.guests)
     guests = number_of(managed, "HA guest")
     guests += f" and {others} outside HA" if (others := len(config.guests) - managed) else ""
+    if UNLISTED in config.guest:
+        guests = "HA guests not shown"
     return f"{escaped(cluster.name)}: Proxmox VE{nodes}, {guests}; {votes}"
 
 
@@ -44,6 +46,8 @@ def _lines(config: Config) -> Iterator[str]:
             state=g.state or "outside HA",
             storage=g.storages,
             needs=g.tied_by,
+            held_by=g.held_by,
+            rebalanced=g.rebalanced,
             nofailback=not g.failback,
             **{key: str(number) for key, number in tries.items() if number != 1},
         )
@@ -52,6 +56,7 @@ def _lines(config: Config) -> Iterator[str]:
             f"{'group' if rule.is_group else 'node-affinity'}: {rule.name}",
             resources=(*rule.guests, *rule.absent),
             nodes=tuple(f"{node}:{number}" if number else node for node, number in rule.nodes),
+            avoids=tuple(node for node, _ in rule.avoided),
             strict=rule.strict,
             dropped=bool(rule.dropped),
         )
@@ -67,6 +72,11 @@ def _lines(config: Config) -> Iterator[str]:
         yield line(
             f"{s.type}: {s.name}", shared=s.shared, nodes=s.nodes, disabled=s.nodes == (), **sizes
         )
+        for zone in s.pool.zones if s.pool else ():
+            is_stretched = s.pool and s.pool.is_stretched
+            yield line(
+                f"zone of {s.name}", hosts=zone.hosts, copies=str(zone.copies), stretch=is_stretched
+            )
     for job in config.replications:
         yield line(f"replication: {job.guest}", target=job.target, schedule=job.schedule)
     if ceph := config.ceph:
@@ -99,7 +109,7 @@ def notes(config: Config, source: str) -> Iterator[Note]:
         text = "with the shutdown policy freeze, the guests of a node that is shut down stay down"
         yield note(NoteKind.DOUBTFUL, "shutdown_policy", f"{text} until it is back")
     pools = [pool for guest in config.guests for pool in rules.pools(guest)]
-    if pools and config.ceph and config.ceph.osd_hosts is None:
+    if any(not pool.zones for pool in pools) and config.ceph and config.ceph.osd_hosts is None:
         text = "every node is assumed to have Ceph OSDs; quorate export-script proxmox finds out"
         yield note(NoteKind.ASSUMED, "ceph", text)
     if pools and config.ceph and config.ceph.other_monitors:

@@ -45,7 +45,7 @@ def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     except TooManyStates:
         return WhatIf(loaded, texts, reason="the order of messages leaves too many states open")
     reasons = [setting.reason for setting in config.cluster.unmodelled]
-    reasons += [setting.reason for setting in config.unmodelled if not setting.guests]
+    reasons += [setting.told() for setting in config.unmodelled if not setting.guests]
     if reasons:
         return WhatIf(loaded, texts, reason=reasons[0])
     titles = ["All nodes run.", *(f"{written(text.strip())}." for text in texts)]
@@ -100,7 +100,7 @@ def _outcome(simulator: Simulator, course: Course, titles: Sequence[str]) -> Wha
     cluster, rings = config.cluster, quorate_rings(last.now)
     reset = frozenset[str]().union(*(stage.reset for stage in course.stages))
     unknown = {
-        guest: setting.reason
+        guest: setting.told(guest)
         for setting in config.unmodelled
         for guest in Rules.of(config).related([*filter(config.guest.get, setting.guests)])
     }

@@ -159,6 +159,16 @@ class Texts:
         for status in compared:
             notes += differences(status, cluster)
         cluster = replace(cluster, now=now_of(self.statuses, cluster))
+        cluster, more = self.with_unread(cluster)
+        notes += more
+        if supplement is not None:
+            cluster, more = supplemented(cluster, supplement.only(*KEYS, *other_keys))
+            notes += more
+        return cluster, [*dict.fromkeys(notes)]
+
+    def with_unread(self, cluster: Cluster) -> tuple[Cluster, list[Note]]:
+        """Makes claims UNKNOWN for what was not read, and says what was skipped."""
+        notes = []
         for place, what in self.unread[:3]:
             reason = (
                 f"quorate did not read {what} at line {place.line}; take it out if it has no "
@@ -172,10 +182,7 @@ class Texts:
                 commands[3:] = [f"{len(commands) - 3} more commands"]
             text = f"the output of {enumerated(commands)} was not read, since no claim is about it"
             notes.append(Note(NoteKind.WARNING, self.skipped[0][0], text))
-        if supplement is not None:
-            cluster, more = supplemented(cluster, supplement.only(*KEYS, *other_keys))
-            notes += more
-        return cluster, [*dict.fromkeys(notes)]
+        return cluster, notes
 
     def _configured(self, name: str) -> tuple[Cluster, list[Note]]:
         (output, source), *others = self.confs

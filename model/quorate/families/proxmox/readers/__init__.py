@@ -5,10 +5,12 @@ import re
 from pathlib import Path
 
 from quorate.checker.family import head_of
+from quorate.families.common.votequorum import with_rest
 
 HA_FILES = ("resources.cfg", "groups.cfg", "rules.cfg", "manager_status")
 _OWN_FILES = ("storage.cfg", "replication.cfg", "datacenter.cfg")
-FILES = (*HA_FILES, *_OWN_FILES, "ceph.conf", "ceph-pools.txt", "ceph-osds.txt")
+_CEPH_FILES = ("ceph-pools.txt", "ceph-osds.txt", "ceph-rules.txt", "ceph-monitors.txt")
+FILES = (*HA_FILES, *_OWN_FILES, "ceph.conf", *_CEPH_FILES)
 GUEST_FOLDERS = {"qemu-server": "vm", "lxc": "ct"}
 GUEST_FILE = re.compile(r"[1-9][0-9]{0,8}\.conf")
 KEY_OR_SETTINGS = {".cfg", ".conf", ".key", ".pem", ".pub", ".old", ".cron"}
@@ -16,6 +18,19 @@ SUBFOLDERS = (
     *("nodes", "ha", "priv", "local", "openvz", *GUEST_FOLDERS),
     *("ceph", "firewall", "mapping", "sdn", "virtual-guest"),
 )
+_PASTED = (
+    rb"(?m)[#$>] ++(?:sudo )?(?:ha-manager |(?:qm|pct) config |pves[mr] |pveceph "
+    rb"|cat /etc/pve/(?!corosync))|^[ \t]*+(?:lrm \S++ \(|==== general system info)"
+)
+
+
+def pasted_text(path: Path) -> bytes:
+    """The text of a terminal or report with more of Proxmox VE than its quorum; else empty."""
+    is_text = path.suffix.lower() in {"", ".txt", ".log", ".out"} and path.name not in FILES
+    if not is_text or "priv" in Path(os.path.realpath(path)).parts[-3:]:
+        return b""
+    text = with_rest(path, head_of(path)).replace(b"\0", b"")
+    return text if re.search(_PASTED, text) else b""
 
 
 def absolute(path: Path) -> Path:

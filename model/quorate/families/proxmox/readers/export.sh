@@ -7,8 +7,8 @@
 #
 #     quorate check proxmox-export
 #
-# It copies the settings that are named below and no others, so no key, password, comment or
-# description, and nothing of priv/. A line that is left out becomes #, which keeps line numbers.
+# It copies the settings that quorate reads. Of all others it copies at most the name, so no key,
+# password, comment or description, and nothing of priv/. The lines keep their numbers.
 # Names and addresses of nodes, guests and storage servers are in the export.
 set -eu
 folder=${1:-proxmox-export}
@@ -20,50 +20,75 @@ if [ ! -r "$pve/corosync.conf" ]; then
 fi
 mkdir -- "$folder"
 
-# copy FILE PROGRAM: the lines of the file that the awk program keeps.
+# copy FILE PROGRAM: what the awk program prints for each line of the file.
 copy() {
     [ -f "$pve/$1" ] || return 0
     mkdir -p -- "$folder/$(dirname -- "$1")"
-    awk 'function keep() { print; kept = 1 }
-        { kept = 0 }
-        /^[ \t\r]*$/ { print; if (/^\r*$/) inside = 0; next }
+    awk '
+        function named(key) { return key ~ /^[a-z][a-z0-9_.-]*$/ ? key : "?" }
+        { sub(/\r+$/, "") }
+        /^[ \t]*$/ { print; if ($0 == "") inside = 0; next }
         /^[ \t]*#/ { print "#"; next }
-        '"$2"'
-        !kept { print "#" }' < "$pve/$1" > "$folder/$1"
+        '"$2" < "$pve/$1" > "$folder/$1"
 }
 
-copy corosync.conf '
-    { name = $0; sub(/^[ \t]*/, "", name); sub(/[ \t]*[:{].*/, "", name) }
-    /^[^:]*[{][ \t\r]*$/ { if (!depth++) top = name; keep(); next }
-    /^[ \t]*[}][ \t\r]*$/ { if (!--depth) top = ""; keep(); next }
-    top ~ /^(nodelist|quorum)$/ && name !~ /^(exec_|key$)/ { keep() }
-    top == "totem" && name ~ /^(version|cluster_name|clear_node_high_bit)$/ { keep() }'
+# copy_sections FILE READ HARMLESS: for a file of sections, with the patterns of its keys.
+copy_sections() {
+    copy "$1" '
+        !inside && /^[^ \t:]+:[ \t]*[^ \t]+[ \t]*$/ { inside = 1; print; next }
+        $0 == "0" { inside = 0; print; next }
+        !inside || /^[^ \t]/ { print "?"; next }
+        $1 ~ '"$2"' { sub(/[^ \t\/]*@/, ""); print; next }
+        NF == 1 { print "\t" ($1 ~ '"$3"' ? $1 : "?"); next }
+        { print "\t" named($1) " left out" }'
+}
 
-for file in ha/resources.cfg ha/groups.cfg ha/rules.cfg replication.cfg; do
-    copy "$file" '$1 !~ /^comment/ { keep() }'
-done
-copy ha/manager_status '{ keep() }'
-copy datacenter.cfg '/^[ \t]*(ha|crs|fencing):/ { keep() }'
-copy storage.cfg '
-    !inside && /^[^ \t]+:[ \t]*[^ \t]+[ \t\r]*$/ { inside = 1; keep() }
-    /^[ \t]+(nodes|shared|disable|server2?|portal|monhost|pool|data-pool|base|fs-name)([ \t\r]|$)/ { keep() }'
+awk 'COROSYNC_PROGRAM' < "$pve/corosync.conf" > "$folder/corosync.conf"
+copy_sections ha/resources.cfg '/READ_RESOURCE/' '/HARMLESS_RESOURCE/'
+copy_sections ha/groups.cfg '/READ_GROUP/' '/HARMLESS_GROUP/'
+copy_sections ha/rules.cfg '/READ_RULE/' '/HARMLESS_RULE/'
+copy_sections replication.cfg '/READ_JOB/' '/HARMLESS_JOB/'
+copy_sections storage.cfg '/READ_STORAGE_KEYS/' '/HARMLESS_STORAGE_KEYS/'
+copy ha/manager_status '{ print }'
+copy datacenter.cfg '
+    !/^[ \t]*[^ \t:]+:/ { print "?"; next }
+    { key = $1; sub(/:.*/, "", key); value = $0; sub(/^[^:]*:[ \t]*/, "", value); sub(/[ \t]+$/, "", value) }
+    key ~ /READ_DATACENTER/ {
+        line = key ": "
+        count = split(value, options, /[ \t]*,[ \t]*/)
+        for (n = 1; n <= count; n++) {
+            option = options[n]; sub(/=.*/, "", option)
+            is_read = option ~ /READ_HA_OPTION/ || option ~ /READ_CRS_OPTION/ || option == options[n]
+            line = line (n > 1 ? "," : "") (is_read ? options[n] : named(option) "=left out")
+        }
+        print line; next
+    }
+    { print named(key) ": " (tolower(key "=" value) ~ /VALUES_DATACENTER/ ? value : "left out") }'
 copy ceph.conf '
-    { sub(/[#;].*/, ""); name = $0; sub(/[ \t]*=.*/, "", name); sub(/^[ \t]*/, "", name) }
-    { gsub(/[ \t-]+/, "_", name) }
-    continued || name ~ /^(\[.*|host|mon_host|(mon|public)_addr|osd_crush_chooseleaf_type)$/ { keep() }
-    !kept && name ~ /^osd_pool_default_(min_)?size$/ { keep() }
-    { continued = kept && /\\[ \t\r]*$/ }'
+    { sub(/[#;].*/, ""); goes_on = /\\[ \t]*$/ }
+    continued { print (is_read ? $0 : goes_on ? "\\" : ""); continued = goes_on; next }
+    /^[ \t]*(\[.*\])?[ \t]*$/ { print; next }
+    !/=/ { print "?"; next }
+    {
+        key = $0; sub(/[ \t]*=.*/, "", key); sub(/^[ \t]*/, "", key); gsub(/[ \t-]+/, "_", key)
+        value = $0; sub(/^[^=]*=/, "", value); gsub(/[ \t"]/, "", value)
+        is_read = key ~ /READ_CEPH/ || (key "=" value) ~ /VALUES_CEPH/
+        print (is_read ? $0 : named(key) " = left out" (goes_on ? " \\" : "")); continued = goes_on
+    }'
 
 for path in "$pve"/nodes/*/qemu-server/*.conf "$pve"/nodes/*/lxc/*.conf; do
     copy "${path#"$pve"/}" '
-        /^\[[A-Za-z][A-Za-z0-9_:-]+\][ \t\r]*$/ { hidden = tolower($0) !~ /^.(pve:)?pending]/; keep(); next }
+        /^\[[A-Za-z][A-Za-z0-9_:-]+\][ \t]*$/ { hidden = tolower($0) !~ /^.(pve:)?pending]/; print; next }
         hidden { print "#"; next }
-        { sub(/:\/\/[^,]*/, "://") }
-        /^(ide|sata|scsi|virtio|efidisk|tpmstate|mp|hostpci|usb|serial|parallel|dev|virtiofs)[0-9]+:/ { keep() }
-        /^(name|hostname|rootfs|vmstate|hookscript|cicustom|template|delete):/ { keep() }
-        /^lxc[.]mount[.]entry: *\/dev\// { print $1, $2; next }
-        /^(args:|lxc[.](mount|hook|rootfs))/ { sub(/[ \t]*[:=].*/, ": left out"); keep() }
-        !/^([a-z][a-z0-9_-]*:|lxc[.])/ { print "(a line that is not key: value)"; next }'
+        !/^([a-z][a-z0-9_-]*:|lxc[.][a-z0-9_.-]+[ \t]*[:=])/ { print "?"; next }
+        {
+            key = $0; sub(/[ \t]*[:=].*/, "", key)
+            value = $0; sub(/^[^:=]*[:=][ \t]*/, "", value); sub(/[ \t]+$/, "", value)
+            is_read = key ~ /READ_GUEST/ || tolower(key "=" value) ~ /VALUES_GUEST/
+            sub(/:\/\/[^,]*/, "://", value)
+        }
+        key == "lxc.mount.entry" { sub(/ .*/, "", value); is_read = value ~ /^\/dev\// }
+        { print key ": " (is_read ? value : "left out") }'
 done
 
 # save FILE MARK COMMAND...: the output of a command that only reads, if it has the mark.
@@ -80,5 +105,7 @@ save status.txt "Votequorum information" pvecm status
 if [ -f "$pve/ceph.conf" ]; then
     save ceph-pools.txt min_size ceph osd pool ls detail
     save ceph-osds.txt host ceph osd tree
+    save ceph-rules.txt rule_name ceph osd crush rule dump
+    save ceph-monitors.txt mon. ceph mon dump
 fi
 echo "Wrote $folder"

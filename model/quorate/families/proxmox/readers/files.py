@@ -4,14 +4,14 @@ readers late."""
 # ruff: noqa: PLC0415
 
 import os
+import re
 from collections.abc import Iterable, Sequence
-from importlib import resources
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from quorate.checker.family import ConfigFile, Family, Loaded, head_of
 from quorate.checker.files import shown
-from quorate.families.common.votequorum import is_conf, is_status
+from quorate.families.common.votequorum import is_conf, is_status, with_rest
 from quorate.families.proxmox.readers import (
     FILES,
     SUBFOLDERS,
@@ -20,11 +20,28 @@ from quorate.families.proxmox.readers import (
     is_cluster_folder,
     is_guest_file,
     owner_of,
+    pasted_text,
     root_of,
 )
 
 if TYPE_CHECKING:
     from quorate.families.proxmox.config import Config
+
+
+def _supplement_of(path: Path) -> Path | None:
+    supplement = path.with_name(f"{path.stem}.with.toml")
+    return supplement if supplement.is_file() else None
+
+
+def _cluster_name(group: Sequence[Path]) -> bytes:
+    """Empty if none of the files says it."""
+    for path in (*group, *(p / "corosync.conf" for p in group if is_cluster_folder(p))):
+        text = pasted_text(path) or head_of_conf(path)
+        if path.suffix == ".txt":
+            text = text or head_of(path)
+        if name := re.search(rb"(?m)^[ \t]*+(?:cluster_name:[ \t]*+|Name: {4,}+)(\S++)", text):
+            return name[1]
+    return b""
 
 
 class ProxmoxFiles(Family["Config"]):
@@ -33,14 +50,33 @@ class ProxmoxFiles(Family["Config"]):
     def recognises(self, path: Path, head: bytes) -> bool:
         if path.name in FILES or is_guest_file(path) or is_cluster_folder(path):
             return True
-        return not is_conf(path, head) and owner_of(path) is not None
+        is_owned = not is_conf(path, head) and owner_of(path) is not None
+        return is_owned or bool(pasted_text(path))
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
         """Files belong to the corosync.conf of their folder, or else to the only one that is
-        named."""
+        named. Pasted texts belong to the cluster that they name, or else to the only one."""
+        pasted = [path for path in paths if pasted_text(path)]
+        others = [path for path in paths if path not in pasted]
+        groups = self._by_folder(others)
+        if not pasted:
+            return [group for group in groups if group[1:]]
+        loose = [path for path in others if not any(path in group for group in groups)]
+        heads = {path: with_rest(path, head_of(path)) for path in loose}
+        groups += ([p] for p, head in heads.items() if is_conf(p, head) or is_status(head))
+        by_name: dict[bytes, list[Path]] = {}
+        for group in (*groups, *([path] for path in pasted)):
+            by_name.setdefault(_cluster_name(group), []).extend(group)
+        if len(by_name) == 2 and b"" in by_name:
+            by_name = {b"": [path for group in by_name.values() for path in group]}
+        joined = [sorted(g, key=paths.index) for g in by_name.values() if set(g) & set(pasted)]
+        rest = [g for g in self._by_folder(others) if not any(g[0] in one for one in joined)]
+        return [group for group in (*joined, *rest) if group[1:]]
+
+    def _by_folder(self, paths: Sequence[Path]) -> list[list[Path]]:
         own = [path for path in paths if self.recognises(path, head_of_conf(path))]
         if not own:
-            return ()
+            return []
         from quorate.families.common.votequorum.reading import groups_in
 
         def conf_of(path: Path) -> Path:
@@ -56,11 +92,11 @@ class ProxmoxFiles(Family["Config"]):
         statuses = {absolute(path): path for path in others if is_status(head_of(path))}
         for conf, *fitting in groups_in([*groups, *statuses]):
             groups[conf] += (statuses[status] for status in fitting)
-        return [group for group in groups.values() if group[1:] and set(group) & set(own)]
+        return [group for group in groups.values() if set(group) & set(own)]
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
         if not is_cluster_folder(folder):
-            return ()
+            return [ConfigFile(path, _supplement_of(path)) for path in files if pasted_text(path)]
         from quorate.families.proxmox.readers.folder import files_of
 
         supplements = folder / "corosync.with.toml", Path(f"{folder}.with.toml")
@@ -80,4 +116,6 @@ class ProxmoxFiles(Family["Config"]):
         return Loaded(self, config, first, tuple(notes), beside, tuple(others))
 
     def export_script(self) -> str:
-        return (resources.files(__package__) / "export.sh").read_text(encoding="utf-8")
+        from quorate.families.proxmox.readers.export import export_script
+
+        return export_script()

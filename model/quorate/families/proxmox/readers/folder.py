@@ -1,22 +1,19 @@
 """Reads a folder that is laid out like /etc/pve. It opens only the files that it knows by name, and
-saved outputs of `pvecm status`."""
+saved outputs of commands."""
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from quorate.checker.family import head_of
-from quorate.checker.files import read_text, shown
+from quorate.checker.files import shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.common.votequorum import is_conf, is_status
-from quorate.families.common.votequorum.cluster import Refused
-from quorate.families.common.votequorum.conf_file import parse
-from quorate.families.common.votequorum.reading import read_cluster
 from quorate.families.common.votequorum.supplement import Table
-from quorate.families.proxmox.config import MOST_GUESTS, Config, Guest, NodeRule, ResourceRule
+from quorate.families.proxmox.config import MOST_GUESTS, Config
 from quorate.families.proxmox.readers import (
     FILES,
     GUEST_FILE,
@@ -24,18 +21,16 @@ from quorate.families.proxmox.readers import (
     HA_FILES,
     KEY_OR_SETTINGS,
     absolute,
-    ha,
     head_of_conf,
     is_cluster_folder,
     is_guest_file,
     owner_of,
+    pasted_text,
     root_of,
 )
-from quorate.families.proxmox.readers.guests import read_guest
-from quorate.families.proxmox.readers.storage import read_ceph, read_replications, read_storages
-from quorate.families.proxmox.readers.syntax import File, Report, Section
-from quorate.families.proxmox.rules import with_dropped
-from quorate.text import written
+from quorate.families.proxmox.readers.config import Sources, config_of
+from quorate.families.proxmox.readers.pasted import Shown
+from quorate.families.proxmox.readers.syntax import File, Report
 
 
 @dataclass
@@ -46,14 +41,12 @@ class _Paths:
     files: dict[str, Path] = field(default_factory=dict)
     guests: dict[int, tuple[Path, Path]] = field(default_factory=dict)
     statuses: dict[Path, Path] = field(default_factory=dict)
-
-    def read(self, name: str) -> File:
-        return File.read(self.files[name]) if name in self.files else File(shown(self.root))
+    is_whole: bool = True
 
     def add(self, path: Path) -> None:
         if is_guest_file(path):
             self.add_guest(path, absolute(path))
-        elif path.name not in FILES and is_status(head_of(path)):
+        elif pasted_text(path) or (path.name not in FILES and is_status(head_of(path))):
             self.statuses[absolute(path)] = path
         else:
             name = path.name if path.name in FILES else "corosync.conf"
@@ -89,7 +82,11 @@ class _Paths:
 
     def _is_status(self, path: Path) -> bool:
         is_candidate = path.parent == self.root and path.suffix not in KEY_OR_SETTINGS
-        return is_candidate and not self._is_private(path) and is_status(head_of(path))
+        return (
+            is_candidate
+            and not self._is_private(path)
+            and bool(is_status(head_of(path)) or pasted_text(path))
+        )
 
     def _is_private(self, path: Path) -> bool:
         real, root = Path(os.path.realpath(path)), Path(os.path.realpath(self.root))
@@ -115,14 +112,25 @@ def _entries(folder: Path) -> list[Path]:
 def _find(named: Sequence[Path], report: Report) -> _Paths:
     """A file that is named stands for its whole folder, since an answer without the others, such
     as the rules, would be about another cluster."""
-    roots = [*filter(is_cluster_folder, named), *map(root_of, named)]
+    pasted = [path for path in named if pasted_text(path)]
+    others = [path for path in named if path not in pasted]
+    if pasted and not any(is_cluster_folder(path) or _is_in_cluster(path) for path in others):
+        paths = _Paths(pasted[0], is_whole=False)
+        for path in named:
+            paths.add(path)
+        return paths
+    roots = [*filter(is_cluster_folder, named), *map(root_of, others)]
     root = next((root for root in roots if os.path.exists(root / "corosync.conf")), roots[0])
     paths = _Paths(root)
     for path in (path for path in named if not is_cluster_folder(path)):
         if not os.path.exists(path):
             raise InputError("there is no such file; check the path", shown(path))
         is_in_folder = owner_of(path) and absolute(root_of(path) / "ha") == absolute(root / "ha")
-        if not is_in_folder or (path.parent == root and is_conf(path, head_of_conf(path))):
+        if (
+            path in pasted
+            or not is_in_folder
+            or (path.parent == root and is_conf(path, head_of_conf(path)))
+        ):
             paths.add(path)
     paths.add_folder()
     read = {*map(absolute, paths.files.values()), *(real for _, real in paths.guests.values())}
@@ -133,6 +141,12 @@ def _find(named: Sequence[Path], report: Report) -> _Paths:
         reason = "corosync.conf is missing; copy it from /etc/pve of a node that is in a cluster"
         raise InputError(reason, shown(paths.root))
     return paths
+
+
+def _is_in_cluster(path: Path) -> bool:
+    return os.path.isdir(root_of(path) / "nodes") and os.path.exists(
+        root_of(path) / "corosync.conf"
+    )
 
 
 def files_of(folder: Path) -> tuple[Path, ...]:
@@ -148,95 +162,14 @@ def read_config(named: Sequence[Path], supplement: Path | None) -> tuple[Config,
     """Raises `InputError`."""
     report = Report()
     paths = _find(named, report)
-    conf, table = paths.files["corosync.conf"], Table.read(supplement) if supplement else None
-    cluster, notes = read_cluster([conf, *paths.statuses.values()], table)
-    node_at = {name.lower(): name for name in cluster.names}
-    for node in parse(read_text(conf), shown(conf)).nodes:
-        addresses = [value for key, value in sorted(node.values.items()) if key.endswith("_addr")]
-        node_at |= {a.lower(): node.values.get("name") or addresses[0] for a in addresses}
-
-    pools, osds = paths.read("ceph-pools.txt"), paths.read("ceph-osds.txt")
-    ceph = read_ceph(paths.read("ceph.conf"), pools, osds, node_at, report)
-    storages, remarks = read_storages(paths.read("storage.cfg"), ceph, node_at, report)
-    resources = ha.read_resources(paths.read("resources.cfg"), report)
-    groups = ha.read_groups(paths.read("groups.cfg"), report)
-    guests = {}
-    for bare, file in _guest_files(paths, cluster.names, report):
-        guest = ha.managed(bare, resources.get(bare.id), groups)
-        if complete := read_guest(guest, file, storages, report):
-            guests[guest.id] = complete
-            report.places.setdefault(guest.id, Place(file.source))
-    _report_missing(paths, resources, guests, report)
-    # Without these guests there would be no claim about them, and so none that is UNKNOWN.
-    for name in [name for name in resources if name not in guests]:
-        bare = Guest(name, cluster.names[0], has_file=False)
-        guests[name] = ha.managed(bare, resources[name], groups)
-    _report_storages(remarks, guests, report)
-    rules = [
-        replace(
-            rule,
-            guests=tuple(guest for guest in rule.guests if guest in guests),
-            absent=tuple(guest for guest in rule.guests if guest not in guests),
-        )
-        for rule in ha.read_rules(paths.read("rules.cfg"), resources, groups, report)
-    ]
-    jobs = read_replications(paths.read("replication.cfg"), guests, cluster.names, report)
-    try:
-        config = Config(
-            cluster,
-            tuple(guests.values()),
-            tuple(rule for rule in rules if isinstance(rule, NodeRule)),
-            tuple(rule for rule in rules if isinstance(rule, ResourceRule)),
-            tuple(storages.values()),
-            tuple(jobs),
-            ceph.ceph,
-            ha.read_datacenter(paths.read("datacenter.cfg"), report),
-            *ha.read_status(paths.read("manager_status"), cluster.names, guests, report),
-        )
-    except Refused as error:
-        raise InputError(str(error), report.places.get(error.key, shown(paths.root))) from None
-    config = with_dropped(config)
-    ha.report_rules(config, report)
-    return replace(config, unmodelled=report.unmodelled, places=report.places), notes + report.notes
-
-
-def _guest_files(
-    paths: _Paths, nodes: Sequence[str], report: Report
-) -> Iterator[tuple[Guest, File]]:
-    strangers = set()
-    for number, (path, real) in sorted(paths.guests.items()):
-        node = real.parent.parent.name
-        if node in nodes:
-            yield Guest(f"{GUEST_FOLDERS[real.parent.name]}:{number}", node), File.read(path)
-        elif node not in strangers:
-            strangers.add(node)
-            text = f"{written(node)} is no node of corosync.conf, so its guests are left out"
-            report.note(NoteKind.WARNING, Place.of(path.parent), text)
-
-
-def _report_missing(
-    paths: _Paths, resources: Mapping[str, Section], guests: Mapping[str, Guest], report: Report
-) -> None:
-    if missing := [guest for guest in resources if guest not in guests]:
-        more = f" and {len(missing) - 1} more" if missing[1:] else ""
-        what = f"no folder of a node has the file of {written(missing[0])}{more}"
-        reason = f"{what}; copy /etc/pve/nodes too, or remove the resource"
-        report.unknown(resources[missing[0]].place, reason)
-    if "resources.cfg" not in paths.files:
-        text = "there is no ha/resources.cfg, so HA is taken to manage no guest"
-        report.note(NoteKind.ASSUMED, Place.of(paths.root), text)
-
-
-def _report_storages(
-    remarks: Mapping[str, tuple[NoteKind, str]], guests: Mapping[str, Guest], report: Report
-) -> None:
-    users: dict[str, list[str]] = {}
-    for guest in guests.values():
-        for name in guest.storages if guest.state in {"started", "stopped"} else ():
-            users.setdefault(name, []).append(guest.id)
-    for name, (kind, text) in remarks.items():
-        place = replace(report.places[f"storage.{name}"], key=name)
-        if name in users and kind is NoteKind.UNSUPPORTED:
-            report.unknown(place, text, *users[name], recovery=True)
-        elif name in users:
-            report.note(kind, place, text)
+    given = Shown()
+    if conf := paths.files.pop("corosync.conf", None):
+        given.corosync.add_file(conf)
+    for path in paths.statuses.values():
+        given.add_file(path)
+    given.files |= {name: File.read(path) for name, path in paths.files.items()}
+    for number, (path, real) in paths.guests.items():
+        name = f"{GUEST_FOLDERS[real.parent.name]}:{number}"
+        given.guests[name] = real.parent.parent.name, File.read(path)
+    sources = Sources(given, paths.root, conf or paths.root, paths.is_whole)
+    return config_of(sources, Table.read(supplement) if supplement else None, report)

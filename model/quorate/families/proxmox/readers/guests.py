@@ -7,6 +7,8 @@ from dataclasses import dataclass, field, replace
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
 from quorate.families.proxmox.config import Guest, Storage
+from quorate.families.proxmox.readers.known import GUEST
+from quorate.families.proxmox.readers.storage import storage_at
 from quorate.families.proxmox.readers.syntax import (
     STORAGE,
     File,
@@ -14,10 +16,11 @@ from quorate.families.proxmox.readers.syntax import (
     is_true,
     items,
     properties,
+    why_unknown,
 )
 
 _SETTING = re.compile(r"([a-z][a-z0-9_-]*+):\s*+(.*)|(lxc\.[a-z0-9_.-]++)\s*+[:=]\s*+(.*)")
-_DISK = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)[0-9]{1,3}|rootfs|vmstate")
+_DISK = re.compile(r"(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)[0-9]{1,3}|rootfs|vmstate|cdrom")
 _DEVICE = re.compile(r"(hostpci|usb|serial|parallel|dev|virtiofs)[0-9]{1,3}")
 _VOLUME = re.compile(rf"({STORAGE}):(.+)", re.ASCII)
 _ON_EVERY_NODE = {"/dev/net", "/dev/net/tun", "/dev/fuse", "/dev/kmsg", "/dev/null"}
@@ -28,7 +31,10 @@ class _Needs:
     """`unknown` has the reasons why nothing can be said about the guest's start. `local_files` are
     the settings that need a local storage for something other than a disk."""
 
+    number: str
     known: Mapping[str, Storage]
+    held_by: list[str] = field(default_factory=list)
+    usb: list[Place] = field(default_factory=list)
     storages: list[str] = field(default_factory=list)
     tied_by: list[str] = field(default_factory=list)
     unknown: list[tuple[Place, str]] = field(default_factory=list)
@@ -43,19 +49,24 @@ class _Needs:
             path = options.get("") or options.get("host") or options.get("path", "")
             if "mapping" in options or device[1] == "virtiofs":
                 self.unknown.append((place, "quorate does not model resource mappings"))
-            elif path.lower() not in {"spice", "socket", *_ON_EVERY_NODE}:
+            elif path.lower() in {"spice", "socket", *_ON_EVERY_NODE}:
+                return
+            elif device[1] == "usb":
+                self.held_by.append(key)
+                self.usb.append(replace(place, key=key))
+            else:
                 self.tied_by.append(key)
+        elif key == "ivshmem":
+            self.held_by.append(key)
         elif key in {"hookscript", "cicustom"}:
             for volume in properties(value).values():
                 if (storage := self._storage(volume, place)) and not storage.shared:
                     self.local_files.append((place, f"the snippet of {key} on {storage.name}"))
-        elif key == "args" or (
-            key.startswith(("lxc.mount", "lxc.hook", "lxc.rootfs"))
-            and key != "lxc.mount.auto"
-            and value.partition(" ")[0] not in _ON_EVERY_NODE
-        ):
-            what = "args" if key == "args" else "the mounts and hooks of lxc. lines"
-            self.unknown.append((place, f"quorate does not model {what}, which may need one node"))
+        elif key == "lxc.mount.entry" and value.partition(" ")[0] not in _ON_EVERY_NODE:
+            reason = "quorate does not model lxc.mount.entry, which may need one node"
+            self.unknown.append((place, reason))
+        elif GUEST.touched(key, value):
+            self.unknown.append((place, why_unknown(GUEST, key)))
         elif key == "template" and is_true(value):
             self.unknown.append((place, "a template cannot be started; take it out of HA"))
 
@@ -64,8 +75,7 @@ class _Needs:
         if volume == "none":
             return
         if volume == "cdrom" or volume.startswith("/"):
-            if not is_true(options.get("shared", "")):
-                self.tied_by.append(key)
+            self._path(key, volume, place, is_shared=is_true(options.get("shared", "")))
         elif re.search(r"[:/]vm-[0-9]+-cloudinit(\.\w+)?$", volume):
             self.cloud_init.append((place, volume))
         elif storage := self._storage(volume, place):
@@ -74,6 +84,22 @@ class _Needs:
             is_left_out = not is_true(options.get("replicate", "1"))
             if is_left_out and storage.type == "zfspool":
                 self.tied_by.append(f"{key} (replicate=0)")
+            owner = re.search(r"[:/](?:vm|base|subvol|basevol)-([0-9]+)-[^/]*$", volume)
+            if owner and owner[1] != self.number and storage.type == "zfspool":
+                self.tied_by.append(f"{key} (not replicated, since guest {owner[1]} owns it)")
+
+    def _path(self, key: str, path: str, place: Place, *, is_shared: bool) -> None:
+        """S5: only a migration asks for shared=1."""
+        storage = storage_at(path, self.known.values())
+        if storage and storage.shared:
+            self.storages.append(storage.name)
+            if not is_shared:
+                self.held_by.append(key)
+        elif not is_shared:
+            self.tied_by.append(key)
+        elif storage:
+            reason = f"{key} has shared=1, but is on {storage.name}, which is not shared"
+            self.unknown.append((place, reason))
 
     def _storage(self, volume: str, place: Place) -> Storage | None:
         match = _VOLUME.fullmatch(volume)
@@ -83,6 +109,7 @@ class _Needs:
         reason = "a volume of a guest is not written as STORAGE:NAME; correct it"
         if match:
             reason = f"the storage {match[1]} is not in storage.cfg; add it"
+            reason += ", or the output of cat /etc/pve/storage.cfg"
         self.unknown.append((place, reason))
         return None
 
@@ -97,59 +124,99 @@ class _Needs:
                 self.unknown.append((place, reason))
 
 
-def read_guest(
-    guest: Guest, file: File, storages: Mapping[str, Storage], report: Report
-) -> Guest | None:
-    """Adds what the file says. Only for a guest that HA may start is anything reported. None for a
-    template outside HA, which never runs."""
-    needs, name = _Needs(storages), ""
-    report = report if guest.state in {"started", "stopped"} else Report()
-    settings = [*_settings(guest, file, report)]
-    for key, value, place in settings:
-        if key == "template" and is_true(value) and guest.state is None:
+class GuestFile:
+    """The file of a guest. Only for a guest that HA may start is anything reported."""
+
+    def __init__(self, guest: Guest, file: File) -> None:
+        self.guest, self._file = guest, file
+        self._damaged, self._pending = list[Place](), list[Place]()
+        self._settings = [*self._of_next_start()]
+        self._is_template = any(k == "template" and is_true(v) for k, v, _ in self._settings)
+
+    def hosts(self) -> Iterator[str]:
+        """Its name, and the addresses that Proxmox VE gives it."""
+        if self._is_template:
+            return
+        for key, value, _ in self._settings:
+            if key in {"name", "hostname"}:
+                yield value
+            elif re.fullmatch(r"(?:net|ipconfig)[0-9]{1,2}", key):
+                options = properties(value)
+                yield from (options[ip] for ip in ("ip", "ip6") if "/" in options.get(ip, ""))
+
+    def read(self, storages: Mapping[str, Storage], report: Report) -> Guest | None:
+        """The guest with what the file says. None for a template outside HA, which never runs."""
+        guest, file = self.guest, self._file
+        if self._is_template and guest.state is None:
             return None
-        needs.add(key, value, place)
-        if key in {"name", "hostname"} and re.fullmatch(r"[\w.-]{1,255}", value, re.ASCII):
-            name = value
-    needs.add_cloud_init()
-    if not settings:
-        needs.unknown.append((Place(file.source), "the file of a guest is empty; copy it again"))
-    for place, reason in needs.unknown:
-        report.unknown(place, reason, guest.id, recovery=True)
-    for place, what in needs.local_files[:1]:
-        text = f"{guest.id} needs {what} to start, and other nodes are taken to lack it"
-        report.note(NoteKind.WARNING, place, f"{text}; remove it, or put it on shared storage")
-    used = tuple(sorted(set(needs.storages)))
-    return replace(guest, name=name, storages=used, tied_by=tuple(sorted(needs.tied_by)))
-
-
-def _settings(guest: Guest, file: File, report: Report) -> Iterator[tuple[str, str, Place]]:
-    """The settings of the next start, at which pending changes are applied. Snapshots and unused
-    disks play no part in it."""
-    settings, section, is_changed = dict[str, tuple[str, Place]](), "", False
-    for place, written in file.lines():
-        line = written.rstrip()
-        if re.fullmatch(r"\[[a-zA-Z][\w:-]++\]", line):
-            section = line[1:-1].lower().removeprefix("pve:")
-        elif not line or section not in {"", "pending"}:
-            continue
-        elif match := _SETTING.fullmatch(line):
-            key, value = match[1] or match[3], match[2] or match[4] or ""
-            changed = [key]
-            if section and key == "delete":
-                changed = [name.removeprefix("!") for name in items(value)]
-                for name in changed:
-                    settings.pop(name, None)
-            elif match[3]:
-                yield key, value, place
-            else:
-                settings[key] = value, place
-            matters = section and any(_DISK.fullmatch(k) or _DEVICE.fullmatch(k) for k in changed)
-            if matters and not is_changed:
-                is_changed = True
-                text = f"{guest.id} is checked with its pending changes, which a recovery applies"
-                report.note(NoteKind.NOW, place, text)
-        else:
+        report.places.setdefault(
+            guest.id, Place(file.source, file.first if file.is_pasted else None)
+        )
+        report = report if guest.state in {"started", "stopped"} else Report()
+        needs, name = _Needs(guest.id[3:], storages), ""
+        for key, value, place in self._settings:
+            needs.add(key, value, place)
+            if key in {"name", "hostname"} and re.fullmatch(r"[\w.-]{1,255}", value, re.ASCII):
+                name = value
+        needs.add_cloud_init()
+        if not self._settings:
+            needs.unknown.append(
+                (Place(file.source), "the file of a guest is empty; copy it again")
+            )
+        elif file.is_pasted and not any(_DISK.fullmatch(key) for key, _, _ in self._settings):
+            reason = "the text shows no disk of a guest; add all of its configuration"
+            needs.unknown.append((Place(file.source, file.first), reason))
+        for place in self._damaged:
             reason = "Proxmox VE skips a line of a guest that is not key: value; correct it"
-            report.unknown(place, reason, guest.id, recovery=True)
-    yield from ((key, value, place) for key, (value, place) in settings.items())
+            needs.unknown.append((place, reason))
+        for place, reason in needs.unknown:
+            report.unknown(place, reason, guest.id, scope="start")
+        for place in self._pending[:1]:
+            text = f"{guest.id} is checked with its pending changes, which a recovery applies"
+            report.note(NoteKind.NOW, place, text)
+        for place, what in needs.local_files[:1]:
+            text = f"{guest.id} needs {what} to start, and other nodes are taken to lack it"
+            report.note(NoteKind.WARNING, place, f"{text}; remove it, or put it on shared storage")
+        if not needs.tied_by:
+            for place in needs.usb[:1]:
+                text = f"on another node, {guest.id} starts without the USB device of {place.key}"
+                report.note(NoteKind.WARNING, place, text)
+            for key in needs.held_by[:1]:
+                text = f"{key} keeps {guest.id} from migrating, so maintenance mode cannot move it"
+                report.note(
+                    NoteKind.DOUBTFUL, report.places.get(guest.id, Place(file.source)), text
+                )
+        return replace(
+            guest,
+            name=name,
+            storages=tuple(sorted(set(needs.storages))),
+            tied_by=tuple(sorted(needs.tied_by)),
+            held_by=tuple(sorted(needs.held_by)),
+        )
+
+    def _of_next_start(self) -> Iterator[tuple[str, str, Place]]:
+        """The settings of the next start, at which pending changes are applied. Snapshots and unused
+        disks play no part in it."""
+        settings, section = dict[str, tuple[str, Place]](), ""
+        for place, written in self._file.lines():
+            line = written.rstrip()
+            if re.fullmatch(r"\[[a-zA-Z][\w:-]++\]", line):
+                section = line[1:-1].lower().removeprefix("pve:")
+            elif not line or section not in {"", "pending"}:
+                continue
+            elif match := _SETTING.fullmatch(line):
+                key, value = match[1] or match[3], match[2] or match[4] or ""
+                changed = [key]
+                if section and key == "delete":
+                    changed = [name.removeprefix("!") for name in items(value)]
+                    for name in changed:
+                        settings.pop(name, None)
+                elif match[3]:
+                    yield key, value, place
+                else:
+                    settings[key] = value, place
+                if section and any(_DISK.fullmatch(k) or _DEVICE.fullmatch(k) for k in changed):
+                    self._pending.append(place)
+            else:
+                self._damaged.append(place)
+        yield from ((key, value, place) for key, (value, place) in settings.items())

@@ -2,7 +2,7 @@
 
 import json
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast, get_args
 
@@ -16,11 +16,11 @@ from quorate.families.proxmox.config import (
     ShutdownPolicy,
     State,
 )
+from quorate.families.proxmox.readers import known
 from quorate.families.proxmox.readers.syntax import (
     NODE,
     SWITCH,
     File,
-    Key,
     Report,
     Section,
     choice,
@@ -44,7 +44,6 @@ _NODES = list_of(rf"{NODE}(:[0-9]{{1,18}})?", "ash:2,birch", required=True)
 _RESOURCE = {
     "state": choice(*get_args(State), "enabled"),
     "group": _NAME,
-    "comment": Key(),
     "failback": SWITCH,
     "max_restart": _COUNT,
     "max_relocate": _COUNT,
@@ -53,43 +52,48 @@ _RESOURCE = {
 _RULE = {
     "resources": list_of(r"[a-z]+:\S+", "vm:100,ct:101", required=True),
     "disable": SWITCH,
-    "comment": Key(),
 }
 _RULES = {
-    "node-affinity": {**_RULE, "nodes": _NODES, "strict": SWITCH},
+    "node-affinity": {
+        **_RULE,
+        "nodes": _NODES,
+        "strict": SWITCH,
+        "affinity": choice("positive", "negative"),
+    },
     "resource-affinity": {**_RULE, "affinity": choice("positive", "negative", required=True)},
 }
-_GROUPS = {"group": {"nodes": _NODES, "restricted": SWITCH, "nofailback": SWITCH, "comment": Key()}}
-_LATER = "quorate does not know this {}, which a later version of Proxmox VE may read"
+_GROUPS = {"group": {"nodes": _NODES, "restricted": SWITCH, "nofailback": SWITCH}}
 
 
 def read_resources(file: File, report: Report) -> dict[str, Section]:
     """By the id of the guest."""
     resources, number = {}, matching(r"[1-9][0-9]{1,30}", "a guest's id is a number from 100")
-    for section in sections(file, report, {"vm": _RESOURCE, "ct": _RESOURCE}, number):
+    for section in sections(
+        file, report, {"vm": _RESOURCE, "ct": _RESOURCE}, number, table=known.RESOURCE
+    ):
         if section.type not in {"vm", "ct"}:
             report.skipped(section.place, "this section", "its type is neither vm nor ct")
             continue
         guest = f"{section.type}:{section.name}"
         resources[guest], report.places[guest] = section, section.place
-        for place in section.strange:
-            report.unknown(place, _LATER.format("key of a resource"), guest)
+        for key, place in section.strange:
+            report.look_up(known.RESOURCE, key, "", place, guest)
     return resources
 
 
 def read_groups(file: File, report: Report) -> dict[str, Section]:
     groups = {}
-    for section in sections(file, report, _GROUPS, _NAME, MOST_RULES):
+    for section in sections(file, report, _GROUPS, _NAME, table=known.GROUP, most=MOST_RULES):
         if section.type != "group":
             report.skipped(section.place, "this section", "its type is not group")
             continue
         groups[section.name] = section
-        for place in section.strange:
-            report.skipped(place, "this line", "a group has no such key")
     return groups
 
 
-def managed(guest: Guest, resource: Section | None, groups: Mapping[str, Section]) -> Guest:
+def managed(
+    guest: Guest, resource: Section | None, groups: Mapping[str, Section], *, rebalances: bool
+) -> Guest:
     """The guest with its entry of ha/resources.cfg. A group overrides its failback."""
     if resource is None:
         return replace(guest, state=None)
@@ -102,7 +106,15 @@ def managed(guest: Guest, resource: Section | None, groups: Mapping[str, Section
         max_restart=int(values.get("max_restart", "1")[-9:]),
         max_relocate=int(values.get("max_relocate", "1")[-9:]),
         failback=failback,
+        rebalanced=rebalances and resource.is_on("auto-rebalance", default=True),
     )
+
+
+def requested(state: str) -> str:
+    """The state in ha/resources.cfg of a guest that has this one in ha-manager status."""
+    if state in {"stopped", "stopping", "request_stop"}:
+        return "stopped"
+    return state if state in {"disabled", "ignored"} else "started"
 
 
 def read_rules(
@@ -113,10 +125,10 @@ def read_rules(
     for guest, resource in resources.items():
         if name := resource.values.get("group"):
             grouped[name].append(guest)
-    for section in sections(file, report, _RULES, _NAME, MOST_RULES):
+    for section in sections(file, report, _RULES, _NAME, table=known.RULE, most=MOST_RULES):
         name, values = section.name, section.values
         if section.type not in _RULES:
-            report.unknown(section.place, _LATER.format("type of rule"))
+            report.look_up(known.RULE_TYPES, section.type, "", section.place)
             continue
         if "disable" in values:
             if values["disable"] == "0":
@@ -128,9 +140,12 @@ def read_rules(
             continue
         guests = tuple(dict.fromkeys(items(values["resources"])))
         report.places[f"rule.{name}"] = section.place
-        for place in section.strange:
-            report.unknown(place, _LATER.format("key of a rule"))
-        if section.type == "node-affinity":
+        for key, place in section.strange:
+            report.look_up(known.RULE, key, "", place)
+        if section.type == "node-affinity" and values.get("affinity") == "negative":
+            avoided = _priorities(section, report)
+            yield NodeRule(name, guests, (), section.is_on("strict"), avoided=avoided)
+        elif section.type == "node-affinity":
             yield NodeRule(name, guests, _priorities(section, report), section.is_on("strict"))
         else:
             yield ResourceRule(name, guests, values["affinity"] == "positive")
@@ -138,6 +153,8 @@ def read_rules(
         group = groups.get(name)
         place = report.places[f"group.{name}"] = (group or resources[listed[0]]).place
         if group:
+            for key, at in group.strange:
+                report.look_up(known.GROUP, key, "", at)
             nodes, strict = _priorities(group, report), group.is_on("restricted")
             yield NodeRule(name, tuple(listed), nodes, strict, is_group=True)
         else:
@@ -170,7 +187,9 @@ def report_rules(config: Config, report: Report) -> None:
             text = f"{name} has no effect on {_some(unmanaged)}, which HA does not manage"
             report.note(NoteKind.DOUBTFUL, place, text)
         if isinstance(rule, NodeRule):
-            if strangers := [node for node, _ in rule.nodes if node not in config.cluster.names]:
+            if strangers := [
+                node for node, _ in rule.avoided or rule.nodes if node not in config.cluster.names
+            ]:
                 text = f"{name} names {_some(strangers)}, which corosync.conf does not list"
                 report.note(NoteKind.WARNING, place, text)
         elif rule.together and any(uses[guest] > 1 for guest in unmanaged):
@@ -190,7 +209,8 @@ def _some(names: list[str]) -> str:
     return enumerated([*map(written, names[:4]), *more])
 
 
-def read_datacenter(file: File, report: Report) -> ShutdownPolicy:
+def read_datacenter(file: File, report: Report) -> tuple[ShutdownPolicy, bool]:
+    """The policy, and whether the manager moves guests by their load (R10)."""
     settings = {}
     for place, line in file.lines():
         key, colon, value = line.strip().partition(":")
@@ -198,22 +218,24 @@ def read_datacenter(file: File, report: Report) -> ShutdownPolicy:
             settings[key] = value.strip(), replace(place, key=key)
         elif key:
             report.skipped(place, "this line", "write key: value")
-    if "fencing" in settings and settings["fencing"][0] != "watchdog":
-        report.unknown(settings["fencing"][1], "quorate models only fencing by the watchdog")
-    if "crs" in settings and is_true(properties(settings["crs"][0]).get("ha-auto-rebalance", "")):
-        reason = "quorate does not model ha-auto-rebalance, which moves guests by their load"
-        report.unknown(settings["crs"][1], reason)
-    if "ha" not in settings:
-        return "conditional"
-    options, place = properties(settings["ha"][0]), settings["ha"][1]
-    policies = get_args(ShutdownPolicy)
-    if options.get("shutdown_policy") not in policies:
-        report.skipped(place, "this line", f"write shutdown_policy={enumerated(policies, 'or')}")
-        return "conditional"
-    if len(options) > 1:
-        report.unknown(place, _LATER.format("option of ha"))
-    report.places["shutdown_policy"] = place
-    return cast("ShutdownPolicy", options["shutdown_policy"])
+    for key, (value, place) in settings.items():
+        report.look_up(known.DATACENTER, key, value, place)
+    options: dict[str, dict[str, str]] = {"ha": {}, "crs": {}}
+    for key, table in (("ha", known.HA_OPTION), ("crs", known.CRS_OPTION)):
+        if key in settings:
+            options[key] = properties(settings[key][0])
+            for option in filter(None, options[key]):
+                report.look_up(table, option, "", settings[key][1])
+    has_load = options["crs"].get("ha", "basic") != "basic"
+    rebalances = has_load and is_true(options["crs"].get("ha-auto-rebalance", ""))
+    policy, policies = options["ha"].get("shutdown_policy"), get_args(ShutdownPolicy)
+    if policy in policies:
+        report.places["shutdown_policy"] = settings["ha"][1]
+        return cast("ShutdownPolicy", policy), rebalances
+    if "ha" in settings:
+        why = f"write shutdown_policy={enumerated(policies, 'or')}"
+        report.skipped(settings["ha"][1], "this line", why)
+    return "conditional", rebalances
 
 
 def read_status(
@@ -226,15 +248,27 @@ def read_status(
         requests = status.get("node_request") or {}
         maintenance = tuple(node for node in nodes if requests.get(node, {}).get("maintenance"))
         services = status.get("service_status") or {}
-        states = {guest: services[guest]["state"] for guest in guests if guest in services}
+        states = {guest: (services[guest]["state"], place) for guest in guests if guest in services}
     except (ValueError, AttributeError, KeyError, TypeError, RecursionError) as error:
         place = replace(place, line=getattr(error, "lineno", 1))
         reason = "this is not the JSON that the HA manager writes; copy it again, or leave it out"
         raise InputError(reason, place) from None
-    for guest, state in states.items():
-        if state in ("error", "freeze") and not status.get("disarm"):
+    return reported(place, maintenance, states, report, is_disarmed=bool(status.get("disarm")))
+
+
+def reported(
+    place: Place,
+    maintenance: Sequence[str],
+    states: Mapping[str, tuple[str, Place]],
+    report: Report,
+    *,
+    is_disarmed: bool,
+) -> tuple[tuple[str, ...], bool]:
+    """Reports what a status of the manager shows, and returns as `read_status` does."""
+    for guest, (state, at) in states.items():
+        if state in ("error", "freeze") and not is_disarmed:
             reason = f"a guest is now in the state {state}, in which it is not recovered (rule R1)"
-            report.unknown(place, f"{reason}; export again when that is over", guest)
+            report.unknown(at, f"{reason}; export again when that is over", guest)
     if maintenance:
         report.note(NoteKind.NOW, place, f"maintenance mode is on for {enumerated(maintenance)}")
-    return maintenance, bool(status.get("disarm"))
+    return tuple(maintenance), is_disarmed

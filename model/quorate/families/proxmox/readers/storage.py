@@ -1,12 +1,17 @@
-"""Reads storage.cfg, replication.cfg, and what is known of the cluster's own Ceph."""
+"""Reads storage.cfg and replication.cfg."""
 
+import posixpath
 import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 
 from quorate.checker.notes import NoteKind
-from quorate.errors import InputError, Place
-from quorate.families.proxmox.config import Ceph, Guest, Pool, Replication, Storage
+from quorate.errors import Place
+from quorate.families.common.machines import same_machine
+from quorate.families.proxmox.config import Guest, Pool, Replication, Storage
+from quorate.families.proxmox.readers import known
+from quorate.families.proxmox.readers.ceph import CephFiles, NotModelled
+from quorate.families.proxmox.readers.machines import Machines, hosts_in
 from quorate.families.proxmox.readers.syntax import (
     NODE,
     STORAGE,
@@ -19,19 +24,21 @@ from quorate.families.proxmox.readers.syntax import (
     list_of,
     matching,
     sections,
+    why_unknown,
 )
+from quorate.text import written
 
 _SHARED = "iscsi", "iscsidirect", "nfs", "cifs", "rbd", "cephfs", "zfs", "drbd", "pbs", "glusterfs"
 _NEVER_SHARED = "zfspool", "lvmthin"
-_MODELLED = {*_SHARED, *_NEVER_SHARED, "dir", "lvm", "btrfs"} - {"drbd"}
+_MOUNTED = "nfs", "cifs", "cephfs", "glusterfs"
+_MOST_STORAGES = 1000
 _SERVERS = "server", "server2", "portal", "monhost"
 _KEYS = {
     "nodes": list_of(NODE, "ash,birch"),
     "shared": SWITCH,
     "disable": SWITCH,
     **dict.fromkeys((*_SERVERS, "pool", "data-pool", "base", "fs-name"), Key()),
-    # These are not read, but would pass for misspellings of the others.
-    **dict.fromkeys(("share", "port", "export"), Key()),
+    **dict.fromkeys(("path", "mountpoint", "is_mountpoint", "vgname"), Key()),
 }
 _NODE = matching(NODE, "write the name of one node")
 _JOB = {
@@ -39,239 +46,208 @@ _JOB = {
     "source": _NODE,
     "schedule": matching(r"[\w*/:.,~ -]{1,128}", "write a schedule such as */15"),
     "disable": SWITCH,
-    **dict.fromkeys(("comment", "rate", "remove_job"), Key()),
+    "remove_job": Key(),
 }
 
 
-def hosts_in(text: str) -> list[str]:
-    """The hosts of a list of addresses, without ports. [v2:...,v1:...] is one host."""
-    hosts = []
-    for entry in items(text):
-        address = re.sub(r"^\[?v[12]:", "", entry).partition("/")[0]
-        if address.startswith("["):
-            address = address[1:].partition("]")[0]
-        elif address.count(":") == 1:
-            address = address.partition(":")[0]
-        hosts.append(address.rstrip("]").lower())
-    return [*dict.fromkeys(hosts)]
+@dataclass(frozen=True)
+class Remark:
+    """It matters if a guest of HA uses the storage. One of the kind UNSUPPORTED says that the
+    storage is not modelled. Without a `place`, it is about the storage's first line."""
+
+    kind: NoteKind
+    text: str
+    place: Place | None = None
 
 
-@dataclass
-class CephFiles:
-    """`addresses` are those of the monitors. `pools` has the listed pools, and None for those that
-    are not modelled. `doubt` is why no guest on this Ceph can be checked, if so. With
-    `has_metadata_servers`, every majority of the monitors has a node with one."""
-
-    ceph: Ceph | None = None
-    addresses: set[str] = field(default_factory=set)
-    default: Pool = field(default_factory=Pool)
-    pools: dict[str, Pool | None] = field(default_factory=dict)
-    doubt: str = ""
-    has_metadata_servers: bool = False
-
-
-def read_ceph(
-    conf: File, pools: File, osds: File, node_at: Mapping[str, str], report: Report
-) -> CephFiles:
-    """`node_at` has the node of each name and address in corosync.conf."""
-    settings = _ini(conf)
-    common = {**settings.get("global", {}), **settings.get("mon", {})}
-    listed = hosts_in(common["mon_host"][0]) if "mon_host" in common else []
-    unplaced, hosts, files = dict.fromkeys(listed), [], CephFiles(addresses=set(listed))
-    for name, values in settings.items():
-        if not name.startswith("mon."):
-            continue
-        host = values["host"][0] if "host" in values else name.removeprefix("mon.")
-        own = [
-            a for k in ("public_addr", "mon_addr") if k in values for a in hosts_in(values[k][0])
-        ]
-        if own and listed and not files.addresses.intersection(own):
-            files.doubt = "a monitor has a section in ceph.conf, but is not in mon_host; correct it"
-        hosts.append(next((node_at[n] for n in (host.lower(), *own) if n in node_at), None))
-        for address in (*own, host.lower()):
-            unplaced.pop(address, None)
-    placed = [node_at.get(address) for address in unplaced]
-    if None in placed:
-        files.doubt = "ceph.conf does not say on which node each address of mon_host is"
-    elif None in hosts:
-        text = "a monitor that is not named after a node is taken to run outside the cluster"
-        report.note(NoteKind.ASSUMED, Place(conf.source), text)
-    monitors = sorted(node for node in hosts + [n for n in placed if n not in hosts] if node)
-    if len(set(monitors)) < len(monitors):
-        files.doubt = "quorate does not model two monitors on one node"
-    if "osd_crush_chooseleaf_type" in common and common["osd_crush_chooseleaf_type"][0] != "1":
-        files.doubt = "quorate models only a Ceph that keeps each copy on another host"
-    osd_hosts = [node_at.get(host.lower(), "") for host in _osd_hosts(osds)]
-    if "" in osd_hosts:
-        files.doubt = "quorate does not model OSDs outside the nodes of the cluster"
-    if hosts or placed:
-        with_osds = tuple(sorted(set(osd_hosts) - {""})) or None
-        others = [*hosts, *placed].count(None)
-        files.ceph = Ceph(tuple(dict.fromkeys(monitors)), others, with_osds)
-        serving = {
-            node_at.get((values["host"][0] if "host" in values else name[4:]).lower())
-            for name, values in settings.items()
-            if name.startswith("mds.")
-        }
-        # To fewer than three monitors, advise may add some that have no metadata server.
-        every, covered = len(monitors) + others, len(serving.intersection(monitors))
-        files.has_metadata_servers = every >= 3 and 2 * covered >= every
-        report.places["ceph"] = common["mon_host"][1] if listed else Place(conf.source)
-    files.default, files.pools = _default_pool(common), dict(_pools(pools))
-    return files
-
-
-def _ini(file: File) -> dict[str, dict[str, tuple[str, Place]]]:
-    """Ceph takes a blank or a hyphen in a key for an underscore."""
-    settings: dict[str, dict[str, tuple[str, Place]]] = {}
-    section, before = settings.setdefault("global", {}), ""
-    for place, written in file.lines():
-        line = before + re.split(r"(?<!\\)[#;]", written, maxsplit=1)[0].strip()
-        before = line[:-1] if line.endswith("\\") and len(line) < 10_000 else ""
-        key, sign, value = line.partition("=")
-        if before or not line:
-            continue
-        if line[0] == "[" and line[-1] == "]":
-            section = settings.setdefault(line[1:-1].strip(), {})
-        elif sign:
-            section["_".join(key.replace("-", " ").split())] = value.strip().strip("\"'"), place
-        else:
-            raise InputError("Ceph cannot read this line; write key = value or [section]", place)
-    return settings
-
-
-def _default_pool(settings: Mapping[str, tuple[str, Place]]) -> Pool:
-    def number(key: str, least: int, default: int) -> int:
-        if key not in settings:
-            return default
-        text, place = settings[key]
-        if not re.fullmatch(r"[0-9]{1,2}", text) or not least <= int(text) <= 10:
-            raise InputError(f"{key} is a number from {least} to 10; correct it", place)
-        return int(text)
-
-    size = number("osd_pool_default_size", 1, 3)
-    return Pool(size, min(size, number("osd_pool_default_min_size", 0, 0) or size - size // 2))
-
-
-def _pools(file: File) -> Iterator[tuple[str, Pool | None]]:
-    """From the output of `ceph osd pool ls detail`."""
-    for place, line in file.lines():
-        if not line.startswith("pool "):
-            continue
-        match = re.match(
-            r"pool \d+ '([^']*)' (\w+) (?:profile \S+ )?size (\d\d?) min_size (\d\d?) "
-            r"crush_rule (\d+)",
-            line,
-        )
-        if not match or not 1 <= int(match[4]) <= int(match[3]):
-            raise InputError("this is not a line of ceph osd pool ls detail; save it again", place)
-        is_plain = match[2] == "replicated" and match[5] == "0"
-        yield match[1], Pool(int(match[3]), int(match[4])) if is_plain else None
-
-
-def _osd_hosts(file: File) -> Iterator[str]:
-    """From the output of `ceph osd tree`: the host of each OSD that is up and holds data."""
-    host = ""
-    for _, line in file.lines():
-        match line.split():
-            case [_, _, "host", name]:
-                host = name
-            case [*_, weight, osd, "up", reweight, _] if osd.startswith("osd."):
-                if weight.strip("0.") and reweight.strip("0."):
-                    yield host
+def storage_at(path: str, storages: Iterable[Storage]) -> Storage | None:
+    """The storage that holds this file or folder."""
+    folder = f"{posixpath.normpath(path)}/"
+    holding = [s for s in storages if s.path and folder.startswith(f"{s.path}/")]
+    return max(holding, key=lambda storage: len(storage.path), default=None)
 
 
 def read_storages(
-    file: File, ceph: CephFiles, node_at: Mapping[str, str], report: Report
-) -> tuple[dict[str, Storage], dict[str, tuple[NoteKind, str]]]:
-    """The storages, and for some a note that matters if a guest of HA uses them. One of the kind
-    UNSUPPORTED says that the storage is not modelled."""
-    storages, remarks = {"local": Storage("local", "dir")}, {}
+    file: File, ceph: CephFiles, report: Report, *, is_list: bool
+) -> tuple[dict[str, Storage], dict[str, Remark]]:
+    """The file is storage.cfg, or if it `is_list`, the output of pvesm status. What is not modelled
+    gets the benefit of the doubt, so that a failure of a guest has another cause."""
     name = matching(STORAGE, "a name has two or more letters, digits, dots, - or _")
-    read = {section.name: section for section in sections(file, report, {"*": _KEYS}, name)}
+    if is_list:
+        rows = (re.match(r"(\S+) +([a-z]+) +[a-z]+ ", line) for line in file.text.split("\n"))
+        file = replace(file, text="\n".join(f"{row[2]}: {row[1]}" if row else "" for row in rows))
+    read = {}
+    table = known.STORAGE_KEYS
+    for section in sections(file, report, {"*": _KEYS}, name, table=table, most=_MOST_STORAGES):
+        if section.name == "local" and section.type != "dir":
+            report.skipped(section.place, "this section", "the storage local is always a dir")
+        else:
+            read[section.name], report.places[f"storage.{section.name}"] = section, section.place
+    own = {"local": Storage("local", "dir", path="/var/lib/vz")}
+    own |= {name: _storage(section, ceph.machines, report) for name, section in read.items()}
+    storages, remarks = dict(own), {}
     file_systems = {_file_system(section) for section in read.values() if section.type == "cephfs"}
     for section in read.values():
-        kind, values = section.type, section.values
-        if section.name == "local" and kind != "dir":
-            report.skipped(section.place, "this section", "the storage local is always a dir")
-            continue
-        if section.is_on("shared") and kind in _NEVER_SHARED:
-            why = f"a storage of the type {kind} is never shared (rule S1)"
-            report.skipped(section.place, f"the line shared of {section.name}", why)
-        shared = kind in _SHARED or (section.is_on("shared") and kind not in _NEVER_SHARED)
-        nodes = None
-        if section.is_on("disable"):
-            nodes = tuple[str, ...]()
-        elif "nodes" in values and section.name != "local":
-            nodes = tuple(sorted(set(items(values["nodes"])) & set(node_at.values())))
-        base = read.get(values.get("base", "").partition(":")[0], section)
-        servers = {host for key in _SERVERS for host in hosts_in(base.values.get(key, ""))}
-        pool, remark = None, None
-        if kind in {"rbd", "cephfs"} and (not servers or servers & ceph.addresses):
-            pool, remark = _pool_of(section, ceph, len(file_systems))
-        elif kind not in _MODELLED:
-            remark = NoteKind.UNSUPPORTED, "quorate does not model this type of storage"
-        elif any(host in node_at or host in {"localhost", "127.0.0.1"} for host in servers):
-            remark = NoteKind.UNSUPPORTED, "quorate does not model a storage that a node serves"
-        elif shared and kind in {"dir", "btrfs"}:
-            remark = NoteKind.ASSUMED, "every node is taken to mount the same files, as shared says"
-        if remark:
-            remarks[section.name] = remark
-        kind = kind if kind in {*_MODELLED, "drbd"} else "other"
-        storages[section.name] = Storage(section.name, kind, shared, nodes, pool)
-        report.places[f"storage.{section.name}"] = section.place
+        storage = own[section.name]
+        try:
+            if is_list:
+                may_be_shared = storage.name != "local" and storage.type not in _NEVER_SHARED
+                storages[storage.name] = replace(storage, shared=may_be_shared)
+                what = "pvesm status does not show which nodes have a storage"
+                raise NotModelled(f"{what}; add the output of cat /etc/pve/storage.cfg")
+            base = read[_base_of(section, own)]
+            if (limit := own[base.name].nodes) is not None:
+                nodes = limit if storage.nodes is None else storage.nodes
+                storage = replace(storage, nodes=tuple(node for node in nodes if node in limit))
+            storages[storage.name] = storage
+            assumed = list[str]()
+            if _is_on_own_ceph(base, ceph):
+                pool, assumed = _pool_of(base, ceph, len(file_systems))
+                storages[storage.name] = replace(storage, pool=pool)
+                if ceph.unknown_key:
+                    raise NotModelled(*ceph.unknown_key)
+            elif storage.shared and storage.type in {"dir", "btrfs"}:
+                assumed = ["every node is taken to mount the same files, as shared says"]
+            _check(section, ceph)
+            _check(base, ceph)
+            if assumed:
+                remarks[storage.name] = Remark(NoteKind.ASSUMED, "; ".join(assumed))
+        except NotModelled as why:
+            remarks[storage.name] = Remark(NoteKind.UNSUPPORTED, str(why), why.place)
     return storages, remarks
+
+
+def _storage(section: Section, machines: Machines, report: Report) -> Storage:
+    kind, values, name = section.type, section.values, section.name
+    if section.is_on("shared") and kind in _NEVER_SHARED:
+        why = f"a storage of the type {kind} is never shared (rule S1)"
+        report.skipped(section.place, f"the line shared of {name}", why)
+    if known.STORAGE_TYPES.entry(kind) is None:
+        kind = "other"
+    shared = kind in {*_SHARED, "other"} or (section.is_on("shared") and kind not in _NEVER_SHARED)
+    nodes = None
+    if section.is_on("disable"):
+        nodes = tuple[str, ...]()
+    elif "nodes" in values and name != "local":
+        nodes = tuple(sorted(set(items(values["nodes"])) & set(machines.cluster.names)))
+    path = values.get("path") or values.get("mountpoint", "")
+    if not path and kind in _MOUNTED:
+        path = f"/mnt/pve/{name}"
+    return Storage(name, kind, shared, nodes, path=path and posixpath.normpath(path))
+
+
+def _base_of(section: Section, storages: Mapping[str, Storage]) -> str:
+    """S1: the storage that must be active before this one; its own name if there is none."""
+    if base := section.values.get("base", "").partition(":")[0]:
+        if base not in storages or base == "local":
+            raise NotModelled("the base of a storage is not in storage.cfg; add it")
+        return base
+    own = storages[section.name]
+    if own.type == "dir" and own.shared and own.path:
+        mounts = (storage for storage in storages.values() if storage.type in _MOUNTED)
+        return (storage_at(own.path, mounts) or own).name
+    return own.name
+
+
+def _servers(section: Section) -> list[str]:
+    return [host for key in _SERVERS for host in hosts_in(section.values.get(key, ""))]
+
+
+def _is_on_own_ceph(section: Section, ceph: CephFiles) -> bool:
+    if section.type not in {"rbd", "cephfs"}:
+        return False
+    servers, monitors = _servers(section), ceph.ceph.monitors if ceph.ceph else ()
+    is_monitor = any(same_machine(host, own) for host in servers for own in ceph.addresses)
+    return not servers or is_monitor or ceph.machines.node_at(*servers) in monitors
+
+
+def _check(section: Section, ceph: CephFiles) -> None:
+    """Raises `NotModelled` for what is unknown, or contradicts what the model assumes (S6)."""
+    values, servers = section.values, _servers(section)
+    if known.STORAGE_TYPES.touched(section.type, ""):
+        raise NotModelled(why_unknown(known.STORAGE_TYPES, section.type))
+    for key, place in section.strange:
+        raise NotModelled(why_unknown(known.STORAGE_KEYS, key), place)
+    is_system_folder = values.get("path") == "/var/lib/vz" and "is_mountpoint" not in values
+    is_system_group = values.get("vgname") == "pve" and section.type == "lvm"
+    if section.is_on("shared") and (is_system_folder or is_system_group):
+        raise NotModelled(f"{section.name} is called shared, but is on each node's system disk")
+    if not servers or _is_on_own_ceph(section, ceph):
+        return
+    if ceph.machines.node_at(*servers) or {"localhost", "127.0.0.1", "::1"} & {*servers}:
+        raise NotModelled("quorate does not model a storage that a node serves")
+    if guest := ceph.machines.guest_at(*servers):
+        raise NotModelled(f"quorate does not model a storage that the guest {guest.id} serves")
 
 
 def _file_system(section: Section) -> str:
     return section.values.get("fs-name", "cephfs")
 
 
-def _pool_of(
-    section: Section, files: CephFiles, file_systems: int
-) -> tuple[Pool | None, tuple[NoteKind, str] | None]:
-    def unknown(reason: str) -> tuple[None, tuple[NoteKind, str]]:
-        return None, (NoteKind.UNSUPPORTED, reason)
-
+def _pool_of(section: Section, files: CephFiles, file_systems: int) -> tuple[Pool, list[str]]:
+    """The pool, and what is assumed of it. Raises `NotModelled`."""
     if files.ceph is None:
-        return unknown("no ceph.conf names the monitors of this storage; add that file")
+        what = "no ceph.conf names the monitors of this storage"
+        raise NotModelled(f"{what}; add that file, or the output of ceph mon dump")
     if files.doubt:
-        return unknown(files.doubt)
+        raise NotModelled(str(files.doubt), files.doubt.place)
     values, default = section.values, files.default
     names = [values.get("pool", "rbd"), *filter(None, [values.get("data-pool")])]
     assumed = []
     if section.type == "cephfs":
         if file_systems > 1 or not files.has_metadata_servers:
-            return unknown(
+            raise NotModelled(
                 f"an ISO image or other file is on {section.name}, and quorate models only one "
                 "CephFS, with metadata servers beside at least half of three or more monitors"
             )
         names = [f"{_file_system(section)}_{part}" for part in ("data", "metadata")]
         assumed.append(f"{section.name} is taken to need one metadata server, and any will do")
-    pools = {files.pools.get(name) for name in names}
+    listed = [files.pools.get(name, (default, "")) for name in names]
     if not files.pools and "data-pool" not in values:
+        if len(files.rules) > 2 or files.is_stretched:  # Each rule is there by id and by name.
+            what = "Ceph has rules of its own, and the pools are not shown"
+            raise NotModelled(f"{what}; add the output of ceph osd pool ls detail")
         sizes = f"size {default.size} and min_size {default.min_size}, the defaults of ceph.conf"
         assumed.append(f"the pool of {section.name} is taken to have {sizes}")
-        pools = {default}
-    if None in pools or len(pools) > 1:
-        return unknown("quorate models only listed, replicated pools with the default CRUSH rule")
-    return pools.pop(), (NoteKind.ASSUMED, "; ".join(assumed)) if assumed else None
+        listed = [(default, "0")]
+    pool, *others = {files.placed(*one) for one in listed}
+    if others:
+        raise NotModelled("quorate does not model a storage on pools with different settings")
+    if len(pool.zones) == 2 and files.is_stretched is None:
+        assumed.append("Ceph is taken not to be in stretch mode, which ceph mon dump would show")
+    return pool, assumed
 
 
-def read_replications(
-    file: File, guests: Mapping[str, Guest], nodes: tuple[str, ...], report: Report
-) -> Iterator[Replication]:
+def read_jobs(file: File, report: Report) -> list[Section]:
     name = matching(r"[1-9][0-9]{2,8}-[0-9]{1,9}", "the name of a job is such as 100-0")
-    for job in sections(file, report, {"local": _JOB}, name):
-        if job.type != "local":
+    jobs = []
+    for job in sections(file, report, {"local": _JOB}, name, table=known.JOB):
+        if job.type == "local":
+            jobs.append(job)
+        else:
             report.skipped(job.place, "this section", "its type is not local")
-            continue
-        for place in job.strange:
-            report.skipped(place, "this line", "a job has no such key")
+    return jobs
+
+
+def replications(
+    jobs: Iterable[Section],
+    failing: Sequence[Section],
+    guests: Mapping[str, Guest],
+    nodes: tuple[str, ...],
+    report: Report,
+) -> Iterator[Replication]:
+    """`failing` are the jobs of which a status shows that they fail or have never run."""
+    failed_at = {job.name: job.place for job in failing}
+    for job in jobs:
         number, target = job.name.partition("-")[0], job.values["target"]
         guest = guests.get(f"vm:{number}") or guests.get(f"ct:{number}")
         if guest is None or not guest.has_file:
             continue
+        for key, place in job.strange:
+            report.look_up(known.JOB, key, "", place, guest.id)
+        if job.name in failed_at:
+            reason = "a replication job fails or has never run, so its replica may be missing"
+            report.unknown(failed_at[job.name], reason, guest.id, scope="start")
         if target == guest.node:
             # A recovery has moved the guest, and the next run turns the job round (S4).
             target = job.values.get("source", target)
@@ -279,7 +255,9 @@ def read_replications(
             text = f"the job {job.name} is disabled or being removed, so its replica is not counted"
             report.note(NoteKind.DOUBTFUL, job.place, text)
         elif target == guest.node or target not in nodes:
-            text = f"the job {job.name} makes no replica, because {target} is no other node"
+            text = (
+                f"the job {job.name} makes no replica, because {written(target)} is no other node"
+            )
             report.note(NoteKind.WARNING, job.place, text)
         else:
             report.places.setdefault(f"replication.{guest.id}", job.place)

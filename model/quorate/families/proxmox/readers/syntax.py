@@ -10,18 +10,23 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
 from pathlib import Path
-from typing import TypeAlias
+from typing import Literal, TypeAlias
 
 from quorate.checker.files import decoded, first_bytes, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.proxmox.config import MOST_GUESTS, Unmodelled
+from quorate.families.common.settings import Harmless
+from quorate.families.proxmox.config import MOST_GUESTS, Help, Unmodelled
+from quorate.families.proxmox.readers.known import Scope, Table
 from quorate.text import enumerated
 
 MOST_BYTES = 1024 * 1024
 """The cluster file system holds no longer file."""
 MOST_NOTES = 20
 """Of one kind, about one file or about the files of all guests."""
+_MOST_REASONS = 200
+_SPARED = {"placement": ("anything", "forced"), "faults": ("anything", "forced", "placement")}
+"""A guest runs once wherever it is put, and a reset is a crash to the claims about rules."""
 
 NODE = r"[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?"
 STORAGE = r"[a-zA-Z][\w.-]{0,200}[a-zA-Z0-9]"
@@ -29,8 +34,13 @@ STORAGE = r"[a-zA-Z][\w.-]{0,200}[a-zA-Z0-9]"
 
 @dataclass(frozen=True)
 class File:
+    """`first` is the number of its first line. In a text that `is_pasted`, blanks are not to be
+    trusted."""
+
     source: str = ""
     text: str = ""
+    first: int = 1
+    is_pasted: bool = False
 
     @classmethod
     def read(cls, path: Path) -> "File":
@@ -42,9 +52,9 @@ class File:
 
     def lines(self) -> Iterator[tuple[Place, str]]:
         """Without comments. Other line ends than those of Linux come from copying the file."""
-        for number, line in enumerate(re.split(r"\r{0,2}\n|\r", self.text), 1):
+        for number, line in enumerate(re.split(r"\r{0,2}\n|\r", self.text), self.first):
             if not line.lstrip().startswith("#"):
-                yield Place(self.source, number), line
+                yield Place(self.source, number), line.rstrip() if self.is_pasted else line
 
 
 @dataclass
@@ -54,7 +64,7 @@ class Report:
     places: dict[str, Place] = field(default_factory=dict)
     notes: list[Note] = field(default_factory=list)
     _counts: Counter[tuple[NoteKind, str]] = field(default_factory=Counter)
-    _unmodelled: dict[tuple[str, bool], list[str]] = field(default_factory=dict)
+    _unmodelled: dict[Unmodelled, dict[str, Place]] = field(default_factory=dict)
 
     def note(self, kind: NoteKind, place: Place, text: str, *, is_reason: bool = False) -> None:
         topic = kind, re.sub(r".*[0-9]\.conf$", "guests", place.source)
@@ -67,18 +77,46 @@ class Report:
     def skipped(self, place: Place, what: str, why: str) -> None:
         self.note(NoteKind.WARNING, place, f"Proxmox VE skips {what}: {why}")
 
-    def unknown(self, place: Place, reason: str, *guests: str, recovery: bool = False) -> None:
-        """See `Unmodelled`. Guests with the same reason share a note."""
-        if (reason, recovery) not in self._unmodelled:
+    def unknown(
+        self,
+        place: Place,
+        reason: str,
+        *guests: str,
+        scope: Scope | Literal["faults"] = "all",
+        may_help: Help | None = None,
+    ) -> None:
+        """See `Unmodelled`. Guests with the same reason share a note. What a start needs, and what
+        comes of a fault, can only add failures."""
+        may_help = may_help or ("no" if scope in {"start", "faults"} else "placement")
+        setting = Unmodelled(reason, (), scope == "start", _SPARED.get(scope, ()), may_help)
+        if setting not in self._unmodelled and len(self._unmodelled) >= _MOST_REASONS:
+            reason = "the files have too many settings that quorate does not model"
+            setting, guests = Unmodelled(reason), ()
+        if setting not in self._unmodelled:
             self.note(NoteKind.UNSUPPORTED, place, reason, is_reason=True)
-        self._unmodelled.setdefault((reason, recovery), []).extend(guests)
+        places = self._unmodelled.setdefault(setting, {})
+        for guest in guests or ("",):
+            places.setdefault(guest, place)
+
+    def look_up(self, table: Table, key: str, value: str, place: Place, *guests: str) -> None:
+        """Reports the setting, if the table says that it makes claims UNKNOWN."""
+        if scope := table.touched(key, value):
+            self.unknown(place, why_unknown(table, key), *guests, scope=scope)
 
     @property
     def unmodelled(self) -> tuple[Unmodelled, ...]:
         return tuple(
-            Unmodelled(reason, tuple(dict.fromkeys(guests)), recovery)
-            for (reason, recovery), guests in self._unmodelled.items()
+            replace(setting, guests=() if "" in places else tuple(places), places=places)
+            for setting, places in self._unmodelled.items()
         )
+
+
+def why_unknown(table: Table, key: str) -> str:
+    """What does not look like a key may be a password, and is not named."""
+    kind = f"{'an' if table.kind[0] in 'aeiou' else 'a'} {table.kind}"
+    if not re.fullmatch(r"[a-z][a-z0-9_.-]{0,60}", key):
+        return f"quorate does not know {kind}"
+    return f"quorate does not {'model' if table.entry(key) else 'know'} {key} as {kind}"
 
 
 @dataclass(frozen=True)
@@ -114,24 +152,25 @@ Schema: TypeAlias = Mapping[str, Mapping[str, Key]]
 
 @dataclass
 class Section:
-    """`strange` has the lines whose key is neither known nor like a known one. Proxmox VE skips
-    them, unless it is a later version or has a plugin."""
+    """`strange` has the keys that are neither known nor like a known one. Proxmox VE skips them,
+    unless it is a later version or has a plugin."""
 
     type: str
     name: str
     place: Place
     values: dict[str, str] = field(default_factory=dict)
-    strange: list[Place] = field(default_factory=list)
+    strange: list[tuple[str, Place]] = field(default_factory=list)
 
     def is_on(self, key: str, *, default: bool = False) -> bool:
         return self.values[key] == "1" if key in self.values else default
 
 
 def sections(
-    file: File, report: Report, schema: Schema, name: Key, most: int = MOST_GUESTS
+    file: File, report: Report, schema: Schema, name: Key, *, table: Table, most: int = MOST_GUESTS
 ) -> list[Section]:
     """The sections that Proxmox VE keeps, and those of types that are not in the schema, which are
-    read with its entry "*" if it has one. Reports what is skipped."""
+    read with its entry "*" if it has one. The schema has the syntax of the keys that the `table`
+    calls modelled. Reports what is skipped."""
     kept = dict[str, Section]()
     for count, (section, body) in enumerate(_blocks(file, report)):
         place, keys = section.place, schema.get(section.type)
@@ -150,7 +189,7 @@ def sections(
             report.skipped(earlier.place, f"the section {section.name}", why)
         keys = keys or schema.get("*", {})
         for line_place, line in body if keys else ():
-            _add(section, keys, line, line_place, report)
+            _add(section, keys, table, (line_place, line), report)
         if missing := [k for k, key in keys.items() if key.required and k not in section.values]:
             why = f"it has no valid line {missing[0]}; add one"
             report.skipped(place, f"the section {section.name}", why)
@@ -161,11 +200,20 @@ def sections(
 
 def _meant(word: str, known: Iterable[str]) -> str:
     """The word that is misspelt. It must be very close, or a new key would pass for a mistake."""
-    return "".join(get_close_matches(word[:40].lower(), known, n=1, cutoff=0.8))
+    return "".join(get_close_matches(word[:40].lower(), known, n=1, cutoff=0.88))
+
+
+def _with_layout(file: File) -> Iterator[tuple[Place, str]]:
+    """A page may have dropped or added empty lines and indentation."""
+    for place, line in file.lines():
+        if re.fullmatch(r"[\w-]+: *\S+", line.strip()):
+            yield from ((place, ""), (place, line.strip()))
+        elif line:
+            yield place, f" {line}"
 
 
 def _blocks(file: File, report: Report) -> Iterator[tuple[Section, list[tuple[Place, str]]]]:
-    lines = file.lines()
+    lines = _with_layout(file) if file.is_pasted else file.lines()
     for place, line in lines:
         words = line.replace(":", " ", 1).split()
         if ":" not in line or len(words) != 2 or not line.startswith(f"{words[0]}:"):
@@ -181,8 +229,9 @@ def _blocks(file: File, report: Report) -> Iterator[tuple[Section, list[tuple[Pl
 
 
 def _add(
-    section: Section, keys: Mapping[str, Key], line: str, place: Place, report: Report
+    section: Section, keys: Mapping[str, Key], table: Table, at: tuple[Place, str], report: Report
 ) -> None:
+    place, line = at
     if not line.strip():
         return
     if not line[0].isspace():
@@ -191,10 +240,16 @@ def _add(
         return
     key, value = [*line.strip().split(None, 1), ""][:2]
     if key not in keys:
-        if near := _meant(key, keys):
+        if entry := table.entry(key):
+            if not isinstance(entry.effect, Harmless):
+                report.skipped(place, "this line", f"a section of this type has no key {key}")
+        elif len(section.strange) >= MOST_NOTES:
+            return
+        elif near := _meant(key, (name for name, _ in table.names())):
             report.skipped(place, "this line", f"its key is unknown; did you mean {near}?")
         else:
-            section.strange.append(place)
+            # A word by itself may be a password that has slipped to its own line.
+            section.strange.append((key if value else "?", place))
         return
     value = value or ("1" if keys[key] is SWITCH else "")
     if key in section.values:

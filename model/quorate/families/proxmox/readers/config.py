@@ -1,0 +1,261 @@
+"""Makes a configuration of the files, wherever they come from, and says what is missing."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from quorate.checker.files import shown
+from quorate.checker.notes import Note, NoteKind
+from quorate.errors import InputError, Place
+from quorate.families.common.votequorum.cluster import Cluster, Refused
+from quorate.families.common.votequorum.supplement import Table
+from quorate.families.proxmox.config import UNLISTED, Config, Guest, NodeRule, ResourceRule
+from quorate.families.proxmox.readers import ha
+from quorate.families.proxmox.readers.ceph import read_ceph
+from quorate.families.proxmox.readers.guests import GuestFile
+from quorate.families.proxmox.readers.machines import Machines
+from quorate.families.proxmox.readers.pasted import Shown
+from quorate.families.proxmox.readers.storage import (
+    Remark,
+    read_jobs,
+    read_storages,
+    replications,
+)
+from quorate.families.proxmox.readers.syntax import File, Report, Section
+from quorate.families.proxmox.rules import with_dropped
+from quorate.text import written
+
+_WATCHDOG_LEAVES_MS = 50_000
+"""Of its 60 s, up to 10 may have passed since the agent last fed it (rule W9)."""
+
+
+@dataclass(frozen=True)
+class Sources:
+    """In a folder that `is_whole`, a file that is not there does not exist. Otherwise it was just
+    not shown. Messages about the whole name the `root`, and the cluster may be named after
+    `first`."""
+
+    given: Shown
+    root: Path
+    first: Path
+    is_whole: bool
+
+    def file(self, name: str) -> File:
+        return self.given.files.get(name, File(shown(self.root)))
+
+
+def config_of(sources: Sources, table: Table | None, report: Report) -> tuple[Config, list[Note]]:
+    """Raises `InputError`."""
+    given, root = sources.given, Place.of(sources.root)
+    if not given.name_members():
+        reason = "the text does not name the members; add the output of cat /etc/pve/corosync.conf"
+        report.unknown(root, reason)
+    cluster, notes = given.corosync.cluster(sources.first, table)
+    machines = Machines(cluster, root.source)
+    machines.add_hosts(sources.file("hosts"))
+    resources = _resources(sources, report)
+    groups = ha.read_groups(sources.file("groups.cfg"), report)
+    policy, rebalances = ha.read_datacenter(sources.file("datacenter.cfg"), report)
+
+    def managed(guest: Guest) -> Guest:
+        return ha.managed(guest, resources.get(guest.id), groups, rebalances=rebalances)
+
+    files = [GuestFile(managed(bare), file) for bare, file in _placed(sources, cluster, report)]
+    machines.guests = [(host, file.guest) for file in files for host in file.hosts()]
+    ceph = read_ceph(given.files, machines, report)
+    is_list = "storage.cfg" not in given.files and "storage-list" in given.files
+    storage_file = sources.file("storage-list" if is_list else "storage.cfg")
+    storages, remarks = read_storages(storage_file, ceph, report, is_list=is_list)
+    guests = {}
+    for file in files:
+        if guest := file.read(storages, report):
+            guests[guest.id] = guest
+    # Without these guests there would be no claim about them, and so none that is UNKNOWN.
+    for bare in [*_without_files(sources, resources, guests, cluster, report)]:
+        guests[bare.id] = managed(bare)
+    _report_storages(remarks, guests, report)
+    rules = [
+        replace(
+            rule,
+            guests=tuple(guest for guest in rule.guests if guest in guests),
+            absent=tuple(guest for guest in rule.guests if guest not in guests),
+        )
+        for rule in ha.read_rules(sources.file("rules.cfg"), resources, groups, report)
+    ]
+    jobs = [*given.jobs.values()]
+    if "replication.cfg" in given.files:
+        jobs = read_jobs(given.files["replication.cfg"], report)
+    try:
+        config = Config(
+            _with_device_placed(machines, report),
+            tuple(guests.values()),
+            tuple(rule for rule in rules if isinstance(rule, NodeRule)),
+            tuple(rule for rule in rules if isinstance(rule, ResourceRule)),
+            tuple(storages.values()),
+            tuple(replications(jobs, given.failing_jobs, guests, cluster.names, report)),
+            ceph.ceph,
+            policy,
+            *_manager_status(sources, cluster, guests, report),
+        )
+    except Refused as error:
+        raise InputError(str(error), report.places.get(error.key, root)) from None
+    config = with_dropped(config)
+    ha.report_rules(config, report)
+    _report_token(cluster, report)
+    if not sources.is_whole:
+        _report_not_shown(sources, config, resources, report)
+    elif "resources.cfg" not in given.files and given.services is None:
+        text = "there is no ha/resources.cfg, so HA is taken to manage no guest"
+        report.note(NoteKind.ASSUMED, root, text)
+    return replace(config, unmodelled=report.unmodelled, places=report.places), notes + report.notes
+
+
+def _resources(sources: Sources, report: Report) -> dict[str, Section]:
+    given, root = sources.given, Place.of(sources.root)
+    resources = ha.read_resources(sources.file("resources.cfg"), report)
+    if "resources.cfg" not in given.files and given.services is None and not sources.is_whole:
+        reason = "the text does not show the HA guests; add the output of ha-manager config"
+        report.unknown(root, reason, may_help="yes")
+        return {name: Section("", name, root) for name in (*given.guests, UNLISTED)}
+    for name, (_, state, place) in (given.services or {}).items():
+        if name not in resources and state != "deleting":
+            resources[name] = Section("", name, place, {"state": ha.requested(state)})
+            report.places[name] = place
+            if "resources.cfg" in given.files:
+                reason = "ha-manager status has a guest that the list of resources lacks"
+                report.unknown(place, f"{reason}; add all that ha-manager config prints", name)
+    return resources
+
+
+def _node_in_status(name: str, sources: Sources) -> str:
+    service = (sources.given.services or {}).get(name)
+    return service[0] if service else ""
+
+
+def _placed(sources: Sources, cluster: Cluster, report: Report) -> Iterator[tuple[Guest, File]]:
+    strangers, guests = set(), sources.given.guests
+    for name in sorted(guests, key=lambda name: int(name[3:])):
+        node, file = guests[name]
+        if file.is_pasted:  # A prompt may name the machine from which the user has logged in.
+            node = _node_in_status(name, sources) or node
+        if node in cluster.names:
+            yield Guest(name, node), file
+        elif node and node not in strangers:
+            strangers.add(node)
+            text = f"{written(node)} is no node of corosync.conf, so its guests are left out"
+            report.note(NoteKind.WARNING, Place(file.source), text)
+
+
+def _without_files(
+    sources: Sources,
+    resources: Mapping[str, Section],
+    guests: Mapping[str, Guest],
+    cluster: Cluster,
+    report: Report,
+) -> Iterator[Guest]:
+    unplaced = []
+    for name in (name for name in resources if name not in guests):
+        node = _node_in_status(name, sources)
+        if node in cluster.names:
+            tool = "qm" if name.startswith("vm") else "pct"
+            reason = f"the disks of a guest are not shown; add the output of {tool} config for it"
+            report.unknown(resources[name].place, reason, name, scope="start")
+        elif name != UNLISTED:
+            unplaced.append(name)
+        yield Guest(name, node if node in cluster.names else cluster.names[0], has_file=False)
+    if unplaced:
+        first = written(unplaced[0]) + (f" and {len(unplaced) - 1} more" if unplaced[1:] else "")
+        reason = (
+            f"no folder of a node has the file of {first}; copy /etc/pve/nodes too, or remove the "
+            "resource"
+            if sources.is_whole
+            else f"the text does not show the node of {first}; add the output of ha-manager "
+            "status, of cat /etc/pve/corosync.conf, and of qm config or pct config"
+        )
+        report.unknown(resources[unplaced[0]].place, reason)
+
+
+def _manager_status(
+    sources: Sources, cluster: Cluster, guests: Mapping[str, Guest], report: Report
+) -> tuple[tuple[str, ...], bool]:
+    given = sources.given
+    if "manager_status" in given.files or given.services is None:
+        return ha.read_status(sources.file("manager_status"), cluster.names, guests, report)
+    resting = [name for name in cluster.names if "maintenance" in given.agents.get(name, "")]
+    states = {
+        name: (state, at) for name, (_, state, at) in given.services.items() if name in guests
+    }
+    place = Place.of(sources.root)
+    return ha.reported(place, resting, states, report, is_disarmed=given.is_disarmed)
+
+
+def _with_device_placed(machines: Machines, report: Report) -> Cluster:
+    """S6. corosync.conf alone shows only the addresses that corosync uses."""
+    cluster, device = machines.cluster, machines.cluster.device
+    if device is None or device.on_node or not device.host:
+        return cluster
+    node, what = machines.node_at(device.host), "the node"
+    if not node and (guest := machines.guest_at(device.host)):
+        node, what = guest.node, f"{guest.id} on"
+    if not node:
+        return cluster
+    text = f"the host of the QDevice is {what} {written(node)}, so one crash takes both votes"
+    report.note(NoteKind.WARNING, cluster.places["quorum.device.net.host"], text)
+    return replace(cluster, device=replace(device, on_node=node))
+
+
+def _report_token(cluster: Cluster, report: Report) -> None:
+    if (total := cluster.token_ms + cluster.consensus_ms) >= _WATCHDOG_LEAVES_MS:
+        keys = ("totem.token", "totem.consensus", "totem.token_coefficient", "nodelist")
+        reason = (
+            f"with token and consensus, a new ring takes {total // 1000} s, in which the 60 s of "
+            "every armed watchdog may run out (rule W9); lower token or token_coefficient"
+        )
+        place = next(cluster.places[key] for key in keys if key in cluster.places)
+        report.unknown(place, reason, scope="faults")
+
+
+def _report_storages(
+    remarks: Mapping[str, Remark], guests: Mapping[str, Guest], report: Report
+) -> None:
+    users: dict[str, list[str]] = {}
+    for guest in guests.values():
+        for name in guest.storages if guest.state in {"started", "stopped"} else ():
+            users.setdefault(name, []).append(guest.id)
+    for name, remark in remarks.items():
+        place = remark.place or replace(report.places[f"storage.{name}"], key=name)
+        if name in users and remark.kind is NoteKind.UNSUPPORTED:
+            report.unknown(place, remark.text, *users[name], scope="start")
+        elif name in users:
+            report.note(remark.kind, place, remark.text)
+
+
+def _report_not_shown(
+    sources: Sources, config: Config, resources: Mapping[str, Section], report: Report
+) -> None:
+    given, root = sources.given, Place.of(sources.root)
+    started = [guest for guest in config.guests if guest.state == "started"]
+    if not started:
+        return
+    needed = {"resources.cfg": "ha-manager config"}
+    if any("group" in resource.values for resource in resources.values()):
+        needed["groups.cfg"] = "cat /etc/pve/ha/groups.cfg"
+    if not given.has_no_rules:
+        needed["rules.cfg"] = "cat /etc/pve/ha/rules.cfg"
+    used = [config.storage[name] for guest in started for name in guest.storages]
+    is_anywhere = all(storage.shared and storage.nodes is None for storage in used)
+    if config.resource_rules or not is_anywhere:
+        needed["datacenter.cfg"] = "cat /etc/pve/datacenter.cfg"
+    elif "datacenter.cfg" not in given.files:
+        text = "datacenter.cfg is taken to have the defaults for fencing and shutdown_policy"
+        report.note(NoteKind.ASSUMED, root, f"{text}; add the output of cat on it")
+    if commands := [command for name, command in needed.items() if name not in given.files]:
+        reason = "the text does not show where HA may put guests; add the output of"
+        report.unknown(root, f"{reason} {'; '.join(commands)}", scope="start", may_help="placement")
+    if "replication.cfg" in given.files or "" in given.jobs_of:
+        return
+    for guest in started:
+        local = {config.storage[s].type for s in guest.storages if not config.storage[s].shared}
+        if local == {"zfspool"} and guest.node not in given.jobs_of:
+            reason = "the text does not show the replication jobs; add the output of pvesr list"
+            report.unknown(root, reason, guest.id, scope="start", may_help="yes")

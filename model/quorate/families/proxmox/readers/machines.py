@@ -1,0 +1,69 @@
+"""Which node or guest of the cluster has a name or an address (rule S6)."""
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass, field, replace
+
+from quorate.errors import InputError, Place
+from quorate.families.common.machines import same_machine
+from quorate.families.common.votequorum.cluster import Cluster
+from quorate.families.proxmox.config import Guest
+from quorate.families.proxmox.readers.syntax import File, items
+
+_MOST_HOSTS, _MOST_NAMES = 500, 16
+
+
+def hosts_in(text: str) -> list[str]:
+    """The hosts of a list of addresses, without ports. [v2:...,v1:...] is one host."""
+    hosts = []
+    for entry in items(text):
+        address = re.sub(r"^\[?v[12]:", "", entry).partition("/")[0]
+        if address.startswith("["):
+            address = address[1:].partition("]")[0]
+        elif address.count(":") == 1:
+            address = address.partition(":")[0]
+        hosts.append(address.rstrip("]").lower())
+    return [*dict.fromkeys(hosts)]
+
+
+@dataclass
+class Machines:
+    """The nodes of `cluster` also have the addresses that other files than corosync.conf show."""
+
+    cluster: Cluster
+    source: str
+    guests: list[tuple[str, Guest]] = field(default_factory=list)
+    _asked: set[str] = field(default_factory=set)
+
+    def add_node(self, name: str, addresses: Iterable[str]) -> None:
+        nodes = tuple(
+            replace(node, addresses=(*dict.fromkeys((*node.addresses, *addresses)),)[:_MOST_NAMES])
+            if node.name == name
+            else node
+            for node in self.cluster.nodes
+        )
+        self.cluster = replace(self.cluster, nodes=nodes)
+
+    def add_hosts(self, file: File) -> None:
+        """From /etc/hosts."""
+        for _, line in [*file.lines()][:_MOST_HOSTS]:
+            names = line.partition("#")[0].split()[:_MOST_NAMES]
+            if node := next(filter(None, map(self.cluster.node_at, names)), None):
+                self.add_node(node, names)
+
+    def node_at(self, *hosts: str) -> str | None:
+        return next(filter(None, map(self.cluster.node_at, self._counted(hosts))), None)
+
+    def guest_at(self, *hosts: str) -> Guest | None:
+        for host in self._counted(hosts):
+            for own, guest in self.guests:
+                if same_machine(host, own):
+                    return guest
+        return None
+
+    def _counted(self, hosts: tuple[str, ...]) -> tuple[str, ...]:
+        self._asked.update(hosts)
+        if len(self._asked) > _MOST_HOSTS:
+            reason = f"quorate compares {_MOST_HOSTS} names and addresses of servers; use fewer"
+            raise InputError(reason, Place(self.source))
+        return hosts

@@ -1,0 +1,156 @@
+"""Reads pasted terminals and pvereport: each output stands for a file of /etc/pve."""
+
+import re
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from quorate.checker.files import read_text, shown
+from quorate.errors import Place
+from quorate.families.common.terminal import Output
+from quorate.families.common.votequorum import reading
+from quorate.families.common.votequorum.reading import SHOWS_FILE, Texts, outputs_of
+from quorate.families.proxmox.readers import FILES, GUEST_FOLDERS
+from quorate.families.proxmox.readers.syntax import NODE, File, Section
+
+_FILE_OF = {
+    "ha-manager config": "resources.cfg",
+    "ha-manager groupconfig": "groups.cfg",
+    "pvesm status": "storage-list",
+    "ceph osd tree": "ceph-osds.txt",
+    "ceph osd df tree": "ceph-osds.txt",
+    "ceph osd pool ls detail": "ceph-pools.txt",
+    "ceph osd dump": "ceph-pools.txt",
+    "pveceph pool ls": "ceph-pools.txt",
+    "pveceph lspools": "ceph-pools.txt",
+    "ceph osd crush rule dump": "ceph-rules.txt",
+    "ceph mon dump": "ceph-monitors.txt",
+    "cat /etc/hosts": "hosts",
+}
+_NUMBER = r"(?P<number>[1-9][0-9]{0,8})"
+_GUEST = re.compile(
+    rf"(?P<tool>qm|pct) config {_NUMBER}(?: --current(?: [01])?)?|{SHOWS_FILE}(?:\S*?nodes/"
+    rf"(?P<node>{NODE})/|\S*/)?(?P<folder>qemu-server|lxc)/(?P<name>[1-9][0-9]{{0,8}})\.conf"
+)
+_OTHER_FILE = re.compile(
+    rf"{SHOWS_FILE}/(?:proc/|etc/(?:apt|network|multipath|fstab)"
+    r"|etc/pve/(?:firewall|sdn|mapping|priv|jobs\.cfg|user\.cfg|vzdump|local/host\.fw))\S*"
+)
+_WITHOUT_BEARING = re.compile(
+    r"(?:hostname|lscpu|pvs|lvs|vgs|z?arcstat|pvesubscription get|apt-mark showhold|qm list"
+    r"|pct list|ethtool \S+|proxmox-boot-tool status|zpool status|zfs list|pveceph status"
+    r"|ceph (?:-s|status|df|versions|health|health detail|device ls|config dump|osd status|osd df)"
+    r"|ha-manager rules (?:list|config)|pveversion|pvereport)$"
+    r"|(?:date|top|df|findmnt|ip|lsblk|lspci|ls|iptables-save|dmidecode|pveversion|zpool list) -"
+    r"|iscsiadm -m \w+$|multipath -ll|head /proc/|apt-cache policy|pvesh get /"
+)
+_COMMANDS = re.compile(
+    rf"{reading.COMMANDS.pattern}|{_WITHOUT_BEARING.pattern}"
+    r"|(?:ha-manager|qm|pct|pvecm|pvesm|pvesr|pveceph) [a-z-]+(?: |$)|ceph (?:osd|mon) "
+)
+_OF_REPORT = re.compile(r"(?m)^[ \t]*+(?:==== .*====|# output '.*file\(s\)|Process .*OK)[ \t\r]*$")
+_STATUS_LINE = re.compile(r"(?m)^(?:quorum (?:OK|No)|(?:master|lrm|service) \S+ \(|fencing \w).*")
+_NO_FILE = re.compile(r"\w+: \S+: No such file or directory")
+
+
+@dataclass
+class Shown:
+    """What the texts show. `files` are by their names. `guests` has the file of each, and its node
+    if the command names it. `services` has the node and state of each guest of ha-manager status,
+    and is None without that. `jobs_of` are the nodes whose `jobs` are listed; "" stands for all."""
+
+    corosync: Texts = field(default_factory=Texts)
+    files: dict[str, File] = field(default_factory=dict)
+    guests: dict[str, tuple[str, File]] = field(default_factory=dict)
+    services: dict[str, tuple[str, str, Place]] | None = None
+    agents: dict[str, str] = field(default_factory=dict)
+    is_disarmed: bool = False
+    jobs: dict[str, Section] = field(default_factory=dict)
+    jobs_of: set[str] = field(default_factory=set)
+    failing_jobs: list[Section] = field(default_factory=list)
+    has_no_rules: bool = False
+
+    def add_file(self, path: Path) -> None:
+        source, host = shown(path), ""
+        for output in outputs_of(_OF_REPORT.sub("", read_text(path)), source, _COMMANDS):
+            if output.command == "hostname":
+                host = output.text.strip()
+            host = (output.host or host).partition(".")[0]
+            count = len(self.corosync.statuses)
+            self._add(replace(output, host=host), source)
+            for status in self.corosync.statuses[count:]:
+                if host and status.local:
+                    self.corosync.names.setdefault(status.local, host)
+
+    def _add(self, output: Output, source: str) -> None:
+        command = re.sub(r" 2> ?(?:/dev/null|&1)$", "", output.command)
+        text = "" if _NO_FILE.fullmatch(output.text.strip()) else output.text
+        file = File(source, text, output.line, is_pasted=True)
+        path = re.fullmatch(rf"{SHOWS_FILE}(?:\S*/)?([\w.-]+)", command)
+        if command in _FILE_OF:
+            self.files[_FILE_OF[command]] = file
+        elif path and path[1] in FILES:
+            self.files[path[1]] = file
+        elif guest := _GUEST.fullmatch(command):
+            kind = GUEST_FOLDERS.get(guest["folder"]) or ("vm" if guest["tool"] == "qm" else "ct")
+            if text.strip() and not text.lstrip().startswith("Configuration file"):
+                name = f"{kind}:{guest['number'] or guest['name']}"
+                self.guests[name] = guest["node"] or output.host, file
+        elif command in {"pvesr list", "pvesr status"} and text.lstrip().startswith("JobID"):
+            self._add_jobs(file)
+            self.jobs_of.add("" if command == "pvesr list" else output.host or "?")
+        elif command in {"ha-manager status", ""} and _STATUS_LINE.search(text):
+            self._add_status(file)
+            self.corosync.add(replace(output, command="", text=_STATUS_LINE.sub("", text)), source)
+        elif _OTHER_FILE.fullmatch(command) or _WITHOUT_BEARING.match(command):
+            if command.startswith("pveversion"):
+                self.has_no_rules = bool(re.search(r"(?m)^pve-manager(?:/|: )[5-8]\.", text))
+            if command != "hostname":
+                self.corosync.skip(output, source)
+        else:
+            self.corosync.add(output, source)
+
+    def _add_status(self, file: File) -> None:
+        services = {}
+        for place, line in file.lines():
+            if agent := re.match(rf"lrm ({NODE}) \((.*)", line):
+                self.agents[agent[1]] = agent[2]
+            elif service := re.match(r"service (\S+) \(([^,]*), ([^)]*)\)", line):
+                services[service[1]] = service[2], service[3], place
+            elif line.startswith(("master ", "fencing ")):
+                self.is_disarmed = bool(re.search(r"\bdisarm(?:ed|ing)\b", line))
+        self.services = services
+
+    def _add_jobs(self, file: File) -> None:
+        for place, line in file.lines():
+            match line.split():
+                case [name, "Yes" | "No" as enabled, target, last_sync, *_]:
+                    values, has_failed = (
+                        {},
+                        last_sync == "-" or not line.endswith(("OK", "SYNCING")),
+                    )
+                case [name, target, *schedule, _, "yes" | "no" as enabled]:
+                    values, has_failed = {"schedule": " ".join(schedule)}, False
+                case _:
+                    continue
+            values["target"] = target.removeprefix("local/")
+            values["disable"] = str(int(enabled.lower() == "no"))
+            self.jobs[name] = Section("local", name, place, values)
+            if has_failed and enabled == "Yes":
+                self.failing_jobs.append(self.jobs[name])
+
+    def name_members(self) -> bool:
+        """Without corosync.conf and pvecm nodes, a status has only addresses. The names that
+        ha-manager status lists are given to them. True if that was possible in only one way, or
+        if the votes are the same in each."""
+        texts = self.corosync
+        if texts.confs or not texts.statuses:
+            return True
+        members = texts.statuses[0].members
+        for node in members:
+            if node.name in self.agents:
+                texts.names[node.id] = node.name
+        unnamed = [node for node in members if node.id not in texts.names]
+        free = [name for name in self.agents if name not in texts.names.values()]
+        free.sort(key=lambda name: "dead?" in self.agents[name])
+        texts.names |= {node.id: name for node, name in zip(unnamed, free, strict=False)}
+        return len({node.votes for node in unnamed}) <= 1 and len(free) >= len(unnamed)
