@@ -96,8 +96,9 @@ def test_a_terminal_with_all_commands_is_the_cluster_of_the_folder(tmp_path, tex
         ({"ha-manager status": HA_STATUS.replace("started", "error")}, "state error"),
         ({"qm set 200 --scsi1 thin:8 --cipassword SECRET": ""}, "did not read the command qm set"),
         ({"cat /etc/pve/storage.cfg | grep nfs": "nfs: nas\n"}, "did not read"),
+        ({"cat /etc/pve/ha/rules.cfg": "cat: rules.cfg: Permission denied\n"}, "in no section"),
     ],
-    ids=range(13),
+    ids=range(14),
 )
 def test_what_a_terminal_lacks_makes_recovery_unknown_with_a_remedy(tmp_path, changes, remedy):
     reason = unknown(pasted(tmp_path, terminal(changes)))[BACK]
@@ -142,7 +143,7 @@ def test_a_report_leaves_only_the_guests_of_other_nodes_unknown(tmp_path):
 def test_texts_of_two_nodes_are_one_cluster_and_another_name_is_another(tmp_path):
     files = {
         "oak.txt": terminal({"ha-manager config": "vm:200\n\nvm:201\n"}),
-        "pine.txt": f"root@pine:~# qm config 201\nscsi0: nas:a\nroot@pine:~# pvecm status\n{STATUS}",
+        "pine.txt": f"root@pine:~# qm config 201\nscsi0: nas:a\n# pvecm status\n{STATUS}",
         "other.txt": terminal().replace("wood", "field"),
     }
     first, second = load_all([write(tmp_path, files, {}) / name for name in files])

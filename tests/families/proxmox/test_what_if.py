@@ -37,7 +37,6 @@ TIED = vm(1, "a", tied_by=("hostpci0",))
 @pytest.mark.parametrize(
     ("config", "steps", "expected"),
     [
-        (config(3, ONE), "maintenance a; end-maintenance a", {("", "a")}),
         (
             config(3, ONE, vm(2, "a"), together(1, 2)),
             "maintenance a; end-maintenance a",

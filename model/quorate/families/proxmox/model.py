@@ -348,6 +348,7 @@ class Cut:
                     disks=nodes(needs.disks),
                     movable=nodes(needs.movable),
                     zoned=tuple(map(pool_of, needs.zoned)),
+                    is_accompanied=False,  # Only simulations read it.
                 ),
             )
             for name, needs in self.with_numbered_guests().guests

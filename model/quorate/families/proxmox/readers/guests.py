@@ -195,8 +195,8 @@ class GuestFile:
         )
 
     def _of_next_start(self) -> Iterator[tuple[str, str, Place]]:
-        """The settings of the next start, at which pending changes are applied. Snapshots and unused
-        disks play no part in it."""
+        """The settings of the next start, at which pending changes are applied. Snapshots and
+        unused disks play no part in it."""
         settings, section = dict[str, tuple[str, Place]](), ""
         for place, written in self._file.lines():
             line = written.rstrip()

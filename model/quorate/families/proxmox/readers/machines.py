@@ -34,6 +34,7 @@ class Machines:
     source: str
     guests: list[tuple[str, Guest]] = field(default_factory=list)
     _asked: set[str] = field(default_factory=set)
+    _nodes: dict[str, str | None] = field(default_factory=dict)
 
     def add_node(self, name: str, addresses: Iterable[str]) -> None:
         nodes = tuple(
@@ -43,6 +44,7 @@ class Machines:
             for node in self.cluster.nodes
         )
         self.cluster = replace(self.cluster, nodes=nodes)
+        self._nodes.clear()
 
     def add_hosts(self, file: File) -> None:
         """From /etc/hosts."""
@@ -52,7 +54,10 @@ class Machines:
                 self.add_node(node, names)
 
     def node_at(self, *hosts: str) -> str | None:
-        return next(filter(None, map(self.cluster.node_at, self._counted(hosts))), None)
+        for host in self._counted(hosts):
+            if host not in self._nodes:
+                self._nodes[host] = self.cluster.node_at(host)
+        return next(filter(None, map(self._nodes.get, hosts)), None)
 
     def guest_at(self, *hosts: str) -> Guest | None:
         for host in self._counted(hosts):

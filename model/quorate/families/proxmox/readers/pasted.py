@@ -49,7 +49,10 @@ _COMMANDS = re.compile(
 )
 _OF_REPORT = re.compile(r"(?m)^[ \t]*+(?:==== .*====|# output '.*file\(s\)|Process .*OK)[ \t\r]*$")
 _STATUS_LINE = re.compile(r"(?m)^(?:quorum (?:OK|No)|(?:master|lrm|service) \S+ \(|fencing \w).*")
-_NO_FILE = re.compile(r"\w+: \S+: No such file or directory")
+_NO_FILE = re.compile(
+    r"\w+: /etc/pve/(?:ha/\w+\.cfg|(?:replication|datacenter)\.cfg|ceph\.conf|ha/manager_status): "
+    r"No such file or directory"
+)
 
 
 @dataclass
@@ -150,7 +153,8 @@ class Shown:
             if node.name in self.agents:
                 texts.names[node.id] = node.name
         unnamed = [node for node in members if node.id not in texts.names]
-        free = [name for name in self.agents if name not in texts.names.values()]
+        taken = set(texts.names.values())
+        free = [name for name in self.agents if name not in taken]
         free.sort(key=lambda name: "dead?" in self.agents[name])
         texts.names |= {node.id: name for node, name in zip(unnamed, free, strict=False)}
         return len({node.votes for node in unnamed}) <= 1 and len(free) >= len(unnamed)

@@ -217,7 +217,9 @@ def _blocks(file: File, report: Report) -> Iterator[tuple[Section, list[tuple[Pl
     for place, line in lines:
         words = line.replace(":", " ", 1).split()
         if ":" not in line or len(words) != 2 or not line.startswith(f"{words[0]}:"):
-            if line.strip():
+            if line.strip() and file.is_pasted:  # It may be an error, or the rest of a section.
+                report.unknown(place, "quorate did not read a line that is in no section")
+            elif line.strip():
                 report.skipped(place, "this line", "it is in no section; begin one with type: name")
             continue
         body = []
