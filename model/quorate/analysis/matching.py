@@ -372,11 +372,15 @@ def _difference(then: object, now: object, key: str = "") -> str:
 
 def _claims_in(loaded: Loaded[Any]) -> Claims:
     family, config = loaded.family, loaded.config
-    reasons = {claim: family.why_unknown(config, claim) for claim in family.claims(config)}
+
+    def why_not_proved(claim: Claim) -> str | None:
+        return family.why_unknown(config, claim) or claim.doubt or None
+
+    reasons = {claim: why_not_proved(claim) for claim in family.claims(config)}
     on_request = family.claims_on_request(config)
     return Claims(
         tuple(claim for claim, reason in reasons.items() if reason is None),
-        tuple(claim for claim in on_request if family.why_unknown(config, claim) is None),
+        tuple(claim for claim in on_request if why_not_proved(claim) is None),
         {claim: reason for claim, reason in reasons.items() if reason is not None},
     )
 

@@ -107,6 +107,9 @@ class Claim:
     unless_refuted: "Claim | None" = field(default=None, compare=False, repr=False)
     follows_from: "Claim | None" = field(default=None, compare=False, repr=False)
     """A more general claim. Its proof counts for this one, which may then not be asked."""
+    doubt: str = field(default="", compare=False)
+    """Why a proof would not count, if the model takes some setting at its best. The claim is then
+    REFUTED, or UNKNOWN for this reason. One that follows from it needs the same doubt."""
     topic: str = field(default="", compare=False)
     is_generic: bool = field(default=False, compare=False)
     topic_rank: int = field(default=0, compare=False)

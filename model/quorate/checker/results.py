@@ -325,7 +325,8 @@ def complete_results(results: Sequence[Result]) -> list[Result]:
 
     If no run reaches the cover of a claim, that is also the answer to the claim: that it holds
     would say nothing, so only the cover keeps its certificate. The side condition of a claim is met
-    if the claim that decides it was proved for the same subject.
+    if the claim that decides it was proved for the same subject. A claim with a doubt is never
+    proved.
     """
     proofs = {r.claim: r.answer for r in results if r.is_claim and isinstance(r.answer, ProofFound)}
     results = [
@@ -347,6 +348,7 @@ def complete_results(results: Sequence[Result]) -> list[Result]:
         else result
         for result in results
     ]
+    covered = [*map(_doubted, covered)]
     proved = {
         (result.claim.subject, name)
         for result in covered
@@ -365,6 +367,15 @@ def complete_results(results: Sequence[Result]) -> list[Result]:
         )
 
     return [*map(completed, covered)]
+
+
+def _doubted(result: Result) -> Result:
+    """Without a proof that rests on a doubtful setting."""
+    is_proof = isinstance(result.answer, ProofFound | HoldsTo | NeverHappens)
+    if not (result.claim.doubt and is_proof):
+        return result
+    unknown = Unknown(result.claim.doubt, IMPORTER)
+    return replace(result, answer=unknown, certificate={}, decided_as=None)
 
 
 def explained(results: Iterable[Result]) -> Iterator[Result]:

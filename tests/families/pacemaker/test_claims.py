@@ -351,9 +351,7 @@ def test_one_ipmi_address_for_two_nodes_is_unknown(first, second, is_unknown):
         for node, address in (("a", first), ("b", second))
     )
     config = cluster("ab", *boards, APP)
-    assert (
-        "one IPMI address" in (why_unknown(config, claim_of(config, TWICE)) or "")
-    ) == is_unknown
+    assert ("one IPMI address" in claim_of(config, TWICE).doubt) == is_unknown
 
 
 PING_RULE = "location net app rule -inf: not_defined pingd or pingd lte 0"

@@ -17,10 +17,10 @@ from quorate.families.pacemaker.failures import is_asked
 from quorate.families.pacemaker.fencing.claims import (
     is_taken_for_stopped,
     no_dual_activity,
-    why_quorum_is_unknown,
+    why_race_is_unknown,
+    with_doubt,
     with_fencing,
 )
-from quorate.families.pacemaker.fencing.doubts import doubt_about
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.notes import sets_pingd
 from quorate.families.pacemaker.ordering import closure, ordering_of
@@ -51,7 +51,7 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
         if len(config.nodes) > 1
         and (_moves(config, resource) or any(map(scheduler.shares_a_disk, resource.members)))
     ]
-    return (
+    claims = (
         *(_comes_back(config, resource) for resource in recovering),
         *(no_dual_activity(config, resource) for resource in single),
         *(_runs_once(config, r) for r in services if r not in single and _is_unique(config, r)),
@@ -61,6 +61,7 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
         *(claim for resource in services for claim in _order_claims(config, resource)),
         *(_stays(config, resource) for resource in single if scheduler.preferences(resource)),
     )
+    return tuple(with_doubt(config, claim) for claim in claims)
 
 
 def _moves(config: Config, resource: Resource) -> bool:
@@ -267,7 +268,7 @@ def _stays(config: Config, resource: Resource) -> Claim:
 def why_unknown(config: Config, claim: Claim) -> str | None:
     scenario = claim.scenario
     if not isinstance(scenario, PacemakerScenario):
-        return quorum.why_unknown(config.corosync, claim) or why_quorum_is_unknown(config, claim)
+        return quorum.why_unknown(config.corosync, claim)
     if _involves_fencing(scenario) and config.corosync.unmodelled:
         return config.corosync.unmodelled[0].reason
     settings = [*_touching(scenario)]
@@ -282,9 +283,8 @@ def why_unknown(config: Config, claim: Claim) -> str | None:
                 f"quorate does not model the failback of {written(scenario.about)} among full nodes"
             )
     reason = reason or next((setting.reason for setting in settings), None)
-    if _involves_fencing(scenario) and config.stonith_enabled:
-        kind = scenario.kind if scenario.kind in ("takeover", "race") else "crash"
-        reason = reason or doubt_about(config, kind) or None
+    if scenario.kind == "race":
+        reason = reason or why_race_is_unknown(config)
     return None if reason and _fails_anyway(scenario, settings) else reason
 
 

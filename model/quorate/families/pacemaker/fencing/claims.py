@@ -8,6 +8,7 @@ from quorate.checker.specs import SpecMutant
 from quorate.families.common.votequorum.model import combined
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
+from quorate.families.pacemaker.fencing.config import ALL
 from quorate.families.pacemaker.fencing.doubts import doubt_about
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
@@ -71,16 +72,26 @@ def is_taken_for_stopped(scenario: PacemakerScenario) -> bool:
     return len(hosts) > 1 and bool(running_on & fencing.quorate_after_crash)
 
 
-def why_quorum_is_unknown(config: Config, claim: Claim) -> str | None:
-    """For a claim of corosync: a device that switches off the wrong machine is a second fault."""
-    survives_crash = fencing_of(config).quorate_after_crash == set(config.names)
-    is_asked = claim.name.startswith("survives-") and not claim.name.startswith("survives-witness")
-    # That failure does not depend on fencing: neither half of the nodes has quorum.
-    is_tied = claim.name.startswith("survives-partition") and len(config.nodes) % 2 == 0
-    has_tie_breaker = config.corosync.device or config.corosync.tie_breaker
-    if is_asked and survives_crash and (has_tie_breaker or not is_tied):
-        return doubt_about(config, "quorum") or None
-    return None
+def with_doubt(config: Config, claim: Claim) -> Claim:
+    """With what the files show against its assumptions about fencing."""
+    scenario, doubt = claim.scenario, ""
+    if not isinstance(scenario, PacemakerScenario):
+        # A device that switches off the wrong machine is a second fault.
+        if claim.name.startswith("survives-") and not claim.name.startswith("survives-witness"):
+            doubt = doubt_about(config, "quorum")
+    elif scenario.kind in ("takeover", "race", "crash"):
+        doubt = doubt_about(config, scenario.kind)
+    elif scenario.kind == "failure" and "fences_node" in scenario.failures.failing:
+        doubt = doubt_about(config, "crash")
+    return replace(claim, doubt=doubt) if doubt else claim
+
+
+def why_race_is_unknown(config: Config) -> str | None:
+    """A parameter that is not modelled may be a delay, so even a lost race would not count."""
+    fencing = fencing_of(config)
+    devices = (device for tried in fencing.tried.values() for device in tried.values())
+    doubts = (doubt for device in devices for doubt in device.doubts if doubt.concerns == ALL)
+    return None if fencing.is_diskless else next((doubt.reason for doubt in doubts), None)
 
 
 def has_quorate_halves(config: Config) -> bool:

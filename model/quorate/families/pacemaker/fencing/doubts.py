@@ -24,7 +24,7 @@ from quorate.families.pacemaker.fencing.rules import (
     seconds,
 )
 from quorate.families.pacemaker.fencing.settings import AUTOMATIC_WAIT_SINCE, Kind, is_masked
-from quorate.text import written
+from quorate.text import enumerated, written
 
 _RESERVING = {"fence_scsi", "fence_mpath"}
 """A node unfences itself with these, by registering its key with the disks."""
@@ -38,9 +38,12 @@ def doubt_about(config: Config, concern: Concern) -> str:
 @lru_cache(maxsize=8)
 def doubts_of(config: Config) -> Sequence[Doubt]:
     fencing = fencing_of(config)
-    doubts = [*_of_sbd(fencing), *_of_plugs(fencing), *_of_unfencing(fencing)]
+    if not config.stonith_enabled:
+        return []
+    doubts = [*_of_sbd(fencing)]
     for target in config.names:
-        doubts += _of_devices(fencing, target)
+        doubts += (*_of_devices(fencing, target), *_of_levels(fencing, target))
+    doubts += (*_of_plugs(fencing), *_of_unfencing(fencing))
     return [*dict.fromkeys(doubts)]
 
 
@@ -100,23 +103,42 @@ def needed_timeout(fencing: Fencing, device: FenceDevice, target: str) -> int:
 
 
 def _of_plugs(fencing: Fencing) -> Iterator[Doubt]:
-    """F9: a plug that two devices switch for different nodes, or that has another node's name."""
-    users: dict[tuple[str, str], tuple[FenceDevice, str]] = {}
-    for target, tried in fencing.tried.items():
-        for device in (d for d in tried.values() if fencing.kind(d) in STOPPING):
-            name, node = written(device.name), written(target)
-            for plug in sorted(p for p in fencing.plugs(device, target) if not is_masked(p)):
-                first, other = users.setdefault(
-                    (device.same_as or device.name, plug), (device, target)
-                )
-                if other != target and first is not device:
-                    what = "address and plug" if plug else "IPMI address"
-                    reason = f"one {what} serves two nodes, in {written(first.name)} and {name}"
+    """F9: a plug that two devices have for different nodes, or that has another node's name."""
+    names = fencing.config.names
+    pairs = [
+        (device, target)
+        for device in fencing.devices
+        if fencing.kind(device) in STOPPING and fencing.users[device.name]
+        # A map says whose plug it is, even if no level has the device for that node.
+        for target in names
+        if device.name in fencing.tried[target] or target in dict(device.plugs)
+    ]
+    owners: dict[tuple[str, str], tuple[FenceDevice, str]] = {}
+    for device, target in pairs:
+        name, node = written(device.name), written(target)
+        for plug in sorted(p for p in fencing.plugs(device, target) if not is_masked(p)):
+            address = device.same_as or device.name
+            first, owner = owners.setdefault((address, plug), (device, target))
+            if owner != target:
+                what = "address and plug" if plug else "IPMI address"
+                devices = enumerated([*dict.fromkeys((written(first.name), name))])
+                reason = f"one {what} serves {written(owner)} and {node}, in {devices}"
+                yield Doubt(reason, WRONG_MACHINE, place=device.place)
+            if plug and not same_machine(plug, target):
+                for other in (other for other in names if same_machine(plug, other)):
+                    reason = f"to fence {node}, {name} switches the machine {written(other)}"
                     yield Doubt(reason, WRONG_MACHINE, place=device.place)
-                if not same_machine(plug, target):
-                    for named in (n for n in fencing.tried if same_machine(plug, n)):
-                        reason = f"to fence {node}, {name} switches the machine {written(named)}"
-                        yield Doubt(reason, WRONG_MACHINE, place=device.place)
+
+
+def _of_levels(fencing: Fencing, target: str) -> Iterator[Doubt]:
+    """F7: the devices of a level run one after another, so a level that fails can have effects."""
+    tried, ways = fencing.tried[target], fencing.ways[target]
+    working = {device.name for way in ways for device in way}
+    for level in fencing.levels(target):
+        for device in (tried[name] for name in level[:-1] if name in tried):
+            if device.name not in working and fencing.kind(device) in STOPPING:
+                what = f"the device {written(device.name)} may switch {written(target)} off"
+                yield Doubt(f"{what} even if its level fails", ("race",), place=device.place)
 
 
 def _of_unfencing(fencing: Fencing) -> Iterator[Doubt]:
@@ -127,7 +149,7 @@ def _of_unfencing(fencing: Fencing) -> Iterator[Doubt]:
     )
     for node, tried in fencing.tried.items():
         reserving = [device for device in tried.values() if fencing.agent(device) in _RESERVING]
-        if is_on and config.stonith_enabled and not tried:
+        if is_on and not tried:
             yield Doubt(f"no device can unfence {written(node)}", ("crash",))
         for device in reserving:
             name = written(device.name)

@@ -8,7 +8,7 @@ from quorate.checker.notes import NoteKind
 from quorate.errors import Place
 from quorate.families.common.machines import same_machine
 from quorate.families.common.votequorum.cluster import Cluster
-from quorate.families.pacemaker.fencing.config import RECOVERY, Doubt, FenceDevice
+from quorate.families.pacemaker.fencing.config import RECOVERY, WRONG_MACHINE, Doubt, FenceDevice
 from quorate.families.pacemaker.fencing.settings import (
     ADDRESSES,
     AGENT_PARAMETERS,
@@ -186,11 +186,9 @@ class _Device:
 
     def _own_hosts(self) -> dict[str, str]:
         """The machines in the list of a plugin, each with its plug if the list is a map."""
-        entries = (re.split("[:=]", word, maxsplit=1) for word in self._own_words())
+        words = _words(self._first(self.agent.host_lists))
+        entries = (re.split("[:=]", word, maxsplit=1) for word in words)
         return {self._spelt(entry[0]): entry[-1] for entry in entries}
-
-    def _own_words(self) -> list[str]:
-        return _words(self._first(self.agent.host_lists))
 
     def _spelt(self, name: str) -> str:
         self.cib.spend(1)
@@ -213,14 +211,7 @@ class _Device:
         """F9: the fixed plug, and those of single nodes."""
         options = self.options
         if self.agent.host_lists:
-            own = self._own_hosts()
-            for node in targets:
-                if own and not any(same_machine(node, host) for host in own):
-                    reason = f"the list of the plugin {self.name} lacks its target {written(node)}"
-                    self.doubts.append(Doubt(reason, place=self.cib.place(self.element)))
-            if self.agent.kind is not Kind.SWITCH:
-                return "", ()
-            return "", tuple((node, own[node]) for node in targets if own.get(node, node) != node)
+            return "", self._plugs_of_plugin(targets)
         takes_address = self._takes_address()
         selectors = ("plug", "port") if takes_address else self.agent.selectors
         if not selectors:
@@ -239,6 +230,18 @@ class _Device:
                     self.doubts.append(Doubt(reason, RECOVERY, place=self.cib.place(self.element)))
         plugs = ((node, mapped.get(node, "").replace(separator, ",")) for node in targets)
         return "", tuple((node, plug) for node, plug in plugs if plug and not is_masked(plug))
+
+    def _plugs_of_plugin(self, targets: Sequence[str]) -> tuple[tuple[str, str], ...]:
+        own, kind = self._own_hosts(), self.agent.kind
+        for node in targets:
+            self.cib.spend(len(own))
+            if own and not any(same_machine(node, host) for host in own):
+                reason = f"the device {self.name} names other machines than {written(node)}"
+                concerns = WRONG_MACHINE if kind is Kind.BOARD else RECOVERY
+                self.doubts.append(Doubt(reason, concerns, place=self.cib.place(self.element)))
+        if kind is not Kind.SWITCH:
+            return ()
+        return tuple((node, own[node]) for node in targets if own.get(node, node) != node)
 
     def _check_argument(self, selectors: Sequence[str], *, is_dynamic: bool) -> None:
         """The fencer must put the target where the agent looks for it."""
