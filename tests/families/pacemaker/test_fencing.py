@@ -159,6 +159,15 @@ def test_a_doubt_names_its_cause_and_concerns_only_what_that_can_affect(lines, c
     assert note.place.line > 4
 
 
+@pytest.mark.parametrize(
+    ("nodes", "policy", "is_doubtful"),
+    [("abc", "ignore", True), ("ab", "ignore", False), ("abc", "freeze", False)],
+)
+def test_no_proof_counts_where_an_unfenced_idle_node_may_act(nodes, policy, is_doubtful):
+    config = cluster(nodes, APP, pdu(), f"property no-quorum-policy={policy}")
+    assert ("no-quorum-policy=ignore" in claim_of(config, TWICE).doubt) == is_doubtful
+
+
 def test_an_unknown_parameter_of_an_unused_device_leaves_no_doubt():
     spare = device("spare", "fence_apc", "novel=1") + " meta target-role=Stopped"
     assert doubts_of(cluster("abc", APP, pdu(), spare)) == []

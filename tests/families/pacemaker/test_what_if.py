@@ -5,7 +5,9 @@ from dataclasses import replace
 import pytest
 
 from quorate.families.common.votequorum.cluster import Now
+from quorate.families.common.votequorum.steps import read_steps
 from quorate.families.pacemaker.family import Pacemaker
+from quorate.families.pacemaker.fencing.simulation import RaceTooLarge, endings
 from quorate.families.pacemaker.what_if import what_if
 from tests.families.pacemaker.test_claims import APP, text
 
@@ -44,12 +46,26 @@ def left(answer):
         ("ab", [f"{PDU} params pcmk_delay_max=9"], "split a b", ["/ab", "a/b", "b/a"]),
         ("ab", [PDU, "location l pdu -inf: a"], "split a b", ["b/a"]),
         ("ab", ["primitive f stonith:fence_dummy"], "split a b", ["a|b/"]),
-        ("abc", [PDU, IGNORE], "split a b,c", ["/abc", "a/bc", "b/ac", "bc/a", "c/ab"]),
-        ("abc", [f"{PDU} params pcmk_delay_base=a:9", IGNORE], "split a b,c", ["a/bc"]),
     ],
 )
 def test_every_order_of_fencing_is_an_outcome(load, nodes, lines, step, expected):
     assert left(what_if(load(nodes, *lines), [step], now=False)) == expected
+
+
+def after_split(loaded, step):
+    (split,) = read_steps([step], loaded.config.corosync)
+    ends = endings(loaded.config, split.after, [], frozenset())
+    return sorted("".join(sorted(node for ring in end.rings for node in ring)) for end in ends)
+
+
+def test_a_race_of_three_nodes_can_leave_any_part_of_one_side(load):
+    assert after_split(load("abc", PDU, IGNORE), "split a b,c") == ["", "a", "b", "bc", "c"]
+    delayed = f"{PDU} params pcmk_delay_base=a:9"
+    assert after_split(load("abc", delayed, IGNORE), "split a b,c") == ["a"]
+
+
+def test_a_split_of_three_nodes_that_ignore_quorum_is_unknown(load):
+    assert "idle node" in what_if(load("abc", PDU, IGNORE), ["split a b,c"], now=False).reason
 
 
 def test_a_priority_can_outweigh_a_fixed_delay(load):
@@ -69,7 +85,8 @@ def test_32_nodes_are_followed_unless_many_can_fence_each_other(load):
     step = f"split {','.join(names[:15])} {','.join(names[15:])}"
     (outcome,) = what_if(load(names, PDU), [step], now=False).outcomes
     assert outcome.data["fenced"] == sorted(names[:15])
-    assert "6 nodes at most" in what_if(load(names, PDU, IGNORE), [step], now=False).reason
+    with pytest.raises(RaceTooLarge):
+        after_split(load(names, PDU, IGNORE), step)
 
 
 @pytest.mark.parametrize(

@@ -30,6 +30,7 @@ from quorate.text import agreeing, written
 _ASSUMED = (
     "the steps follow each other before Pacemaker acts",
     "fence devices work, a fenced node stays off, and a delay is longer than fencing takes",
+    "every lost node is fenced, although Pacemaker may spare an idle one that is lost with the DC",
     "an isolated node reaches no fence device but an SBD disk",
     "replicas are in sync, and every start and stop succeeds",
 )

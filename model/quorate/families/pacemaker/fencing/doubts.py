@@ -40,11 +40,33 @@ def doubts_of(config: Config) -> Sequence[Doubt]:
     fencing = fencing_of(config)
     if not config.stonith_enabled:
         return []
-    doubts = [*_of_sbd(fencing)]
+    doubts = [*_of_sbd(fencing), *_of_rival_sides(config)]
     for target in config.names:
         doubts += (*_of_devices(fencing, target), *_of_levels(fencing, target))
     doubts += (*_of_plugs(fencing), *_of_unfencing(fencing))
     return [*dict.fromkeys(doubts)]
+
+
+def _of_rival_sides(config: Config) -> Iterator[Doubt]:
+    """F6. That is harmless if the node cannot act, and two nodes cannot lose two at once."""
+    cluster = config.corosync
+    causes = {
+        "no-quorum-policy": ("no-quorum-policy=ignore", config.no_quorum_policy == "ignore"),
+        "quorum": ("no quorum provider", not cluster.has_provider),
+        "quorum.two_node": ("two_node", cluster.is_two_node),
+        "quorum.expected_votes": ("expected_votes", cluster.starting_votes < cluster.node_votes),
+        "quorum.last_man_standing": (
+            "last_man_standing",
+            cluster.stands_last and not cluster.waits_for_all,
+        ),
+    }
+    for key, (setting, applies) in causes.items():
+        if applies and len(config.nodes) > 2:
+            reason = (
+                f"with {setting}, both sides of a split may act, and Pacemaker does not fence an "
+                "idle node that is lost together with the DC"
+            )
+            yield Doubt(reason, SAFETY, place=config.places.get(key) or cluster.places.get(key))
 
 
 def _of_devices(fencing: Fencing, target: str) -> Iterator[Doubt]:
