@@ -313,3 +313,8 @@ def test_what_if_now_starts_without_the_node_that_the_status_lacks(tmp_path):
         "quorate: b and c",
         "no node is quorate",
     ]
+
+
+def test_a_comment_that_names_a_command_is_no_prompt_in_a_conf(tmp_path):
+    content = text(3).replace("quorum {", "# corosync-quorumtool shows the votes\nquorum {")
+    assert load(tmp_path, content, name="lab.conf").config == cluster(3)

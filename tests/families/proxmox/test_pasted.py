@@ -135,7 +135,7 @@ def test_a_report_leaves_only_the_guests_of_other_nodes_unknown(tmp_path):
         "dmidecode -t bios": "BIOS\n",
     }
     text = "".join(f"\n# {command}\n{output}" for command, output in outputs.items())
-    loaded = pasted(tmp_path, f"\n==== general system info ====\n{text}")
+    loaded = pasted(tmp_path, f"\n==== general system info ====\n{text}".replace("\n", "\r"))
     assert [*unknown(loaded)] == ["comes-back-after-crash of ct:300"]
     assert (loaded.config.guest["ct:300"].node, loaded.config.cluster.now.down) == ("yew", ("yew",))
 

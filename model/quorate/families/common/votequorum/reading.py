@@ -110,7 +110,7 @@ class Texts:
         text, source = read_text(path), shown(path)
         outputs = [*outputs_of(text, source, COMMANDS)]
         has_commands = any(output.command for output in outputs)
-        is_only_conf = not has_commands or path.name == "corosync.conf"
+        is_only_conf = not has_commands or path.suffix == ".conf"
         has_conf = any(_CONF.fullmatch(output.command) for output in outputs)
         if is_only_conf and not has_conf and not is_status(text.encode("utf-8", "replace")):
             is_one = len(outputs) == 1
@@ -180,7 +180,7 @@ class Texts:
             commands = [*dict.fromkeys(command for _, command in self.skipped)]
             if commands[4:]:
                 commands[3:] = [f"{len(commands) - 3} more commands"]
-            text = f"the output of {enumerated(commands)} was not read, since no claim is about it"
+            text = f"the output of {enumerated(commands)} was not read, and no answer rests on it"
             notes.append(Note(NoteKind.WARNING, self.skipped[0][0], text))
         return cluster, notes
 

@@ -47,7 +47,7 @@ _COMMANDS = re.compile(
     rf"{reading.COMMANDS.pattern}|{_WITHOUT_BEARING.pattern}"
     r"|(?:ha-manager|qm|pct|pvecm|pvesm|pvesr|pveceph) [a-z-]+(?: |$)|ceph (?:osd|mon) "
 )
-_OF_REPORT = re.compile(r"(?m)^[ \t]*+(?:==== .*====|# output '.*file\(s\)|Process .*OK)[ \t\r]*$")
+_OF_REPORT = re.compile(r"(?m)^[ \t]*+(?:==== .*====|# output '.*file\(s\)|Process .*OK)[ \t]*$")
 _STATUS_LINE = re.compile(r"(?m)^(?:quorum (?:OK|No)|(?:master|lrm|service) \S+ \(|fencing \w).*")
 _NO_FILE = re.compile(
     r"\w+: /etc/pve/(?:ha/\w+\.cfg|(?:replication|datacenter)\.cfg|ceph\.conf|ha/manager_status): "
@@ -74,7 +74,8 @@ class Shown:
 
     def add_file(self, path: Path) -> None:
         source, host = shown(path), ""
-        for output in outputs_of(_OF_REPORT.sub("", read_text(path)), source, _COMMANDS):
+        text = re.sub(r"\r{1,2}\n|\r", "\n", read_text(path))
+        for output in outputs_of(_OF_REPORT.sub("", text), source, _COMMANDS):
             if output.command == "hostname":
                 host = output.text.strip()
             host = (output.host or host).partition(".")[0]
