@@ -198,6 +198,20 @@ def test_an_unknown_option_hides_no_fence_race_and_no_node_without_a_device():
     assert_cause(config, BACK, "no device can fence c")
 
 
+@pytest.mark.parametrize(
+    "line",
+    [
+        "property enable-startup-probes=false",
+        "rsc_defaults more: critical=false",
+        "location m app rule 50: date gt 2130-01-01",
+    ],
+)
+def test_a_setting_that_is_not_modelled_hides_no_ban(line):
+    assert_cause(cluster("ab", PDU, APP, line, "location l app -inf: b"), BACK, "bans app from b")
+    config = cluster("ab", PDU, APP, line)
+    assert why_unknown(config, claim_of(config, BACK))
+
+
 def test_a_bundle_hides_no_ban_of_what_depends_on_it():
     lines = (PDU, APP, OTHER, "bundle box docker image=i primitive other", "order o box app")
     assert_cause(cluster("ab", *lines, "location l app -inf: b"), BACK, "bans app from b")

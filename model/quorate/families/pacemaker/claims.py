@@ -269,8 +269,6 @@ def why_unknown(config: Config, claim: Claim) -> str | None:
     scenario = claim.scenario
     if not isinstance(scenario, PacemakerScenario):
         return quorum.why_unknown(config.corosync, claim)
-    if _involves_fencing(scenario) and config.corosync.unmodelled:
-        return config.corosync.unmodelled[0].reason
     settings = [*_touching(scenario)]
     reason = None
     scheduler = scheduler_of(config)
@@ -285,6 +283,8 @@ def why_unknown(config: Config, claim: Claim) -> str | None:
     reason = reason or next((setting.reason for setting in settings), None)
     if scenario.kind == "race":
         reason = reason or why_race_is_unknown(config)
+    if _involves_fencing(scenario) and config.corosync.unmodelled:
+        reason = config.corosync.unmodelled[0].reason
     return None if reason and _fails_anyway(scenario, settings) else reason
 
 
@@ -326,12 +326,12 @@ def _resources(config: Config, names: Sequence[str]) -> set[str]:
 def _fails_anyway(scenario: PacemakerScenario, settings: Sequence[Unmodelled]) -> bool:
     """Whether the spec is sure to refute the claim, for a cause apart from the `settings`."""
     config, ordering = scenario.subject, ordering_of(scenario.subject)
-    known = [setting for setting in settings if not setting.is_in_no_table]
+    known = [setting for setting in settings if not setting.repairs_nothing]
     match scenario.kind:
         case "takeover":
             return _runs_twice_anyway(scenario) or (not known and is_taken_for_stopped(scenario))
         case "race":
-            return not known and _race_is_lost(scenario)
+            return not (known or config.corosync.unmodelled) and _race_is_lost(scenario)
         case "crash":
             own = {scenario.about, *_resources(config, [device.name for device in config.devices])}
             if any(not s.resources or own & _resources(config, s.resources) for s in known):
@@ -352,7 +352,8 @@ def _runs_twice_anyway(scenario: PacemakerScenario) -> bool:
     if config.stonith_enabled or resource.members[0].agent == "bundle":
         return False
     hosts = scheduler_of(config).ever_possible(scenario.goals[0])
-    return len(hosts) > 1 and hosts <= fencing_of(config).quorate_after_crash
+    ignores = config.no_quorum_policy == "ignore"
+    return len(hosts) > 1 and (ignores or hosts <= fencing_of(config).quorate_after_crash)
 
 
 def _race_is_lost(scenario: PacemakerScenario) -> bool:
@@ -372,11 +373,13 @@ def _race_is_lost(scenario: PacemakerScenario) -> bool:
 def _stays_down_anyway(scenario: PacemakerScenario, settings: Sequence[Unmodelled]) -> bool:
     """It has at most one node, or may be on one whose crash nobody recovers from."""
     config, scheduler, (goal,) = scenario.subject, scheduler_of(scenario.subject), scenario.goals
-    is_understood = all(setting.is_in_no_table for setting in settings)
+    is_understood = all(setting.repairs_nothing for setting in settings)
     reasons = {*scheduler.reasons_unknown([goal])}
     is_understood &= reasons <= {setting.reason for setting in settings}
     if len(scheduler.possible(goal) if is_understood else scheduler.allowed(goal)) <= 1:
         return True
+    if config.corosync.unmodelled:
+        return False
     devices = {device.name for device in config.devices}
     constants = scenario.cut.constants
     if (

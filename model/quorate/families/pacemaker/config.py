@@ -212,13 +212,13 @@ class Order:
 class Unmodelled:
     """`reason` is a sentence without its full stop that names the setting. It makes the claims
     about the `resources` UNKNOWN, and about all that depend on them; without any, all claims of
-    Pacemaker. A bundle or a remote connection is kept as a primitive that is named here. A name
-    that `is_in_no_table` withholds proofs, but is not taken to repair what other settings break."""
+    Pacemaker. A bundle or a remote connection is kept as a primitive that is named here. One that
+    `repairs_nothing` withholds proofs, but does not hide what other settings break."""
 
     reason: str
     resources: tuple[str, ...] = ()
     reach: Reach = "all"
-    is_in_no_table: bool = False
+    repairs_nothing: bool = False
     place: Place | None = unstored_place()
 
 

@@ -4,7 +4,7 @@ import math
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import TypeVar
 
 from quorate.checker.notes import Note, NoteKind
@@ -114,18 +114,19 @@ class Cib:
         self.notes[Note(kind, self.place(element), text)] = None
 
     def leave_out(
-        self, what: str, element: Element, resources: Iterable[str] = (), reach: Reach = "all"
+        self,
+        what: str,
+        element: Element,
+        resources: Iterable[str] = (),
+        reach: Reach = "all",
+        *,
+        repairs_nothing: bool = False,
+        verb: str = "model",
     ) -> None:
         names = tuple(sorted(set(resources)))
         self.spend(len(names) + 10)
-        reason = f"quorate does not model {what}"
-        self.unmodelled[Unmodelled(reason, names, reach, place=self.place(element))] = None
-
-    def _unknown(self, what: str, element: Element, resources: Iterable[str], reach: Reach) -> None:
-        names = tuple(sorted(set(resources)))
-        self.spend(len(names) + 10)
-        reason, place = f"quorate does not know {what}", self.place(element)
-        self.unmodelled[Unmodelled(reason, names, reach, is_in_no_table=True, place=place)] = None
+        reason, place = f"quorate does not {verb} {what}", self.place(element)
+        self.unmodelled[Unmodelled(reason, names, reach, repairs_nothing, place=place)] = None
 
     def known(
         self, table: Table, settings: Mapping[str, Setting], owner: str = "", *resources: str
@@ -134,15 +135,17 @@ class Cib:
         left out for the `resources`."""
         kept, of = {}, f" of {written(owner)}" if owner else ""
         for name, setting in settings.items():
+            # A container brings orders and a colocation with it.
+            leave_out = partial(self.leave_out, repairs_nothing=name != "container")
             if table.entry(name) is None:
                 what = f"the {table.kind} {written(name)}{of}"
-                self._unknown(what, setting.element, resources, table.unknown)
+                leave_out(what, setting.element, resources, table.unknown, verb="know")
                 self.check_spelling({name: setting}, [known for known, _ in table.names()])
             elif self._exists(table, name):
                 kept[name] = setting
                 if reach := table.touched(name, "" if setting.doubt else setting.value.strip()):
                     what = f"{written(name)}={written(setting.value)}{of}"
-                    self.leave_out(what, setting.element, resources, reach)
+                    leave_out(what, setting.element, resources, reach)
             else:
                 text = f"this version of Pacemaker ignores {written(name)}"
                 self.note(NoteKind.DOUBTFUL, setting.element, text)
@@ -170,8 +173,11 @@ class Cib:
                 what = f"{written(name[1:])}={written(value)}" if entry and value else ""
                 what = what or written(name.removeprefix("@"))
                 where = " ".join(map(written, filter(None, (element.tag, element.id))))
-                record = self.leave_out if entry else self._unknown
-                record(f"{what} in the {where}", part, resources, reach)
+                # In a constraint, it may limit the very ban or order that a failure rests on.
+                is_apart = element.tag in {"configuration", "node", "primitive", "group", "clone"}
+                self.leave_out(
+                    f"{what} in the {where}", part, resources, reach, repairs_nothing=is_apart
+                )
             elif part is element or is_read_apart:
                 continue
             elif entry and isinstance(entry.effect, Modelled):

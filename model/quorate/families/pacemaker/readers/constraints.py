@@ -61,6 +61,7 @@ class ConstraintReader:
     resources: Mapping[str, Resource]
     tags: Mapping[str, Sequence[str]]
     nodes: Mapping[str, Context]
+    is_symmetric: bool
     locations: list[Location] = field(default_factory=list)
     colocations: list[Colocation] = field(default_factory=list)
     orders: list[Order] = field(default_factory=list)
@@ -181,7 +182,9 @@ class ConstraintReader:
             if holds is False:
                 continue
             if holds is None and (kind := self._undecidable(rule, context)):
-                self._leave_out(f"the {kind} of the constraint", element, names)
+                # Only in an opt-in cluster can a score open a node.
+                what = f"the {kind} of the constraint {written(element.id)}"
+                cib.leave_out(what, element, names, "placement", repairs_nothing=self.is_symmetric)
                 return
             if score is None and (attribute := rule.get("score-attribute")):
                 value = (context.attributes or {}).get(attribute, "")

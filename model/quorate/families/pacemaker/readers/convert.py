@@ -49,9 +49,9 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
     for tag in cib.configuration.all("tags", "tag"):
         tags[tag.id] = [reader.aliases.get(ref.id, ref.id) for ref in tag.all("obj_ref")]
     rule_contexts = contexts(cib, list(by_name.values()), options.text("cluster-name"))
-    constraints = ConstraintReader(cib, named, tags, rule_contexts)
-    constraints.read()
     is_symmetric = options.flag("symmetric-cluster", True)
+    constraints = ConstraintReader(cib, named, tags, rule_contexts, is_symmetric)
+    constraints.read()
     for remote in reader.remote_nodes:
         cib.spend(len(resources) + len(constraints.locations) // 8)
         if guests := [*_allowed_on(remote.name, resources, constraints.locations, is_symmetric)]:
