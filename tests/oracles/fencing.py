@@ -206,8 +206,13 @@ def allows(case, outcome, ending):
     fate = outcome["resources"][RESOURCE]
     has_moved = ending.owners - {f"n{case.stand_ins.first_owner}"}
     may_be_down = not fate["nodes"] or "stopped:" in fate["text"]
+    # A new controller need not fence an idle node that was lost together with the old one.
+    acting = set().union(*ending.rings)
+    spared = set().union(*(ring for ring in case.rings if ring & ending.stopped)) - acting
+    spared -= {f"n{case.stand_ins.first_owner}"}
+    fenced = {*outcome["fenced"]} - {case.crashes}
     return (
-        {*outcome["fenced"]} - {case.crashes} == ending.stopped
+        fenced - spared <= ending.stopped <= fenced
         and {*map(frozenset, outcome["running"])} == ending.rings
         and (
             fate["text"].startswith("unknown")

@@ -110,5 +110,5 @@ def test_the_cib_has_no_agent_name_or_address_of_the_user(tmp_path, monkeypatch)
 def test_long_times_of_a_failed_fencing_are_divided_alike(tmp_path, monkeypatch):
     text = f"{THREE}{DEVICE.replace(',c', '').strip()} pcmk_delay_base=a:90s\n"
     cib = cib_for(line_about(tmp_path, text, "comes-back-after-crash"), monkeypatch)
-    assert 'name="stonith-timeout" value="10s"' in cib
-    assert 'name="pcmk_delay_base" value="n2:0s;n1:15s"' in cib
+    assert 'name="stonith-timeout" value="10"' in cib
+    assert 'name="pcmk_delay_base" value="n2:0;n1:15"' in cib

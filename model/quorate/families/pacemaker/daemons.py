@@ -9,7 +9,7 @@ reboot(2) (lib/common/watchdog.c). So no daemon of Pacemaker starts before the g
 import os
 import re
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -118,14 +118,14 @@ class Pacemakers:
         self.corosync.boot()
         clients = everybody if self.corosync.cluster.device else frozenset()
         self.corosync.change(Layout(frozenset({everybody}), clients))
-        self.start_missing()
+        self.start(everybody)
         if not self.settle(_LONGEST_START * self.patience):
             raise DaemonError("Pacemaker does not come to rest; try again with less load")
 
-    def start_missing(self) -> None:
-        """Starts Pacemaker wherever corosync runs without it."""
+    def start(self, nodes: Iterable[str]) -> None:
+        """Starts Pacemaker where it does not run yet."""
         own = {name: os.readlink(f"/proc/self/ns/{name}") for name in _NAMESPACES}
-        nodes = sorted(self.corosync.layout.awake - self._running)
+        nodes = sorted(set(nodes) - self._running)
         for node in nodes:
             if missing := missing_guards(self.corosync.run(node, _INSPECTION), own):
                 raise DaemonError(

@@ -5,9 +5,11 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from functools import partial
+from typing import TypeAlias
 
 from quorate.checker.trace_lines import Replayed
 from quorate.errors import InputError
+from quorate.families.common.machines import same_machine
 from quorate.families.common.votequorum.daemons import NEVER, DaemonError, Layout
 from quorate.families.common.votequorum.explanation import Moment, listed, moments
 from quorate.families.common.votequorum.model import Standing
@@ -20,6 +22,7 @@ from quorate.families.common.votequorum.reproduction import (
     refuse_unplayable,
     window_for,
 )
+from quorate.families.common.votequorum.steps import Nodes
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.daemons import Order, Pacemakers, pacemakers, why_unavailable
 from quorate.families.pacemaker.fencing.config import FenceDevice
@@ -40,6 +43,9 @@ _PATIENCES = (1, 2)
 _SWITCH, _SHORT_TIMEOUT, _REACTION = 3, 10, 30
 """In seconds: what the power switch takes in a race, the shortest time-out that the daemons get in
 place of a longer one, and how long they may take to begin an action."""
+
+Machines: TypeAlias = Mapping[str, str | None]
+"""For each node, the one that its fencing switches off; None for no node of the cluster."""
 
 
 @dataclass(frozen=True)
@@ -104,7 +110,8 @@ def _times(config: Config) -> list[int]:
     """All delays and time-outs of fencing, in seconds."""
     times = [config.stonith_timeout, config.priority_fencing_delay]
     for device in config.devices:
-        times += [device.timeout or 0, device.random_delay, *dict(device.delays).values()]
+        times += [device.timeout or 0, device.off_timeout or 0, *dict(device.delays).values()]
+        times += [device.random_delay, device.max_delay, device.own_delay, device.power_wait]
     return [milliseconds // 1000 for milliseconds in times if milliseconds >= 1000]
 
 
@@ -126,7 +133,22 @@ def _longest(config: Config, speed: int) -> int:
     return longest // speed
 
 
-def _stand_ins(scenario: PacemakerScenario, speed: int | None) -> StandIns:
+def _machines(config: Config, owners: Nodes = frozenset()) -> Machines:
+    """Of several wrong machines, the run needs one that is none of the `owners`."""
+    fencing, machines = fencing_of(config), dict[str, str | None]()
+    for target in config.names:
+        if not fencing.why_unreliable(target):
+            machines[target] = target
+            continue
+        devices = (device for way in fencing.ways[target] for device in way)
+        wrong = (device for device in devices if fencing.why_wrong_machine(device, target))
+        plugs = {plug for device in wrong for plug in fencing.plugs(device, target)}
+        named = [n for n in config.names if n != target and any(same_machine(n, p) for p in plugs)]
+        machines[target] = min(named, key=owners.__contains__, default=None)
+    return machines
+
+
+def _stand_ins(scenario: PacemakerScenario, machines: Machines, speed: int | None) -> StandIns:
     """All times are divided by `speed`. Without one, fencing has no delay and a short time-out."""
     config = scenario.subject
     options = {
@@ -150,7 +172,7 @@ def _stand_ins(scenario: PacemakerScenario, speed: int | None) -> StandIns:
         for level in config.levels
         if level.node in config.names
     ]
-    devices = [_device(config, device, speed) for device in config.devices]
+    devices = [_device(config, device, machines, speed) for device in config.devices]
     meta = {"priority": str(int(config.has_priorities))}
     if scenario.kind == "race":
         return StandIns(len(config.nodes), devices, levels, options, meta, first_owner=1)
@@ -160,28 +182,33 @@ def _stand_ins(scenario: PacemakerScenario, speed: int | None) -> StandIns:
 
 
 def _time(milliseconds: int, speed: int) -> str:
-    return f"{milliseconds // 1000 // speed:d}s"
+    """In seconds. Agents take no unit."""
+    return str(milliseconds // 1000 // speed)
 
 
-def _device(config: Config, device: FenceDevice, speed: int | None) -> Device:
+def _device(config: Config, device: FenceDevice, machines: Machines, speed: int | None) -> Device:
     fencing = fencing_of(config)
-    numbers = {name: number for number, name in enumerate(config.names, 1)}
+    numbers: Mapping[str | None, int] = {n: number for number, n in enumerate(config.names, 1)}
     # Some versions take the first entry that a node's name begins with, so n10 comes before n1.
     targets = [name for name in reversed(config.names) if fencing.lists(device, name)]
-    plugs = {n: "other" if fencing.why_unreliable(n) else f"n{numbers[n]}" for n in targets}
-    entries = [f"n{numbers[name]}:{plug}" for name, plug in plugs.items()]
-    parameters = {"pcmk_host_map": ";".join(entries) or "other:other"}
+    entries = [f"n{numbers[name]}:n{numbers.get(machines[name], 0)}" for name in targets]
+    parameters = {"pcmk_host_map": ";".join(entries) or "n0:n0"}
     if speed is not None:
-        bases = {name: dict(device.delays).get(name, 0) for name in targets}
+        bases = {n: max(0, dict(device.delays).get(n, 0) - device.own_delay) for n in targets}
         if any(bases.values()):
             entries = [f"n{numbers[name]}:{_time(base, speed)}" for name, base in bases.items()]
             parameters["pcmk_delay_base"] = ";".join(entries)
+        most = device.max_delay
         if device.random_delay:
             most = min(bases.values(), default=0) + device.random_delay
-            parameters["pcmk_delay_max"] = _time(most, speed)
-        if device.timeout:
-            parameters["pcmk_reboot_timeout"] = _time(device.timeout, speed)
-            parameters["pcmk_off_timeout"] = _time(device.timeout, speed)
+        times = {
+            "pcmk_delay_max": most,
+            "pcmk_reboot_timeout": device.timeout,
+            "pcmk_off_timeout": device.off_timeout,
+            "delay": device.own_delay,
+            "power_wait": device.power_wait,
+        }
+        parameters |= {key: _time(value, speed) for key, value in times.items() if value}
     users = fencing.users.get(device.name, frozenset())
     return Device(parameters, [numbers[name] for name in config.names if name not in users])
 
@@ -237,7 +264,7 @@ def _failover(scenario: PacemakerScenario, run: SpecRun) -> _Plan:
     remarks = [f"A stand-in for {name} starts on the node that crashes."]
     if speed > 1 and config.stonith_enabled:
         remarks.append(f"All delays and time-outs of fencing are divided by {speed}.")
-    return _Plan(_stand_ins(scenario, speed), steps, remarks)
+    return _Plan(_stand_ins(scenario, _machines(config), speed), steps, remarks)
 
 
 def _partitions(scenario: PacemakerScenario, run: SpecRun, texts: Sequence[str]) -> _Plan:
@@ -245,20 +272,27 @@ def _partitions(scenario: PacemakerScenario, run: SpecRun, texts: Sequence[str])
     config, cluster, is_race = scenario.subject, scenario.subject.corosync, scenario.kind == "race"
     course, changes = moments(cluster, scenario.instance, run), changes_of(cluster, run)
     delay = 2 * _longest(config, 1) if is_race else 0
-    steps = [_Step(text, {}) for text in texts]
+    machines = _machines(config, names(run.steps[-1].state, "owners") if run.steps else frozenset())
+    steps, victims = [_Step(text, {}) for text in texts], set[str | None]()
     for change in changes:
-        model = _modelled(config, course[change.last], change.steps[-1].state)
+        first, state = change.steps[0], change.steps[-1].state
+        if first.action == "fence":
+            target = first.arguments["target"].name
+            victims |= {machines[target]} - {target}
+        # In the model, a device that misses its target stops no other node either.
+        spared = victims - names(state, "owners")
+        model = _modelled(config, course[change.last], state)
+        model = {name: node for name, node in model.items() if name not in spared}
         take = partial(_take, change, course[max(0, change.first - 1)], delay)
         steps[change.last] = _Step(texts[change.last], model, take)
     if is_race:
-        remarks = [f"The stand-in for the fence devices takes up to {_SWITCH} s."]
+        remark = f"The stand-in for the fence devices takes up to {_SWITCH} s."
     else:
         role = "the promoted role of " if scenario.resource.is_promotable else ""
-        remarks = [
-            f"quorate chose where and when to allow a stand-in for {role}{written(scenario.about)}."
-        ]
-    stand_ins = _stand_ins(scenario, 1 if is_race else None)
-    return _Plan(stand_ins, steps, remarks, window_for(changes))
+        name = written(scenario.about)
+        remark = f"quorate chose where and when to allow a stand-in for {role}{name}."
+    stand_ins = _stand_ins(scenario, machines, 1 if is_race else None)
+    return _Plan(stand_ins, steps, [remark], window_for(changes))
 
 
 def _modelled(config: Config, moment: Moment, state: SpecState) -> dict[str, _Node]:
@@ -284,15 +318,15 @@ def _take(change: Change, before: Moment, delay: int, real: Pacemakers) -> None:
     node, target = (getattr(step.arguments.get(key), "name", "") for key in ("node", "target"))
     match step.action:
         case "activate":
-            real.want(node, holds=True)
-            real.wait(lambda: node in real.owners, seconds)
+            _activate(real, node)
         case "deactivate":
-            real.release(node)
-            real.wait(lambda: node not in real.owners, seconds)
+            if node in real.running:
+                real.release(node)
+                real.wait(lambda: node not in real.owners, seconds)
         case "order_fencing":
             _await_order(real, target, seconds + delay)
         case "power_off":
-            for order in [order for order in real.pending if order.target == node]:
+            for order in [order for order in real.pending if order.machine == node]:
                 real.carry_out(order)
         case "fence":
             _fence(real, before.now[node].ring, target)
@@ -302,22 +336,36 @@ def _take(change: Change, before: Moment, delay: int, real: Pacemakers) -> None:
             _regroup(change, before, real)
 
 
+def _activate(real: Pacemakers, node: str) -> None:
+    """The start may wait for the fencing of a node that a wrong device has switched off."""
+
+    def is_decided() -> bool:
+        victims = {order.machine for order in real.orders if order.machine != order.target}
+        for order in [order for order in real.pending if order.target in victims - real.running]:
+            real.carry_out(order)
+        return node in real.owners or node not in real.running
+
+    if node in real.running:
+        real.want(node, holds=True)
+        real.wait(is_decided, _REACTION * real.patience)
+
+
 def _regroup(change: Change, before: Moment, real: Pacemakers) -> None:
     layout = layout_of(real.corosync.cluster, change.steps[-1].state)
     is_start = change.steps[0].action == "start"
     if not is_start and not layout.awake <= real.running:
-        return  # A fence device has stopped a node that runs in the model.
+        return  # A device has switched off a node that runs in the model.
     for node in real.running - layout.awake - layout.paused:
         real.cut_power(node)
     make(real.corosync, change, before)
-    real.start_missing()
+    real.start(layout.awake)
 
 
 def _await_order(real: Pacemakers, target: str, seconds: float) -> None:
     """Meanwhile, the switch takes its time for the orders that it has."""
 
     def is_ordered() -> bool:
-        if any(order.target == target for order in real.pending):
+        if any(order.machine == target for order in real.pending):
             return True
         real.switch(_SWITCH)
         return target not in real.running or len(real.running) < 2
@@ -325,7 +373,7 @@ def _await_order(real: Pacemakers, target: str, seconds: float) -> None:
     real.wait(is_ordered, seconds)
 
 
-def _fence(real: Pacemakers, ring: frozenset[str], target: str) -> None:
+def _fence(real: Pacemakers, ring: Nodes, target: str) -> None:
     """Orders were held back so far. Those that have timed out are given again."""
 
     def is_due(order: Order) -> bool:
@@ -335,7 +383,7 @@ def _fence(real: Pacemakers, ring: frozenset[str], target: str) -> None:
     def is_fenced() -> bool:
         for order in [*filter(is_due, real.pending)]:
             real.carry_out(order)
-        return any(target in real.fenced(node) for node in ring & real.running)
+        return not ring & real.running or any(target in real.fenced(n) for n in ring & real.running)
 
     real.wait(is_fenced, _REACTION * real.patience)
 
@@ -351,7 +399,7 @@ def _observed(real: Pacemakers, model: Mapping[str, _Node]) -> dict[str, _Node]:
             nodes[name] = _Node(False)
             continue
         is_quorate = name in reports and reports[name].is_quorate
-        is_ordered = any(order.target == name for order in real.pending)
+        is_ordered = any(order.machine == name for order in real.pending)
         nodes[name] = _Node(
             True,
             None if modelled.is_quorate is None else is_quorate,
@@ -382,8 +430,9 @@ def _play(
                 played.append(PlayedStep(step.text, _comparisons(scenario, step.model, observed)))
                 if not (is_reproduced := observed == step.model):
                     break
-            seen = [*_seen(scenario, real)]
-        if is_reproduced:
+            seen, miss = [*_seen(scenario, real)], _first_miss(real)
+        # Longer timers do not bring back a node that a wrong device has switched off.
+        if is_reproduced or (miss and miss.machine):
             break
     progress("")
     if is_reproduced:
@@ -395,20 +444,25 @@ def _play(
         ]
         if replayed.mutant:
             conclusion.append(f"The run needs a rule that is broken: {replayed.mutant.sentence}.")
-        else:
+        elif attempt > 1:
             conclusion.append(f"This is the last of {attempt} attempts.")
     title = f"{replayed.title} of {written(config.name)}, on real Pacemaker daemons"
     return Reproduction(title, tuple(played), is_reproduced, (*conclusion, *seen, *plan.remarks))
 
 
+def _first_miss(real: Pacemakers) -> Order | None:
+    done = (order for order in real.orders if order not in real.pending)
+    return next((order for order in done if order.machine != order.target), None)
+
+
 def _seen(scenario: PacemakerScenario, real: Pacemakers) -> Iterator[str]:
     """Sentences on what the daemons did beside what is compared."""
     cluster = scenario.subject.corosync
-    for order in real.orders:
-        if order.machine != order.target and order not in real.pending:
-            machine = written(order.machine) if order.machine else "no node of the cluster"
-            yield f"The device for {written(order.target)} switched off {machine}."
-            break
+    if order := _first_miss(real):
+        machine = "no node of the cluster"
+        if order.machine:
+            machine = f"{written(order.machine)} instead, which the model does not follow"
+        yield f"The device for {written(order.target)} switched off {machine}."
     if scenario.kind == "crash":
         if failures := max(map(real.failures, real.running), key=len, default=[]):
             yield (

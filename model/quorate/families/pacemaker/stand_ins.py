@@ -16,16 +16,17 @@ ATTEMPTS = 2
 
 FENCE_SCRIPT = """#!/bin/sh
 # As in the fence-agents, plug and port are one option, and the last line counts.
-delay=0
+delay=0 power_wait=0
 while IFS== read -r key value; do
     case $key in
-    action) action=$value;; nodename) target=$value;; plug|port) plug=$value;; delay) delay=$value;;
+    action) action=$value;; nodename) target=$value;; plug|port) plug=$value;;
+    delay) delay=$value;; power_wait) power_wait=$value;;
     esac
 done
 case $action in
 metadata)
     echo '<resource-agent name="fence_stand_in"><parameters>'
-    for name in action delay plug port; do echo "<parameter name='$name'/>"; done
+    for name in action delay power_wait plug port; do echo "<parameter name='$name'/>"; done
     echo '</parameters><actions>'
     for name in on off reboot list monitor metadata; do echo "<action name='$name'/>"; done
     echo '</actions></resource-agent>';;
@@ -34,7 +35,8 @@ off|reboot)
     sleep "$delay"
     order=/run/orders/$$.$target.$plug
     : >"$order"
-    while [ -e "$order" ]; do sleep 0.2; done;;
+    while [ -e "$order" ]; do sleep 0.2; done
+    sleep "$power_wait";;
 esac
 """
 RESOURCE_SCRIPT = """#!/bin/sh
