@@ -1,9 +1,9 @@
 """Fencing in quorate agrees with real Pacemaker daemons, and its counterexamples happen there."""
 
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import pytest
-import ThreadPoolExecutor
 
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.families.common.votequorum.daemons import DaemonError, Daemons
