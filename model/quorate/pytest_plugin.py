@@ -1,14 +1,19 @@
 """Cluster files and specs as tests: `pytest cluster.toml` runs a test for each claim.
 
-A file is collected if it is named on the command line, or if its name matches a pattern in the
-setting `quorate_files`. A test fails if its claim should hold and is refuted, and the failure shows
-the run. It also fails if the claim was not decided. It is skipped if the claim is about something
-that never happens. If nothing was promised about the claim, it passes, and the report has the
-answer. A refutation that the file accepts is an expected failure.
+A file or the folder of a cluster is collected if it is named on the command line, or if its name
+matches a pattern in the setting `quorate_files`. Files of one cluster are collected once, together.
+
+A test fails if its claim should hold and is refuted, and the failure shows the run. It also fails
+if the claim was not decided. It is skipped if the claim is about something that never happens. If
+nothing was promised about the claim, it passes, and the report has the answer. A refutation that
+the file accepts is an expected failure.
 """
 
+import os
 import re
+import warnings
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from fnmatch import fnmatch
 from functools import cached_property
 from pathlib import Path
@@ -21,9 +26,18 @@ from quorate.errors import InputError
 from quorate.text import inert
 
 if TYPE_CHECKING:
+    from quorate.checker.family import Loaded
     from quorate.checker.results import Result
 
 SUFFIXES = {".toml", ".json"}
+"""Files that are collected whatever is in them, so that a mistake in one is reported."""
+
+_CLUSTER = re.compile(
+    rb"(?i)corosync|pacemaker|totem|quorum|nodelist|<cib|primitive |stonith|pcs |pve|cib\.xml|"
+    rb"(?:storage|resources)\.cfg|get-cluster|nodeweight"
+)
+_LOOKED_AT = 256 * 1024
+_MOST_LEVELS = 4
 
 _SPEC = re.compile(rb"^class \w+\(.*\b(Spec|violates)\b", re.MULTILINE)
 _TESTS = re.compile(rb"^((async )?def test|class Test|CLAIMS\b)", re.MULTILINE)
@@ -39,21 +53,165 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
-def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> "ClusterFile | None":
-    """Collects a cluster file that was asked for."""
-    if file_path.suffix not in {*SUFFIXES, ".py"} or file_path.name == "pyproject.toml":
+def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.File | None:
+    """Collects a cluster that was asked for, at the first of its files."""
+    if _FINDER not in parent.config.stash:
+        parent.config.stash[_FINDER] = _Finder(parent.session)
+    found = parent.config.stash[_FINDER].cluster_of(file_path)
+    if found is None:
         return None
-    patterns: list[str] = parent.config.getini("quorate_files")
-    named = parent.session.isinitpath(file_path)
-    if not named and not any(fnmatch(file_path.name, pattern) for pattern in patterns):
-        return None
-    if file_path.suffix == ".py" and not _defines_specs(file_path):
-        return None
+    if found.first != file_path:
+        return OtherFile.from_parent(parent, path=file_path)
+    shown, root = found.paths[0] if found.paths[0].is_dir() else file_path, parent.config.rootpath
     # pytest gives all files outside its root folder the same empty id.
-    is_inside = file_path.is_relative_to(parent.config.rootpath)
-    nodeid = None if is_inside else _one_line(file_path.as_posix())
-    collector: ClusterFile = ClusterFile.from_parent(parent, path=file_path, nodeid=nodeid)
-    return collector
+    nodeid = (shown.relative_to(root) if shown.is_relative_to(root) else shown).as_posix()
+    return ClusterFile.from_parent(parent, path=file_path, nodeid=_one_line(nodeid), found=found)
+
+
+@dataclass(frozen=True)
+class _Found:
+    """The arguments of `check` for one cluster, and the file at which it is collected."""
+
+    first: Path
+    paths: tuple[Path, ...]
+    supplement: Path | None = None
+
+
+class _Finder:
+    """Tells which cluster a file belongs to. Importing the families takes a second, so they are
+    asked only about files that match a pattern, or that are named and look like a cluster's."""
+
+    def __init__(self, session: pytest.Session) -> None:
+        self.session, self.config = session, session.config
+        self.patterns: list[str] = self.config.getini("quorate_files")
+        self.by_folder: dict[tuple[Path, bool], dict[Path, _Found]] = {}
+
+    def cluster_of(self, path: Path) -> _Found | None:
+        if path.name == "pyproject.toml":
+            return None
+        is_named, is_matched = self.session.isinitpath(path), self._matches(path)
+        alone = _Found(path, (path,))
+        if path.suffix == ".py":
+            return alone if (is_named or is_matched) and _defines_specs(path) else None
+        if is_named and path in self._named_clusters:
+            return self._named_clusters[path]
+        if is_named:
+            return alone if path.suffix in SUFFIXES else None
+        if path.suffix == ".toml" and not path.name.endswith(".with.toml"):
+            return alone if is_matched else None
+        if not is_matched and not self._is_in_asked_folder(path):
+            return None
+        if found := self._around(path):
+            return found
+        if is_matched and path.suffix not in SUFFIXES:
+            reason = "it matches quorate_files, but describes no cluster; quorate check says why"
+            warnings.warn(pytest.PytestWarning(_one_line(f"{path}: {reason}")), stacklevel=1)
+        return alone if is_matched and path.suffix in SUFFIXES else None
+
+    def _matches(self, path: Path) -> bool:
+        return any(fnmatch(path.name, pattern) for pattern in self.patterns)
+
+    @cached_property
+    def _named(self) -> list[Path]:
+        """The files on the command line, and the folders there that have no Python file."""
+        here = self.config.invocation_params.dir
+        paths = (Path(os.path.abspath(here / arg.partition("::")[0])) for arg in self.config.args)
+        is_typed = self.config.args_source is pytest.Config.ArgsSource.ARGS
+        return [
+            path
+            for path in dict.fromkeys(paths)
+            if path.suffix != ".py"
+            and (path.is_file() or (is_typed and path.is_dir() and not any(path.rglob("*.py"))))
+        ]
+
+    @cached_property
+    def _named_clusters(self) -> dict[Path, _Found]:
+        """By each of their paths, as `check` groups them."""
+        if not any(_looks_like_cluster(path) for path in self._named if path.suffix != ".toml"):
+            return {}
+        from quorate.checker.family import families, head_of  # noqa: PLC0415
+
+        *others, default = families().values()
+        rest, clusters = self._named, dict[Path, _Found]()
+        for family in others:
+            groups = [*family.together(rest)] if len(rest) > 1 else []
+            single = (p for p in rest if p.is_file() and not any(p in group for group in groups))
+            groups += ([path] for path in [*single] if family.recognises(path, head_of(path)))
+            for group in groups:
+                rest = [path for path in rest if path not in group]
+                if first := next(filter(Path.is_file, group), None):
+                    beside = [p for path in group for p in path.parent.glob("*.with.toml")]
+                    configs = family.find(first.parent, [*filter(Path.is_file, group), *beside])
+                    supplement = next((config.supplement for config in configs), None)
+                    found = _Found(first, tuple(group), supplement)
+                    clusters |= dict.fromkeys(filter(None, (*group, supplement)), found)
+        for path in rest:
+            if (
+                path.suffix not in SUFFIXES
+                and path.is_file()
+                and [*default.find(path.parent, [path])]
+            ):
+                clusters[path] = _Found(path, (path,))
+        return clusters
+
+    def _is_in_asked_folder(self, path: Path) -> bool:
+        folder = path.parent
+        is_named = folder in self._named and folder not in self._named_clusters
+        return (is_named or self._matches(folder)) and _looks_like_cluster(path)
+
+    def _around(self, path: Path) -> _Found | None:
+        """A file of Proxmox VE may be some levels below the folder of its cluster."""
+        levels = _MOST_LEVELS if path.suffix in {".cfg", ".conf"} else 1
+        for folder in path.parents[:levels]:
+            key = folder, folder == path.parent
+            if key not in self.by_folder:
+                self.by_folder[key] = self._clusters_in(*key)
+            if path in self.by_folder[key]:
+                return self.by_folder[key][path]
+        return None
+
+    def _clusters_in(self, folder: Path, with_default: bool) -> dict[Path, _Found]:
+        """By each of their files, as `audit` finds them."""
+        from quorate.checker.family import families  # noqa: PLC0415
+
+        *others, default = families().values()
+        rest, clusters = sorted(filter(os.path.isfile, folder.glob("[!.]*"))), dict[Path, _Found]()
+        for family in [*others, default] if with_default else others:
+            for config in [*family.find(folder, rest)]:
+                paths, is_folder = (config.path, *config.others), config.path == folder
+                files = (config.inside or rest) if is_folder else paths
+                rest = [path for path in rest if path not in files]
+                asked = [
+                    path for path in files if self._is_asked(path, family is default, is_folder)
+                ]
+                if asked:
+                    found = _Found(asked[0], paths, config.supplement)
+                    clusters |= dict.fromkeys(filter(None, (*files, config.supplement)), found)
+        return clusters
+
+    def _is_asked(self, path: Path, is_of_default: bool, is_folder: bool) -> bool:
+        """A folder stands for a Windows cluster only if it is one export. A single cluster file or
+        export is collected by its own name, and without a supplement."""
+        if not is_of_default:
+            return self._matches(path) or self._is_in_asked_folder(path)
+        if is_folder:
+            return self._is_in_asked_folder(path)
+        return self._matches(path) and path.suffix not in SUFFIXES
+
+
+_FINDER = pytest.StashKey[_Finder]()
+
+
+def _looks_like_cluster(path: Path) -> bool:
+    if _CLUSTER.search(os.fsencode(path.name)):
+        return path.is_file()
+    try:
+        if not path.is_file():
+            return False
+        with path.open("rb") as file:
+            return bool(_CLUSTER.search(file.read(_LOOKED_AT).replace(b"\0", b"")))
+    except OSError:
+        return False
 
 
 def _defines_specs(path: Path) -> bool:
@@ -62,13 +220,31 @@ def _defines_specs(path: Path) -> bool:
     return b"quorate" in source and bool(_SPEC.search(source)) and not _TESTS.search(source)
 
 
+class OtherFile(pytest.File):
+    """A further file of a cluster. pytest stops at a named file that nothing collects."""
+
+    def collect(self) -> Sequence[pytest.Item]:
+        return ()
+
+
 class ClusterFile(pytest.File):
-    """The claims about the cluster in a file. All selected claims are decided together, when the
-    first of them runs."""
+    """The claims about a cluster. All selected claims are decided together, when the first of them
+    runs."""
+
+    def __init__(self, *, found: _Found, **arguments: Any) -> None:
+        super().__init__(**arguments)
+        self.found = found
+
+    @cached_property
+    def loaded(self) -> "Loaded[Any]":
+        from quorate.analysis.check import load_all  # noqa: PLC0415
+
+        [loaded] = load_all(self.found.paths, self.found.supplement)
+        return loaded
 
     def collect(self) -> Iterator["ClaimItem"]:
         try:
-            loaded = quorate.load(self.path)
+            loaded = self.loaded
         except InputError as error:
             raise self.CollectError(_one_line(str(error))) from None
         for claim in loaded.family.claims(loaded.config):
@@ -84,8 +260,9 @@ class ClusterFile(pytest.File):
         notes: acceptances that match nothing."""
         items = [item for item in self.session.items if isinstance(item, ClaimItem)]
         titles = [item.title for item in items if item.parent is self]
-        [checked] = quorate.check(self.path, claims=titles).clusters
-        for note in checked.loaded.notes[len(quorate.load(self.path).notes) :]:
+        paths, supplement = self.found.paths, self.found.supplement
+        [checked] = quorate.check(*paths, claims=titles, supplement=supplement).clusters
+        for note in checked.loaded.notes[len(self.loaded.notes) :]:
             self.warn(pytest.PytestWarning(_one_line(f"{note.where}: {note.text}")))
         return checked.results
 

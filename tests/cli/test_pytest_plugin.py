@@ -4,6 +4,8 @@ from importlib.metadata import entry_points
 
 import pytest
 
+from quorate.checker.family import family_named
+
 pytest_plugins = ("pytester",)
 
 THREE = """\
@@ -94,3 +96,92 @@ def test_an_accepted_finding_is_an_expected_failure_and_an_unmatched_one_a_warni
     assert (result.ret, result.parseoutcomes()["xfailed"]) == (0, 1)
     assert "accepted: we know" in result.stdout.str()
     assert "'no-such-claim' matches no finding" in result.stdout.str()
+
+
+COROSYNC = """\
+totem {
+    cluster_name: pair
+}
+nodelist {
+    node {
+        name: oak
+        nodeid: 1
+        ring0_addr: 192.0.2.1
+    }
+    node {
+        name: elm
+        nodeid: 2
+        ring0_addr: 192.0.2.2
+    }
+}
+quorum {
+    provider: corosync_votequorum
+    two_node: 1
+}
+"""
+CRM = "node 1: oak\nnode 2: elm\nprimitive web Dummy \\\n  op monitor interval=10s\n"
+
+
+@pytest.fixture
+def linux(pytester):
+    """Collects in this process, beside a Pacemaker cluster in `pair` and a Proxmox one in `pve`."""
+    files = {"pair/corosync.conf": COROSYNC, "pair/cluster.crm": CRM, "pair/notes.md": "quorum"}
+    folder = next(
+        e.text for e in family_named("proxmox").examples().values() if "storage.cfg" in e.text
+    )
+    for name, text in (files | {f"pve/{name}": text for name, text in folder.items()}).items():
+        (pytester.path / name).parent.mkdir(parents=True, exist_ok=True)
+        (pytester.path / name).write_text(text, encoding="utf-8")
+
+    def items(*arguments):
+        return pytester.inline_genitems(*PLUGIN, *arguments)[0]
+
+    return items
+
+
+@pytest.mark.parametrize(
+    ("arguments", "family", "name"),
+    [
+        ("pair/corosync.conf", "corosync", "pair/corosync.conf"),
+        ("pair/corosync.conf pair/cluster.crm", "pacemaker", "pair/cluster.crm"),
+        ("pair", "pacemaker", "pair/cluster.crm"),
+        ("-o quorate_files=*.crm", "pacemaker", "pair/cluster.crm"),
+        ("-o quorate_files=c*.c* pair", "pacemaker", "pair/cluster.crm"),
+        ("pve", "proxmox", "pve"),
+        ("-o quorate_files=pve", "proxmox", "pve"),
+        ("-o quorate_files=resources.cfg", "proxmox", "pve"),
+        ("pve/storage.cfg pve/corosync.conf pve/ha pve/nodes", "proxmox", "pve/corosync.conf"),
+    ],
+)
+def test_a_linux_cluster_has_one_test_for_each_claim(linux, arguments, family, name):
+    items = linux(*arguments.split())
+    loaded = items[0].parent.loaded
+    assert loaded.family.name == family
+    claims = loaded.family.claims(loaded.config)
+    assert [item.nodeid for item in items] == [f"{name}::{claim.title}" for claim in claims]
+
+
+def test_linux_files_beside_tests_are_not_collected(linux, pytester):
+    pytester.makepyfile(**{"pair/test_own": "def test_own(): pass"})
+    for arguments in ([], ["."], ["pair"]):
+        assert [item.name for item in linux(*arguments)] == ["test_own"]
+    assert linux("pair/notes.md") == []
+
+
+@pytest.mark.usefixtures("linux")
+def test_two_files_are_checked_together_with_the_supplement_beside_them(collected, pytester):
+    accept = '[[accept]]\nclaim = "no-split-brain"\nreason = "we know"\n'
+    (pytester.path / "pair/cluster.with.toml").write_text(accept, encoding="utf-8")
+    result = collected("pair/corosync.conf", "pair/cluster.crm", "-k", "no-split-brain")
+    assert counted(result) == (0, 1, 0)
+    assert "'no-split-brain' matches no finding" in result.stdout.str()
+
+
+def test_an_ordinary_project_does_not_import_the_families(collected, pytester):
+    pytester.makepyfile(
+        test_own="import sys\ndef test(): assert 'quorate.families' not in sys.modules"
+    )
+    pytester.makefile(".txt", **{"docs/usage": ">>> 1\n1\n"})
+    pytester.makefile(".md", **{"empty/notes": "Nothing."})
+    pytester.makefile(".conf", corosync=COROSYNC)
+    assert counted(collected("test_own.py", "empty", "docs/usage.txt")) == (0, 2, 0)
