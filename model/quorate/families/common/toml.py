@@ -108,7 +108,11 @@ def corrected_toml(text: str, source: str) -> tuple[str, dict[str, Any], tuple[I
     errors: list[InputError] = []
     while True:
         try:
-            return text, parse_toml(text, source), tuple(errors)
+            return (
+                text,
+                _document(text, source, "write at least a [quorum] table and the nodes"),
+                tuple(errors),
+            )
         except NotTomlError as error:
             errors.append(error)
             enough = len(errors) == MOST_MISTAKES or len(errors) * len(text) > _MOST_PARSED
@@ -121,17 +125,30 @@ def corrected_toml(text: str, source: str) -> tuple[str, dict[str, Any], tuple[I
 
 
 def parse_toml(text: str, source: str) -> dict[str, Any]:
-    """The document. Raises `InputError` with `source` and, if possible, the line."""
+    """The document of a supplement. Raises `InputError` with `source` and, if possible, the
+    line."""
+    return _document(
+        text, source, "write into it what the other files do not say, or leave out --with"
+    )
+
+
+def _document(text: str, source: str, if_empty: str) -> dict[str, Any]:
     half = None if text.isascii() else re.search(_HALF_A_PAIR, text)
     if half:
         line = text.count("\n", 0, half.start()) + 1
         raise InputError(
             "this text holds half a surrogate pair; save the file as UTF-8", Place(source, line)
         )
+    if text.strip() and (alone := re.search(r"\r(?!\n)", text)):
+        raise InputError(
+            "a line ends with a carriage return (CR) alone, which TOML does not allow; save the "
+            "file with LF or CRLF line ends",
+            Place(source, text.count("\n", 0, alone.start()) + 1),
+        )
     _refuse_long_keys(text, source)
     refuse_many_values(text, source)
     try:
-        document = tomllib.loads(text)
+        document = tomllib.loads(text) if text.strip() else {}
     except tomllib.TOMLDecodeError as error:
         raise _syntax_error(str(error), text, source) from error
     except RecursionError:
@@ -142,9 +159,8 @@ def parse_toml(text: str, source: str) -> dict[str, Any]:
     except ValueError as error:
         raise InputError("a number has far too many digits; write it in a few", source) from error
     if not document:
-        raise InputError(
-            "this file is empty; write at least a [quorum] table and the nodes", source
-        )
+        what = "empty except for comments" if text.strip() else "empty"
+        raise InputError(f"this file is {what}; {if_empty}", source)
     refuse_long_values(document, Origin(source, text))
     return document
 

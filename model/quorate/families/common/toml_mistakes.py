@@ -14,6 +14,8 @@ ARRAYS_OF_TABLES = frozenset(
     | {"storage", "survives.in_order", "survives.what_if", "unmodelled"}
 )
 
+ONE_WITNESS = "a cluster has only one witness; keep one [witness] table, for the one that it uses"
+
 _CURLY = str.maketrans(dict.fromkeys("“”„‟″", '"') | dict.fromkeys("‘’‚‛′", "'"))
 _QUOTED = re.compile(r'"(?:\\.|[^"\\])*"|\'[^\']*\'')
 _WITH_BACKSLASH = re.compile(r'"([^"\']*\\[^"\']*)"')
@@ -75,6 +77,8 @@ def _given_twice(stop: Stop) -> Mistake | None:
     header, entry = _HEADER.fullmatch(_bare(stop.line)), _ENTRY.match(stop.line)
     if header is not None:
         name = header["name"]
+        if name == "witness" and "immutable" not in stop.problem:
+            return Mistake(ONE_WITNESS)
         if "immutable" in stop.problem:
             return Mistake(f"{name!r} is given twice, with = and with this header; keep one form")
         if name in ARRAYS_OF_TABLES:

@@ -188,7 +188,7 @@ def test_an_owner_that_is_not_among_the_nodes_is_refused():
 
 
 CONTRADICTIONS = {
-    "no witness": (BOTH, typed("Set-ClusterQuorum -NoWitness", quorum())),
+    "no witness": (BOTH, typed("Get-ClusterQuorum", quorum())),
     "no witness in a list": (BOTH, "Cluster        : LAB\nQuorumResource :\n"),
     "an empty column": (BOTH, "QuorumResource\n--------------\n\n"),
     "fewer nodes": (BOTH, typed("Get-ClusterNode", nodes("ASH", "BEECH"))),

@@ -38,7 +38,7 @@ NOT_READ = [
     ("report.htm", REPORT, "a validation report"),
     ("report.mht", f"Content-Type: multipart/related;\n\n{REPORT}", "a validation report"),
     ("report.xml", '<?xml version="1.0"?><Report><Channel/></Report>', "a validation report"),
-    ("bericht.htm", "<!DOCTYPE html><title>Prüfbericht</title>", "a web page"),
+    ("bericht.htm", "<!DOCTYPE html><title>Prüfbericht</title>NodeWeight", "a web page"),
     ("A_cluster.log", LOG, "a cluster log"),
     ("B_cluster.log", f"[=== Cluster ===]\nName,DynamicQuorum\nC,1\n{LOG}", "a cluster log"),
     ("setup.ps1", "Configuration Pair {\n  Node $AllNodes.NodeName {}\n}", "a DSC configuration"),
@@ -49,9 +49,8 @@ NOT_READ = [
     ("view.rpt", "quorum_type quorum_type_desc\n---- ----\n2", "the output of a SQL Server view"),
     ("metrics", 'windows_mscluster_node_weight{name="A"} 1\n', "a list of metrics"),
     ("nodes.xml", "<Objects><Object/></Objects>", "the output of ConvertTo-Xml"),
-    ("pom.xml", "<project><name/></project>", "XML that Export-Clixml did not write"),
-    ("nodes.xlsx", "PK\x03\x04\0[Content_Types].xml", "a document or a spreadsheet"),
-    ("nodes.zip", "PK\x03\x04\0", "an archive"),
+    ("pom.xml", "<project><NodeWeight/></project>", "XML that Export-Clixml did not write"),
+    ("nodes.zip", "PK\x03\x04\0Get-ClusterNode.txt", "an archive"),
     ("export.ps1", "Get-ClusterNode", "a script"),
 ]
 
@@ -79,7 +78,7 @@ def test_a_cluster_log_past_the_size_limit_is_still_named(tmp_path):
 LIST = "\nName   : A\nId     : 1\nState  : Up\n"
 TABLE = "\nName Id State\n---- -- -----\nA     1    Up\n"
 EXPORTS = [
-    ("cluster.json", b"{}", "no node of a cluster is in this export"),
+    ("cluster.json", b"{}", "does not recognise this JSON"),
     ("cluster.JSON", b"", "this file is empty"),
     ("export", '\ufeff \n{"Nodes": []}'.encode(), "no node of a cluster is in this export"),
     ("export", b'[{"Name": "A", "NodeWeight": 1}]', "does not say who votes"),
@@ -90,7 +89,7 @@ EXPORTS = [
     ("quote.txt", f"{LOG}PS> Get-ClusterNode\n{TABLE}".encode(), "does not say who votes"),
     ("pasted.json", f"PS> Get-ClusterNode\n{TABLE}".encode(), "does not say who votes"),
     ("issue.md", f"<!-- a -->\nGet-ClusterNode\n{TABLE}".encode(), "does not say who votes"),
-    ("mail", b"Here are the nodes.", "no node of a cluster is in this export"),
+    ("mail", b"Here is Get-ClusterNode.", "no node of a cluster is in this export"),
     ("export.log", TABLE.replace("\n", "\r\n").encode("utf-16"), "does not say who votes"),
 ]
 

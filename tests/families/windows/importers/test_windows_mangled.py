@@ -218,5 +218,5 @@ def test_bytes_that_are_no_text_are_refused(tmp_path, content, expected):
 
 
 def test_an_empty_folder_is_refused(tmp_path):
-    with pytest.raises(InputError, match="no file of an export is in this folder"):
+    with pytest.raises(InputError, match="does not recognise the files in this folder"):
         read_cluster(tmp_path)

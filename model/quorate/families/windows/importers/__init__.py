@@ -27,7 +27,7 @@ from quorate.families.windows.importers.detect import (
 )
 from quorate.families.windows.importers.document import document
 from quorate.families.windows.importers.exports.reading import export_script, read_export
-from quorate.families.windows.importers.folder import read_folder
+from quorate.families.windows.importers.folder import EXPORT_SUFFIXES, read_folder
 from quorate.families.windows.importers.imported import Imported
 from quorate.families.windows.importers.key import Touches, key_path
 from quorate.families.windows.importers.native import parse_native, read_document, read_native
@@ -35,6 +35,7 @@ from quorate.families.windows.importers.remarks import encoding_notes
 from quorate.families.windows.importers.schema import json_schema
 from quorate.families.windows.importers.supplement import Supplement, read_supplement
 from quorate.families.windows.importers.unmodelled import Unmodelled
+from quorate.families.windows.importers.unrecognised import other_file, other_folder
 from quorate.families.windows.importers.writing import native_text
 
 __all__ = [
@@ -71,8 +72,21 @@ def read_cluster(path: pathlib.Path, beside: pathlib.Path | None = None) -> Impo
 
 
 def _read_file(path: pathlib.Path, supplement: Supplement | None) -> Imported:
-    source = shown(path)
     content = first_bytes(path, MOST_EXPORTED_BYTES + 1)
+    try:
+        return _read_content(content, shown(path), supplement)
+    except InputError as error:
+        suffix = path.suffix.lower()
+        is_damaged = (
+            suffix == ".json" and content.strip() and isinstance(error.__cause__, ValueError)
+        )
+        is_long = suffix in EXPORT_SUFFIXES and len(content) > MOST_EXPORTED_BYTES
+        if suffix == ".toml" or is_damaged or is_long or error.place.source != shown(path):
+            raise
+        raise other_file(path, beginning(content, MOST_BYTES)) or error from error.__cause__
+
+
+def _read_content(content: bytes, source: str, supplement: Supplement | None) -> Imported:
     file_format = format_of(source, beginning(content, LOOKED_AT))
     if file_format is Format.NATIVE:
         if supplement is not None:
@@ -85,10 +99,6 @@ def _read_file(path: pathlib.Path, supplement: Supplement | None) -> Imported:
     elif file_format in EXPORT_FORMATS:
         refuse_long(content, MOST_EXPORTED_BYTES, source)
         text = exported_text(content, source)
-        if not text.strip():
-            raise InputError(
-                "this file is empty; run the script that quorate export-script prints", source
-            )
         imported = read_export([(source, text)], source, supplement)
     else:
         raise not_read(file_format, source)
@@ -98,8 +108,11 @@ def _read_file(path: pathlib.Path, supplement: Supplement | None) -> Imported:
 def _read_folder(
     path: pathlib.Path, beside: pathlib.Path | None, supplement: Supplement | None
 ) -> Imported:
-    folder = read_folder(path, beside)
-    imported = read_export(folder.files, shown(path), supplement, folder.skipped)
+    try:
+        folder = read_folder(path, beside)
+        imported = read_export(folder.files, shown(path), supplement, folder.skipped)
+    except InputError as error:
+        raise other_folder(path) or error from error.__cause__
     return replace(imported, notes=(*imported.notes, *folder.notes))
 
 

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
 from typing import Any, TypeAlias, assert_never
 
+from quorate.families.common.toml_mistakes import ONE_WITNESS
 from quorate.families.windows.config import bare, name_pattern, nearest, with_brackets
 from quorate.families.windows.importers.dependencies import all_of, written
 from quorate.families.windows.importers.key import Key, KeyPath, RefusedKeyError, Shape, shortened
@@ -99,8 +100,13 @@ _LISTED = 8
 """If there are more choices than this, only the one that was probably meant is named."""
 
 
+_SECOND_WITNESS = r"witness(?:es|\d+)|(?:second|secondary|backup|other)witness"
+
+
 def unknown_key(name: str, table: str, where: KeyPath) -> RefusedKeyError:
     """The error for the key `name` in `table`, whose place in the file is `where`."""
+    if not table and re.fullmatch(_SECOND_WITNESS, bare(name)):
+        return RefusedKeyError((name,), f"there is no key {shortened(name)} here: {ONE_WITNESS}")
     hint, belongs = _hint(name, table, where)
     reason = f"there is no key {shortened(name)} here; {hint}"
     return RefusedKeyError((*where, name), reason, belongs=belongs)
@@ -320,6 +326,8 @@ def _row(value: object, key: Key, where: KeyPath) -> Table:
 
 def wrong_shape(wanted: str, value: object, key: Key, where: KeyPath) -> RefusedKeyError:
     """The error for a value that does not have the type that is `wanted`."""
+    if key.path in {"witness", "witness.kind"} and isinstance(value, list) and len(value) > 1:
+        return RefusedKeyError(where, ONE_WITNESS)
     meant = meant_value(value, key)
     form = right_form(meant, key) if meant is not None else ""
     write = f"write {form}" if form else f"write for example {_example(key)}"

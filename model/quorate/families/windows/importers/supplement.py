@@ -146,9 +146,10 @@ class _Merger:
         return names
 
     def _refuse_given_twice(self, to: KeyPath, of: KeyPath) -> None:
-        raise RefusedKeyError(
-            of, f"the export says this itself, at {self.places[to]}; take it out here"
-        )
+        reason = f"the export says this itself, at {self.places[to]}"
+        if to in {("witness", "kind"), ("witness", "name")}:
+            reason += ", and a cluster has only one witness"
+        raise RefusedKeyError(of, f"{reason}; take it out here")
 
 
 def _tables(value: Any) -> list[Table]:

@@ -4,6 +4,7 @@ about the same thing, and refuses contradictions."""
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial, reduce
+from itertools import pairwise
 from typing import Any
 
 from quorate.errors import InputError
@@ -201,7 +202,7 @@ def _refuse_difference(earlier: Record, other: Record, name: str) -> None:
     for key in other.values:
         if key not in earlier.values or key in _CHANGING:
             continue
-        before, value = _comparable(earlier, key), _comparable(other, key)
+        before, value = comparable(earlier, key), comparable(other, key)
         if before is None or value is None or before == value:
             continue
         first, second = (
@@ -214,7 +215,7 @@ def _refuse_difference(earlier: Record, other: Record, name: str) -> None:
         )
 
 
-def _comparable(record: Record, key: str) -> str | None:
+def comparable(record: Record, key: str) -> str | None:
     """The value in a form that is the same in all formats; None if it says nothing."""
     value = record.values[key]
     if key in _MAY_BE_EMPTY:
@@ -292,6 +293,7 @@ def _node(
 def _quorum(records: Sequence[Record]) -> ExportedQuorum | None:
     if not records:
         return None
+    _refuse_second_witness(records)
     first = reduce(partial(_together, name="the quorum"), records)
     kind = first.text("QuorumType")
     return ExportedQuorum(
@@ -300,6 +302,17 @@ def _quorum(records: Sequence[Record]) -> ExportedQuorum | None:
         cluster=first.uncut("Cluster"),
         record=first,
     )
+
+
+def _refuse_second_witness(records: Sequence[Record]) -> None:
+    named = [(name, record) for record in records if (name := record.uncut("QuorumResource"))]
+    for (first, earlier), (second, record) in pairwise(named):
+        if comparable(earlier, "quorumresource") != comparable(record, "quorumresource"):
+            raise record.refused(
+                "QuorumResource",
+                f"a cluster has only one witness, but it is {shown(first)} at {earlier.place()} "
+                f"and {shown(second)} here; export one cluster at one time",
+            )
 
 
 def _group(key: str, record: Record, owned: Owners, nodes: ListReader) -> ExportedGroup:

@@ -139,6 +139,9 @@ _ONLY_OF_CLUSTERS = frozenset(
     | {"antiaffinityclassnames", "autofailbacktype", "restartaction", "sharedvolumeinfo"}
 )
 
+WMI_NAMES = {"dynamicquorumenabled": "dynamicquorum"}
+"""Properties of MSCluster_Cluster that Get-Cluster has under another name."""
+
 NO_NODE_ID = re.compile(r"(?!0{8}-)\w{8}-\w{4}-")
 """The id of anything but a node."""
 

@@ -2,14 +2,20 @@
 change a verdict, the claims are UNKNOWN."""
 
 import re
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, fields
+from collections.abc import Iterator, Mapping, Sequence, Set
+from dataclasses import dataclass, fields, replace
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
 from quorate.families.windows.config import Heartbeats, property_name
 from quorate.families.windows.importers.exports.draft import Draft
-from quorate.families.windows.importers.exports.kinds import AVAILABILITY_GROUP, Kind, canonical
+from quorate.families.windows.importers.exports.gathering import comparable
+from quorate.families.windows.importers.exports.kinds import (
+    AVAILABILITY_GROUP,
+    Kind,
+    canonical,
+    hinted,
+)
 from quorate.families.windows.importers.exports.records import FULL_TEXT, Record
 from quorate.families.windows.importers.key import Touches
 
@@ -39,9 +45,18 @@ _ONLY_OF_GROUPS = frozenset(
 )
 _OF_VOTES = frozenset({Kind.NODE, Kind.QUORUM, Kind.CLUSTER, Kind.PARAMETER, Kind.FAULT_DOMAIN})
 _SETTING = re.compile(
-    rf"(\.?)\b({'|'.join(SETTINGS)})\b(['\"]?\s*[-+]?=(?!=))?",
+    rf"(\.['\"]?)?\b({'|'.join(SETTINGS)})\b(['\"]?\s*[-+]?=(?!=))?",
     re.IGNORECASE,
 )
+_ASSIGNED = re.compile(r"get-(cluster\w*)(?:(?!get-).)*?\.(\w++)\s*+[-+]?=(?!=)")
+_SETS_PROPERTIES = re.compile(r"set-(?:clusterparameter|(?:cim|wmi)instance|itemproperty)")
+_QUOTED = re.compile(r"'([^']*)'|\"([^\"]*)\"")
+_OTHER_OBJECTS = re.compile(
+    r"\s-[ci]?(?:ne|not\w*|like|match)\b|[*!]|get-cluster\w.*\|\s*get-cluster(?:node|group|res)"
+)
+"""In a command that may be about other objects than those that it names."""
+
+_NEW_SHARE = re.compile(r"share|\\\\")
 _OFF = re.compile(r"(?<![\w.-])(?:0|zero|off|false|disabled)(?!\w|\.\d)")
 _CHANGE = re.compile(
     r"\b(?:Set|Add|Remove|New|Update|Enable|Disable|Move(?=-ClusterResource\b))"
@@ -61,6 +76,11 @@ _CHANGED = (
 )
 """The listing that shows the result of a cmdlet, by its noun."""
 
+_SET_BY = {
+    "clusterfunctionallevel": "ClusterFunctionalLevel",
+    "clusters2d": "S2DEnabled",
+    "clusterstoragespacesdirect": "S2DEnabled",
+}
 _CLUSTER_EXE = re.compile(
     r"cluster(?:\.exe)?\s.*/(?:(evict|add\b)|(quorum\w*:)|(\w+owners?:)|((?:add|remove)dep))"
 )
@@ -72,7 +92,9 @@ class Mention:
     """A place in a transcript that is about objects of the `kind`, or about one `setting` of them.
     With `change`, it has a command of that name, and only listings below it show the result. With
     neither, it is a row that cannot be read. `text` is the line in lower case; it is never shown,
-    because it may have a key in it. With `is_off`, it says that the setting is 0."""
+    because it may have a key in it. With `is_off`, it says that the setting is 0. A change
+    `is_typed` if it is a command and no sentence. If its command line prints something first, the
+    listings `until` that line still show the old values."""
 
     place: Place
     kind: Kind
@@ -80,6 +102,37 @@ class Mention:
     change: str = ""
     text: str = ""
     is_off: bool = False
+    is_typed: bool = False
+    until: int = 0
+
+    def precedes(self, record: Record) -> bool:
+        """Whether the record was printed after this."""
+        line = max(self.until, self.place.line or 0)
+        return record.source == self.place.source and (record.line or 0) > line
+
+    @property
+    def words(self) -> set[str]:
+        """Those that may name an object. A text in quotes is one word."""
+        text = re.sub(r"""\s-provider\s+(?:'[^']*'|"[^"]*"|\S+)""", "", self.text)
+        quoted = {single or double for single, double in _QUOTED.findall(text)}
+        return quoted | set(re.findall(r"[\w-]+", _QUOTED.sub(" ", text)))
+
+    def objects(self, names: Set[str]) -> set[str]:
+        """Those of the names that this is about; all, if it does not tell."""
+        if self.change and _OTHER_OBJECTS.search(self.text):
+            return set(names)
+        return self.words.intersection(names) or set(names)
+
+
+def mentions_in_command(statement: str, place: Place, until: int) -> Iterator[Mention]:
+    """As `mentions_in`, with the changes of properties that no verdict depends on."""
+    if statement.startswith("#"):
+        return
+    for mention in mentions_in(statement, place):
+        yield replace(mention, is_typed=True, until=until)
+    for noun, name in _ASSIGNED.findall(statement):
+        if canonical(name) not in SETTINGS and (kind := hinted(noun)):
+            yield Mention(place, kind, name, f"the new {name}", statement, False, True, until)
 
 
 def mentions_in(text: str, place: Place, *, is_value: bool = False) -> Iterator[Mention]:
@@ -91,7 +144,8 @@ def mentions_in(text: str, place: Place, *, is_value: bool = False) -> Iterator[
         for noun, kind in _CHANGED:
             if re.fullmatch(noun, match[1].casefold()):
                 verb = match[0].partition("-")[0].capitalize()
-                yield Mention(place, kind, change=f"{verb}-{_spelled(match[1], kind)}", text=lower)
+                setting = _SET_BY.get(match[1].casefold(), "")
+                yield Mention(place, kind, setting, f"{verb}-{_spelled(match[1], kind)}", lower)
     if option := _CLUSTER_EXE.match(lower):
         kind = _CHANGED_BY_OPTION[(option.lastindex or 1) - 1]
         yield Mention(place, kind, change="cluster.exe", text=lower)
@@ -100,7 +154,7 @@ def mentions_in(text: str, place: Place, *, is_value: bool = False) -> Iterator[
         kind, name = SETTINGS[canonical(match[2])]
         if name == "Priority" and not (match[1] and "cluster" in lower):
             continue
-        is_set = (match[3] and (match[1] or "/pr" in lower)) or "set-clusterparameter" in lower
+        is_set = (match[3] and (match[1] or "/pr" in lower)) or _SETS_PROPERTIES.search(lower)
         yield Mention(place, kind, name, f"the new {name}" if is_set else "", lower, is_off)
 
 
@@ -121,13 +175,15 @@ def report_mentions(mentions: Sequence[Mention], records: Sequence[Record], draf
         if any(canonical(row.get("kind", "")) == AVAILABILITY_GROUP for row in group["resources"])
     )
     reported = set[tuple[Kind, str, str]]()
-    for mention in mentions:
+    for mention in (*mentions, *of_new_shares(mentions, by_kind)):
+        if mention.setting and canonical(mention.setting) not in SETTINGS:
+            continue
         sort = (mention.kind, mention.setting, mention.change)
         if not mention.setting and not mention.change and sort not in reported:
             reported.add(sort)
             text = f"this row cannot be read, so not all groups are checked; {FULL_TEXT}"
             draft.note(NoteKind.WARNING, mention.place, text)
-        if sort in reported or _is_filled(mention, by_kind[mention.kind]):
+        if sort in reported or _is_filled(mention, by_kind):
             continue
         is_of_votes = mention.kind in _OF_VOTES and mention.setting not in _ONLY_OF_GROUPS
         is_of_votes |= (
@@ -154,34 +210,73 @@ def report_mentions(mentions: Sequence[Mention], records: Sequence[Record], draf
         draft.add_unmodelled(setting, touches, why, mention.place, about, claims)
 
 
-def _is_filled(mention: Mention, records: Sequence[Record]) -> bool:
+def of_new_shares(
+    mentions: Sequence[Mention], by_kind: Mapping[Kind, Sequence[Record]]
+) -> Iterator[Mention]:
+    """A new file share witness has the name of the old one, but perhaps not its path."""
+    if any(name_of(record) == "sharepath" for record in by_kind[Kind.PARAMETER]):
+        for mention in mentions:
+            if mention.kind is Kind.QUORUM and mention.change and _NEW_SHARE.search(mention.text):
+                yield replace(mention, kind=Kind.PARAMETER, setting="SharePath")
+
+
+def _is_filled(mention: Mention, by_kind: Mapping[Kind, Sequence[Record]]) -> bool:
     """Whether listings show what is mentioned. If they differ, they are refused elsewhere."""
-    later = [
-        record
-        for record in records
-        if not mention.change
-        or (
-            record.source == mention.place.source and (record.line or 0) > (mention.place.line or 0)
-        )
-    ]
-    if not mention.setting:
-        if mention.kind in {Kind.NODE, Kind.QUORUM}:
-            return any(record.is_whole is not False for record in later)
+    kind, records = mention.kind, by_kind[mention.kind]
+    if kind is Kind.PARAMETER:
+        records = [record for record in records if name_of(record) == mention.setting.casefold()]
+    later = [record for record in records if not mention.change or mention.precedes(record)]
+    if kind is Kind.QUORUM:
+        return _shows_quorum(mention, later, by_kind[Kind.CLUSTER])
+    if not mention.setting and kind is Kind.NODE:
+        return any(record.is_whole is not False for record in later)
+    if mention.change and kind in {Kind.PARAMETER, Kind.OWNERS, Kind.DEPENDENCY}:
+        others = (*by_kind[Kind.GROUP], *by_kind[Kind.RESOURCE])
+        names = {subject_of(record) for record in (*records, *others)}
+        old = {subject_of(record) for record in records if not mention.precedes(record)}
+        if (named := mention.objects(names)) != names:
+            return named <= set(map(subject_of, later)) - old
+        return bool(later) and not old
+    if not mention.setting or kind is Kind.PARAMETER:
         return bool(later) and len(later) == len(records)
-    if mention.kind is Kind.PARAMETER:
-        return any(_name(record) == mention.setting.casefold() for record in later)
     if mention.is_off and mention.setting in {"NodeWeight", "DynamicQuorum"}:
         later = later if any(record.number(mention.setting) == 0 for record in later) else []
-    showing = {_name(record) for record in later if record.has(mention.setting)}
-    if mention.kind not in {Kind.NODE, Kind.GROUP, Kind.RESOURCE}:
-        return bool(showing) or (mention.kind is Kind.QUORUM and bool(later))
-    names = set(map(_name, records))
-    words = set(re.findall(r"[\w-]+", mention.text))
-    words |= set(re.findall(r"['\"]([^'\"]+)['\"]", mention.text))
-    return bool(showing) and (names & words or names) <= showing
+    key = canonical(mention.setting)
+    showing = {
+        subject_of(record)
+        for record in later
+        if key in record.values and not (mention.change and comparable(record, key) is None)
+    }
+    if kind not in {Kind.NODE, Kind.GROUP, Kind.RESOURCE}:
+        return bool(showing)
+    return bool(showing) and mention.objects(set(map(subject_of, records))) <= showing
 
 
-def _name(record: Record) -> str:
-    values = record.values
-    keys = ("name", "nodename", "resource", "group", "node")
-    return str(next((values[key] for key in keys if values.get(key)), "")).casefold()
+def _shows_quorum(mention: Mention, later: Sequence[Record], clusters: Sequence[Record]) -> bool:
+    if mention.change:
+        if "-diskonly" in mention.text:  # The usual table looks the same as with votes of nodes.
+            later = [record for record in later if record.has("QuorumType")]
+        return any(record.is_whole is not False for record in later)
+    if later:
+        return True
+    # WMI has the type among the properties of the cluster. The mode is then in the supplement, and
+    # is compared with it.
+    is_shown = any(record.has(mention.setting) for record in clusters)
+    is_column = "mscluster_" in mention.text and re.search(r"\bselect\b[^|]*,", mention.text)
+    return mention.setting == "QuorumType" and mention.is_typed and bool(is_shown or is_column)
+
+
+def name_of(record: Record) -> str:
+    """In lower case."""
+    return _first_of(record, ("name", "nodename", "resource", "group", "node"))
+
+
+def subject_of(record: Record) -> str:
+    """The name of the object whose settings the record has; empty for the cluster."""
+    if record.kind in {Kind.PARAMETER, Kind.OWNERS, Kind.DEPENDENCY}:
+        return _first_of(record, ("clusterobject", "object", "resource"))
+    return "" if record.kind is Kind.CLUSTER else name_of(record)
+
+
+def _first_of(record: Record, keys: Sequence[str]) -> str:
+    return str(next((record.values[key] for key in keys if record.values.get(key)), "")).casefold()

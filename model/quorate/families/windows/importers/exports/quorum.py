@@ -1,7 +1,7 @@
 """Finds the quorum mode of an export, and what it says about votes that change."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import assert_never
 
 from quorate.checker.notes import Note, NoteKind
@@ -22,12 +22,14 @@ from quorate.families.windows.config import (
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.exports.draft import Draft
 from quorate.families.windows.importers.exports.kinds import (
+    WMI_NAMES,
+    Kind,
     WitnessType,
     canonical,
     witness_named,
     witness_of_type,
 )
-from quorate.families.windows.importers.exports.records import shown
+from quorate.families.windows.importers.exports.records import Record, shown
 from quorate.families.windows.importers.exports.vendor import (
     Export,
     ExportedNode,
@@ -107,6 +109,41 @@ def mode_of(export: Export, quorum: ExportedQuorum) -> Mode:
     what = "no quorum resource" if witness is None else f"a {witness.value} as the quorum resource"
     raise quorum.record.refused(
         "QuorumType", f"{shown(quorum.kind)} does not fit to {what}; export Get-ClusterQuorum again"
+    )
+
+
+def with_wmi_settings(records: Sequence[Record], supplement: Supplement) -> list[Record]:
+    """WMI's object for the cluster has a QuorumType but no QuorumResource, and its own names. If a
+    supplement gives the mode, such a record says nothing more about the quorum."""
+    has_resource = any(r.kind is Kind.QUORUM and r.has("QuorumResource") for r in records)
+    is_given = supplement.value("quorum", "mode") is not None and not has_resource
+    result = []
+    for record in records:
+        is_of_cluster = is_given and record.kind is Kind.QUORUM and record.has("Name")
+        result.append(replace(record, kind=Kind.CLUSTER) if is_of_cluster else record)
+        if record.kind in {Kind.CLUSTER, Kind.QUORUM}:
+            values = {new: record.values[old] for old, new in WMI_NAMES.items() if record.has(old)}
+            if values:
+                result.append(replace(record, kind=Kind.CLUSTER, values=values))
+    return result
+
+
+def refuse_other_type(export: Export, rule: QuorumRule) -> None:
+    """Raises `InputError` if the cluster has a QuorumType that the rule of the supplement does not
+    fit."""
+    if export.quorum is not None or export.cluster is None:
+        return
+    record = export.cluster.record
+    if (kind := record.text("QuorumType")) is None:
+        return
+    for word in _NUMBERS.get(int(kind), ()) if kind.isdecimal() else [canonical(kind)]:
+        witnesses, alone = _FITS.get(word, ((), False))
+        if rule in ([DiskOnly()] if alone else [_RULES[witness] for witness in witnesses]):
+            return
+    raise record.refused(
+        "QuorumType",
+        f"{shown(kind)} does not fit the mode in the supplement; correct that, or add "
+        "Get-ClusterQuorum to the export",
     )
 
 
@@ -195,9 +232,9 @@ def write_votes(  # noqa: PLR0917 - what is read, and with what
     is_on = own != 0 if own is not None else given is not False
     match vote_changes(version.rules, dynamic=is_on, lower_priority=first):
         case StaticVotes():
-            _changed_though_static(export, draft)
+            _changed_though_static(export, _has_witness(export, supplement), draft)
         case DynamicVotes() as rule:
-            _note_current_votes(export, rule, draft)
+            _note_current_votes(export, rule, _has_witness(export, supplement), draft)
         case other:
             assert_never(other)
 
@@ -220,17 +257,16 @@ def _first_to_lose(export: Export, nodes: Sequence[ExportedNode], draft: Draft) 
     return named
 
 
-def _note_current_votes(export: Export, rule: DynamicVotes, draft: Draft) -> None:
+def _note_current_votes(export: Export, rule: DynamicVotes, witness: bool, draft: Draft) -> None:
     """Current votes that differ from those with all nodes running. They belong to the state of the
     cluster, not to its configuration."""
     voters = [node for node in export.nodes if node.weight != 0]
     lost = [node for node in voters if node.dynamic_weight == 0]
-    nodes, witness = len(export.nodes), _has_witness(export)
-    totals = rule.totals(len(voters), nodes=nodes, witness=witness)
+    totals = rule.totals(len(voters), nodes=len(export.nodes), witness=witness)
     of_witness = export.cluster.witness_dynamic_weight if export.cluster is not None else None
     if any(node.dynamic_weight is None for node in voters):
         return
-    if not _has_witness(export):
+    if not witness:
         if len(voters) - len(lost) in totals:
             return
     elif not lost and (of_witness is None or len(voters) + of_witness in totals):
@@ -252,7 +288,7 @@ def _note_current_votes(export: Export, rule: DynamicVotes, draft: Draft) -> Non
     )
 
 
-def _changed_though_static(export: Export, draft: Draft) -> None:
+def _changed_though_static(export: Export, witness: bool, draft: Draft) -> None:
     """Current votes that differ from the configured ones although votes are static."""
     for node in export.nodes:
         weight = 1 if node.weight is None else node.weight
@@ -266,7 +302,7 @@ def _changed_though_static(export: Export, draft: Draft) -> None:
             )
             return
     cluster = export.cluster
-    if cluster is not None and _has_witness(export) and cluster.witness_dynamic_weight == 0:
+    if cluster is not None and witness and cluster.witness_dynamic_weight == 0:
         draft.add_unmodelled(
             "WitnessDynamicWeight = 0",
             Touches.VOTES,
@@ -275,8 +311,10 @@ def _changed_though_static(export: Export, draft: Draft) -> None:
         )
 
 
-def _has_witness(export: Export) -> bool:
-    return export.quorum is not None and export.quorum.resource is not None
+def _has_witness(export: Export, supplement: Supplement) -> bool:
+    if export.quorum is None:
+        return supplement.value("witness") is not None
+    return export.quorum.resource is not None
 
 
 def write_preferred_site(

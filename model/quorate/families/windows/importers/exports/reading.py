@@ -17,7 +17,9 @@ from quorate.families.windows.importers.detect import (
     Format,
     format_of,
     not_read,
+    with_line_feeds,
 )
+from quorate.families.windows.importers.exports.changes import after_changes
 from quorate.families.windows.importers.exports.clixml import read_clixml
 from quorate.families.windows.importers.exports.consistency import report_doubts
 from quorate.families.windows.importers.exports.conversion import converted
@@ -40,7 +42,11 @@ from quorate.families.windows.importers.exports.omissions import (
     without_cut_values,
     without_lost_lists,
 )
-from quorate.families.windows.importers.exports.quorum import write_preferred_site
+from quorate.families.windows.importers.exports.quorum import (
+    refuse_other_type,
+    with_wmi_settings,
+    write_preferred_site,
+)
 from quorate.families.windows.importers.exports.records import Objects, Record, separated
 from quorate.families.windows.importers.exports.sites import site_notes
 from quorate.families.windows.importers.exports.text import Text, read_text_records
@@ -54,6 +60,7 @@ MOST_IN_A_LINE = 100_000
 """Characters in a line of text. Out-File -Width 4096 is wide enough for every listing."""
 
 _LONG_LINE = re.compile(rf"(?:\A|[\r\n])[^\r\n]{{{MOST_IN_A_LINE + 1}}}")
+_COMMENT = re.compile(r"^[ \t]*+(?:#++|//|::|REM\b) ?", re.MULTILINE | re.IGNORECASE)
 _NO_OUTPUT = "no output of a cmdlet that is read"
 
 
@@ -71,6 +78,7 @@ class Content:
 
 def content_of(text: str, source: str) -> Content:
     """Raises `InputError` if the file is damaged, too large, or in a format that is not read."""
+    text = with_line_feeds(text)
     file_format = format_of(source, text)
     if file_format not in EXPORT_FORMATS:
         raise not_read(file_format, source)
@@ -107,7 +115,7 @@ def _of_text(text: str, source: str) -> Content:
     read = read_text_records(text, source)
     if not read.records:
         return Content(skipped=[_skipped(source, text)], text=read)
-    records, lost = without_lost_lists(read.records)
+    records, lost = without_lost_lists(after_changes(read.records, read.mentions))
     unread = _unread(Objects(records, read.unread), source)
     return Content(records, skipped=unread, lost=lost, text=read)
 
@@ -162,6 +170,7 @@ def read_export(
     Raises only `InputError`."""
     contents = [content_of(text, path) for path, text in files]
     records, cut = without_cut_values([record for part in contents for record in part.records])
+    records = with_wmi_settings(records, supplement or NO_SUPPLEMENT)
     if sum(record.kind is Kind.NODE for record in records) > MOST_ITEMS:
         raise InputError(
             f"this export lists more than {MOST_ITEMS:,} nodes; export one cluster", source
@@ -174,6 +183,7 @@ def read_export(
     skipped = [*skipped, *(item for content in contents for item in content.skipped)]
     export = gathered(records, source, frozenset().union(*(part.parts for part in contents)))
     if notes and not export.nodes:
+        _refuse_unread(Kind.NODE, files, contents)
         raise InputError(
             "no node of a cluster is in this export, and nothing tells which cmdlet printed what "
             "begins on this line; write its command above it, as Get-ClusterNode, or run the "
@@ -199,6 +209,7 @@ def read_export(
         places |= added
     notes += write_preferred_site(export, document, places)
     if "mode" not in document.get("quorum", {}):
+        _refuse_unread(Kind.QUORUM, files, contents)
         raise InputError(
             "this export does not say who votes; add Get-ClusterQuorum to it, or [quorum] to a "
             "supplement",
@@ -209,6 +220,7 @@ def read_export(
     origin = Origin(source, elsewhere=places)
     refuse_long_values(document, origin)
     whole = read_converted(document, origin)
+    refuse_other_type(export, whole.cluster.rule)
     warned = site_notes(whole, export)
     return replace(
         whole,
@@ -216,6 +228,44 @@ def read_export(
         asks=True,
         now=snapshot(export, whole.cluster),
     )
+
+
+def _refuse_unread(
+    kind: Kind, files: Sequence[tuple[str, str]], contents: Sequence[Content]
+) -> None:
+    """Raises `InputError` if a text seems to have the missing listing: in comments, or from another
+    cmdlet."""
+    lacking = "no node of a cluster is in this export"
+    if kind is Kind.QUORUM:
+        lacking = "this export does not say who votes"
+    for (path, text), content in zip(files, contents, strict=True):
+        if content.text.unknown_lines and (line := _commented_out(kind, text, path)):
+            raise InputError(
+                f"{lacking}, because the output of {kind.value} is commented out; remove the "
+                "comment signs at the start of its lines",
+                Place(path, line),
+            )
+        cmdlets = content.text.other_cmdlets
+        noun = "node" if kind is Kind.NODE else "quorum|cluster$"
+        fitting = [name for name in cmdlets if re.search(noun, name, re.IGNORECASE)]
+        if kind is Kind.NODE and content.text.unknown_lines:
+            fitting += (name for name in cmdlets if cmdlets[name] == content.text.unknown_lines[0])
+        if fitting:
+            raise InputError(
+                f"{lacking}, because quorate does not read the output of {fitting[0][:60]}; add "
+                f"that of {kind.value}, or run the script that quorate export-script prints",
+                Place(path, cmdlets[fitting[0]]),
+            )
+
+
+def _commented_out(kind: Kind, text: str, source: str) -> int | None:
+    """The line of the first such object in comments."""
+    bare, comments = _COMMENT.subn("", with_line_feeds(text))
+    try:
+        records = read_text_records(bare, source).records if comments else []
+    except InputError:
+        return None
+    return next((record.line for record in records if record.kind is kind), None)
 
 
 def _note_unknown_lines(lines: Sequence[int], path: str) -> Note:

@@ -49,13 +49,16 @@ _STATE = re.compile(
 HOST = re.compile(r"[\w.-]*\w")
 _WORD = re.compile(r"\S*")
 _NUMBER = re.compile(r"-?\d*")
+_QUORUM_TYPE = re.compile(r"\S*|Node (?:and (?:Disk|File Share) )?Majority|Disk Only")
+"""The cmdlet prints one word, and WMI several."""
 _NUMBERS = frozenset(
     {"nodeid", "nodeweight", "dynamicweight", "dynamicquorum", "witnessdynamicweight"}
 )
 _SHAPES = {
     **dict.fromkeys(_NUMBERS, _NUMBER),
     **dict.fromkeys(("ownernode", "node", "nodename", "id", "cluster"), _WORD),
-    **dict.fromkeys(("priority", "grouptype", "quorumtype", "pscomputername"), _WORD),
+    **dict.fromkeys(("priority", "grouptype", "pscomputername"), _WORD),
+    "quorumtype": _QUORUM_TYPE,
     "state": _STATE,
     "t": re.compile("[A-Z]{1,2}"),
     "ownernodes": re.compile(r"\{.*"),
@@ -119,10 +122,11 @@ class Columns:
                 f"this row goes on for more than {MOST_LINES_OF_A_ROW} lines; {FULL_TEXT}",
                 Place(place.source, first),
             )
+        one_word = {_WORD, HOST, _QUORUM_TYPE}
         self.rows[-1] = (
             first,
             tuple(
-                f"{start}{'' if self._shape(name) in {_WORD, HOST} else ' '}{rest}".strip()
+                f"{start}{'' if self._shape(name) in one_word else ' '}{rest}".strip()
                 for name, start, rest in zip(self.names, above, cells, strict=True)
             ),
         )

@@ -19,13 +19,19 @@ from quorate.families.windows.importers.exports.kinds import (
     NO_NODE_ID,
     OF_A_SESSION,
     OF_NODES,
+    WMI_NAMES,
     Kind,
     canonical,
     hinted,
     is_only_of_clusters,
     kind_of,
 )
-from quorate.families.windows.importers.exports.mentions import SETTINGS, Mention, mentions_in
+from quorate.families.windows.importers.exports.mentions import (
+    SETTINGS,
+    Mention,
+    mentions_in,
+    mentions_in_command,
+)
 from quorate.families.windows.importers.exports.records import FULL_TEXT, Record, is_cut
 from quorate.families.windows.importers.exports.tables import (
     HOST,
@@ -78,12 +84,13 @@ _BARE_TEXTS = frozenset({"name", "preferredsite", "quorumtype", "quorumresource"
 class Text:
     """The records of a text, the numbers of the lines that were not understood, from 1, and what
     the text mentions or changes. `unread` has the line and the words of other objects in JSON and
-    CSV."""
+    CSV, and `other_cmdlets` the first line of each listing of a cmdlet that is not read."""
 
     records: list[Record] = field(default_factory=list)
     unknown_lines: list[int] = field(default_factory=list)
     mentions: list[Mention] = field(default_factory=list)
     unread: list[tuple[int | str, str]] = field(default_factory=list)
+    other_cmdlets: dict[str, int] = field(default_factory=dict)
 
 
 def read_text_records(text: str, source: str) -> Text:
@@ -116,7 +123,8 @@ class _Reader:
     """`at` is the next line. `title` is the last line that was not part of any output, and `typed`
     are the statements of the last command. `shape` has the properties of the last object, and
     `first` is the index of the first record of its listing. Records before `marked` are known to
-    be incomplete or not. `node_shape` has the properties of the last node in a list."""
+    be incomplete or not. `node_shape` has the properties of the last node in a list. `cmdlet` is
+    one of the last command that is not read."""
 
     lines: list[str]
     source: str
@@ -130,6 +138,7 @@ class _Reader:
     commands_and_tables: int = 0
     node_shape: tuple[str, ...] = ()
     host: str = ""
+    cmdlet: str = ""
     variables: dict[str, str] = field(default_factory=dict)
     groups: set[str] = field(default_factory=set)
     text: Text = field(default_factory=Text)
@@ -205,8 +214,14 @@ class _Reader:
             self.at += 1
         statements = list(commands.with_values(text, self.variables))
         typed = [commands.command_of(statement, host) for statement in statements]
-        for statement in statements:
-            self.text.mentions += mentions_in(statement, place)
+        until = 0
+        for statement, command in zip(statements, typed, strict=True):
+            self.text.mentions += mentions_in_command(statement, place, until)
+            is_last = statement is statements[-1]
+            if not until and not is_last and command and statement.lstrip("(").startswith("get-"):
+                until = self._end_of_output()
+        cmdlets = [name for name in _CMDLET.findall(text) if hinted(name) is None]
+        self.cmdlet = cmdlets[0] if cmdlets else ""
         # Commands that were pasted into the console together print below the last of them.
         is_script = not self.is_answered and ">" not in self.lines[(place.line or 1) - 1]
         earlier = [c for c in self.typed[-8:] if is_script and c.kind is not None and not c.member]
@@ -216,6 +231,11 @@ class _Reader:
         if typed and typed[-1] is not None and typed[-1].member and len(typed) == 1:
             self.typed = [typed[-1]]
             self._bare_values(typed[-1])
+
+    def _end_of_output(self) -> int:
+        """The number of the last line before the next command."""
+        rest = range(self.at, len(self.lines))
+        return next((at for at in rest if commands.typed_in(self.lines[at])), len(self.lines))
 
     def _embedded(self) -> None:
         """JSON or CSV. Its command tells as much about it as about a table."""
@@ -478,8 +498,10 @@ class _Reader:
             kind = None
         if kind is None or not self._record(kind, values, line, command, lines):
             self.text.unknown_lines.append(line)
+            if command.is_foreign and self.cmdlet:
+                self.text.other_cmdlets.setdefault(self.cmdlet, line)
             for name, value in values.items():
-                setting = "nodeweight" if _VOTES.fullmatch(name) else name
+                setting = "nodeweight" if _VOTES.fullmatch(name) else WMI_NAMES.get(name, name)
                 if setting in SETTINGS:
                     place = Place(self.source, lines.get(name, line))
                     self.text.mentions += mentions_in(f"{setting} {value}", place, is_value=True)
