@@ -14,6 +14,8 @@ SOUND, _ = read_cib(str(FAMILY.examples()["pacemaker-drbd"].text), "crm")
 REFUTED = {
     "ban-after-move.crm": {"comes-back-after-crash"},
     "early-mount.crm": {"online-needs-dependencies", "survives-partition(1)"},
+    "late-fencing.crm": {"comes-back-after-crash"},
+    "one-outlet.crm": {"no-dual-activity"},
     "unfenced.crm": {"no-dual-activity", "stays-after-failover"},
 }
 

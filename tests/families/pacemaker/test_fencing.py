@@ -334,6 +334,12 @@ def test_a_setting_of_sbd_that_is_not_understood_leaves_a_doubt(more, reason):
     assert doubts_of(with_sbd(DISK + more, pdu())) == []
 
 
+def test_too_many_devices_for_every_node_are_refused():
+    devices = [device(f"f{number}", "fence_xvm") for number in range(200)]
+    with pytest.raises(InputError, match="too large"):
+        cluster([f"n{number}" for number in range(32)], *devices)
+
+
 def test_an_option_of_sbd_without_its_number_is_refused():
     with pytest.raises(InputError, match="write a number after -1"):
         read_sbd([("sbd", "SBD_OPTS='-1 soon'")])

@@ -115,9 +115,15 @@ class Fencing:
             )
         return users
 
-    def levels(self, target: str) -> list[tuple[str, ...]]:
-        levels = (level for level in self.config.levels if level.node == target)
-        return [level.devices for level in sorted(levels, key=lambda level: level.index)]
+    @cached_property
+    def _levels(self) -> Mapping[str, list[tuple[str, ...]]]:
+        levels: dict[str, list[tuple[str, ...]]] = {}
+        for level in sorted(self.config.levels, key=lambda level: level.index):
+            levels.setdefault(level.node, []).append(level.devices)
+        return levels
+
+    def levels(self, target: str) -> Sequence[tuple[str, ...]]:
+        return self._levels.get(target, ())
 
     def _why_not_tried(self, device: FenceDevice, target: str) -> str:
         name = written(device.name)

@@ -67,7 +67,8 @@ class DeviceReader:
         """By their names, with what their addresses say. The addresses themselves are dropped."""
         devices, firsts = [], dict[tuple[str, ...], list[tuple[str, str]]]()
         for device, location in sorted(self._devices, key=lambda pair: pair[0].name):
-            if location is None:
+            # Large clusters have hundreds of devices for remote nodes.
+            if location is None or not {*(device.hosts or corosync.names)} & {*corosync.names}:
                 devices.append(device)
                 continue
             host, earlier = location.host, firsts.setdefault(location.rest, [])
@@ -142,6 +143,9 @@ class _Device:
         cycles = options.text("method").lower() == "cycle" and self.type not in _RESETTING
         disks = re.findall(r"[^\s,;]+", self._first(("devices", "sbd_device")))
         plug, plugs = self._plugs(targets)
+        # The rules compare each plug for each target with those for all other nodes.
+        commas = plug.count(",") * len(targets) + sum(text.count(",") for _, text in plugs)
+        self.cib.spend((len(targets) + commas) * len(self.nodes) * 10)
         return FenceDevice(
             self.element.id,
             hosts,
