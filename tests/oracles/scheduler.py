@@ -502,7 +502,7 @@ class Comparison:
 
     def claims(self, config, name):
         for claim in claims_of(config):
-            is_decided = claim.name == name and not why_unknown(config, claim)
+            is_decided = claim.name == name and not (why_unknown(config, claim) or claim.doubt)
             if is_decided and is_comparable(scheduler_of(config), claim.scenario.goals):
                 yield claim
 
@@ -714,13 +714,13 @@ def compare_all(compare, cases, workers=2):
 
 
 def count_unknown(paths):
-    """The files with an UNKNOWN claim, and how many have each reason, without its names."""
+    """The files with a claim that can be UNKNOWN, and how many have each reason."""
     files, reasons = 0, Counter()
     for path in paths:
         config = read_cib(path.read_text(encoding="utf-8"))[0]
         constraints = (*config.locations, *config.colocations, *config.orders)
         names = {*config.resource, *config.names, *(constraint.id for constraint in constraints)}
-        texts = filter(None, {why_unknown(config, claim) for claim in claims_of(config)})
+        texts = filter(None, {why_unknown(config, c) or c.doubt for c in claims_of(config)})
         own = {" ".join("X" if w.rstrip(",") in names else w for w in t.split()) for t in texts}
         reasons.update({re.sub(r"(?<=remote node )\S+", "X", text) for text in own})
         files += bool(own)

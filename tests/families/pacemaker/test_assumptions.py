@@ -77,7 +77,7 @@ def test_a_value_is_compared_by_its_type(kind, actual, limit, is_banned):
 @pytest.mark.parametrize(("kind", "actual"), [("version", "8-rc"), ("", "new"), ("number", "8.1")])
 def test_a_comparison_that_cannot_be_evaluated_is_unknown(kind, actual):
     config, _ = xml(less("os", "8.5", kind), permanent=({"os": actual}, {}))
-    assert "comparison of os" in why_unknown(config, claim_of(config, BACK))
+    assert "comparison of os" in claim_of(config, BACK).doubt
 
 
 @pytest.mark.parametrize(
@@ -189,7 +189,7 @@ def test_an_unknown_name_withholds_a_proof_but_hides_no_failure(
 ):
     assert_cause(cluster("ab", PDU, *lines, unknown, fault), title, expected)
     sound = cluster("ab", PDU, *lines, unknown, "" if fault else AFTER_PROMOTION)
-    assert "later" in why_unknown(sound, claim_of(sound, title))
+    assert "later" in claim_of(sound, title).doubt
 
 
 def test_an_unknown_option_hides_no_fence_race_and_no_node_without_a_device():
@@ -209,7 +209,7 @@ def test_an_unknown_option_hides_no_fence_race_and_no_node_without_a_device():
 def test_a_setting_that_is_not_modelled_hides_no_ban(line):
     assert_cause(cluster("ab", PDU, APP, line, "location l app -inf: b"), BACK, "bans app from b")
     config = cluster("ab", PDU, APP, line)
-    assert why_unknown(config, claim_of(config, BACK))
+    assert claim_of(config, BACK).doubt
 
 
 def test_a_bundle_hides_no_ban_of_what_depends_on_it():

@@ -262,8 +262,8 @@ def test_missing_and_wrong_constraints_are_found(config, title, expected):
 )
 def test_what_is_not_modelled_leaves_only_the_claims_that_it_touches_unknown(lines, reason):
     config = cluster("ab", PDU, APP, OTHER, "primitive free Dummy", *lines)
-    assert reason in why_unknown(config, claim_of(config, BACK))
-    assert why_unknown(config, claim_of(config, "comes-back-after-crash of free")) is None
+    assert reason in claim_of(config, BACK).doubt
+    assert not claim_of(config, "comes-back-after-crash of free").doubt
 
 
 @pytest.mark.parametrize(

@@ -15,15 +15,13 @@ from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, Unmodelled
 from quorate.families.pacemaker.failures import is_asked
 from quorate.families.pacemaker.fencing.claims import (
-    is_taken_for_stopped,
     no_dual_activity,
     why_race_is_unknown,
     with_doubt,
     with_fencing,
 )
-from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.notes import sets_pingd
-from quorate.families.pacemaker.ordering import closure, ordering_of
+from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.text import enumerated, written
@@ -61,7 +59,7 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
         *(claim for resource in services for claim in _order_claims(config, resource)),
         *(_stays(config, resource) for resource in single if scheduler.preferences(resource)),
     )
-    return tuple(with_doubt(config, claim) for claim in claims)
+    return tuple(_doubted(with_doubt(config, claim)) for claim in claims)
 
 
 def _moves(config: Config, resource: Resource) -> bool:
@@ -266,26 +264,37 @@ def _stays(config: Config, resource: Resource) -> Claim:
 
 
 def why_unknown(config: Config, claim: Claim) -> str | None:
+    """Why not even a refutation would count. Other reasons are the `doubt` of the claim."""
     scenario = claim.scenario
     if not isinstance(scenario, PacemakerScenario):
         return quorum.why_unknown(config.corosync, claim)
-    settings = [*_touching(scenario)]
-    reason = None
-    scheduler = scheduler_of(config)
+    reason = next(_obstacles(scenario), None)
+    return None if reason and _has_own_fault(scenario) else reason
+
+
+def _doubted(claim: Claim) -> Claim:
+    scenario = claim.scenario
+    if not isinstance(scenario, PacemakerScenario):
+        return claim
+    reasons = chain(_obstacles(scenario), (setting.reason for setting in _touching(scenario)))
+    return replace(claim, doubt=next(reasons, claim.doubt))
+
+
+def _obstacles(scenario: PacemakerScenario) -> Iterator[str]:
+    """What is not modelled, and may as well repair the claim as break it."""
+    config, scheduler = scenario.subject, scheduler_of(scenario.subject)
+    if _involves_fencing(scenario):
+        yield from (setting.reason for setting in config.corosync.unmodelled)
     if scenario.kind in {"crash", "failure", "beside", "failback"}:
-        reason = scheduler.why_unknown(scenario.placed)
-    if scenario.kind == "failback" and not reason:
+        yield from scheduler.obstacles(scenario.placed)
+    if scenario.kind == "failback":
         moving = scheduler.companions(scenario.resource)
         if any(scheduler.crowding(Key(other.members[0].name)) for other in moving):
-            reason = (
-                f"quorate does not model the failback of {written(scenario.about)} among full nodes"
-            )
-    reason = reason or next((setting.reason for setting in settings), None)
-    if scenario.kind == "race":
-        reason = reason or why_race_is_unknown(config)
-    if _involves_fencing(scenario) and config.corosync.unmodelled:
-        reason = config.corosync.unmodelled[0].reason
-    return None if reason and _fails_anyway(scenario, settings) else reason
+            name = written(scenario.about)
+            yield f"quorate does not model the failback of {name} among full nodes"
+    yield from (setting.reason for setting in _touching(scenario) if not setting.repairs_nothing)
+    if scenario.kind == "race" and (reason := why_race_is_unknown(config)):
+        yield reason
 
 
 def _involves_fencing(scenario: PacemakerScenario) -> bool:
@@ -323,74 +332,17 @@ def _resources(config: Config, names: Sequence[str]) -> set[str]:
     return {config.resource[name].name for name in names if name in config.resource}
 
 
-def _fails_anyway(scenario: PacemakerScenario, settings: Sequence[Unmodelled]) -> bool:
-    """Whether the spec is sure to refute the claim, for a cause apart from the `settings`."""
-    config, ordering = scenario.subject, ordering_of(scenario.subject)
-    known = [setting for setting in settings if not setting.repairs_nothing]
-    match scenario.kind:
-        case "takeover":
-            return _runs_twice_anyway(scenario) or (not known and is_taken_for_stopped(scenario))
-        case "race":
-            return not (known or config.corosync.unmodelled) and _race_is_lost(scenario)
-        case "crash":
-            own = {scenario.about, *_resources(config, [device.name for device in config.devices])}
-            if any(not s.resources or own & _resources(config, s.resources) for s in known):
-                return False
-            return _stays_down_anyway(scenario, settings)
-        case "start" | "stop":
-            pairs = scenario.demands
-            return not known and any(a not in closure([b], ordering.before) for a, b in pairs)
-        case "all":
-            return not known and bool(ordering.stuck)
-        case _:
-            return False
-
-
-def _runs_twice_anyway(scenario: PacemakerScenario) -> bool:
-    """Without fencing, the others start it while a node that is cut off still stops it."""
-    config, resource = scenario.subject, scenario.resource
-    if config.stonith_enabled or resource.members[0].agent == "bundle":
+def _has_own_fault(scenario: PacemakerScenario) -> bool:
+    """Fencing is off, or bans leave the resource one node. Nothing about others repairs that."""
+    config = scenario.subject
+    if scenario.kind == "takeover":
+        return not config.stonith_enabled and scenario.resource.members[0].agent != "bundle"
+    if scenario.kind != "crash":
         return False
-    hosts = scheduler_of(config).ever_possible(scenario.goals[0])
-    ignores = config.no_quorum_policy == "ignore"
-    return len(hosts) > 1 and (ignores or hosts <= fencing_of(config).quorate_after_crash)
-
-
-def _race_is_lost(scenario: PacemakerScenario) -> bool:
-    """Two nodes can fence each other, and nothing delays either."""
-    config, fencing = scenario.subject, fencing_of(scenario.subject)
-    if scenario.about != "partition" or len(config.nodes) != 2 or not config.stonith_enabled:
+    settings = (setting for setting in _touching(scenario) if not setting.repairs_nothing)
+    if any(not s.resources or scenario.about in _resources(config, s.resources) for s in settings):
         return False
-    devices = {device.name for device in config.devices}
-    return (
-        not any(devices & _resources(config, setting.resources) for setting in config.unmodelled)
-        and not any(device.doubts for device in config.devices)
-        and not (fencing.uses_sbd or fencing.stagger or any(map(fencing.sooner, config.names)))
-        and all(fencing.can_fence(frozenset(config.names) - {n}, n) for n in config.names)
-    )
-
-
-def _stays_down_anyway(scenario: PacemakerScenario, settings: Sequence[Unmodelled]) -> bool:
-    """It has at most one node, or may be on one whose crash nobody recovers from."""
-    config, scheduler, (goal,) = scenario.subject, scheduler_of(scenario.subject), scenario.goals
-    is_understood = all(setting.repairs_nothing for setting in settings)
-    reasons = {*scheduler.reasons_unknown([goal])}
-    is_understood &= reasons <= {setting.reason for setting in settings}
-    if len(scheduler.possible(goal) if is_understood else scheduler.allowed(goal)) <= 1:
-        return True
-    if config.corosync.unmodelled:
-        return False
-    devices = {device.name for device in config.devices}
-    constants = scenario.cut.constants
-    if (
-        len(constants["instances"]) > 1
-        or scenario.cut.is_limited
-        or any(devices & _resources(config, s.resources) for s in settings)
-    ):
-        return False
-    (unit,) = constants["instances"]
-    chosen = constants["preferred" if constants["suits_all"][unit] else "certain"][unit]
-    return bool(chosen - (constants["keeps_quorum"] & constants["can_be_fenced"]))
+    return len(scheduler_of(config).allowed(scenario.goals[0])) <= 1
 
 
 def place_of(config: Config, claim: Claim) -> Place | None:

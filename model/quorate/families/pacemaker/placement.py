@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
-from itertools import pairwise
+from itertools import chain, pairwise
 from math import ceil
 from typing import Any, NamedTuple
 
@@ -279,8 +279,19 @@ class Scheduler:
             if top[name].clone and name != top[name].name:
                 what = "names a resource inside a clone, which is not modelled"
                 yield name, f"the constraint {written(by)} {what}"
-        for setting in (setting for setting in config.unmodelled if setting.reach != "failure"):
-            yield from ((name, setting.reason) for name in setting.resources if name in top)
+        yield from self._named(repairs_nothing=False)
+
+    def _named(self, *, repairs_nothing: bool) -> Iterator[tuple[str, str]]:
+        """The resources of the settings that the readers left out, each with the reason."""
+        for setting in self.config.unmodelled:
+            if setting.reach != "failure" and setting.repairs_nothing == repairs_nothing:
+                names = (name for name in setting.resources if name in self.config.resource)
+                yield from ((name, setting.reason) for name in names)
+
+    @cached_property
+    def _doubts(self) -> Mapping[str, str]:
+        named = self._named(repairs_nothing=True)
+        return {self.config.resource[name].name: reason for name, reason in named}
 
     def _waiting_for_own_dependent(self, units: Mapping[Key, Unit]) -> Iterator[tuple[str, str]]:
         """A start may wait for the stop of a clone that needs this start, which is no loop of
@@ -461,7 +472,7 @@ class Scheduler:
 
     def ever_possible(self, key: Key) -> frozenset[str]:
         """Also the nodes that open when agents change their attributes, or a ticket is granted."""
-        if not self.why_unknown([key]):
+        if not any(self.obstacles([key])):
             return self._lasting.possible(key)
         # A rule that is left out may be what opens a node of an opt-in cluster.
         is_opt_out = self.config.symmetric_cluster
@@ -487,9 +498,12 @@ class Scheduler:
         return closure(self.required(goals), lambda key: (*units[key].follows, *units[key].avoids))
 
     def why_unknown(self, goals: Iterable[Key]) -> str | None:
-        return next(self.reasons_unknown(goals), None)
+        cone = self.cone(goals)
+        doubts = (self._doubts.get(self.config.resource[key.primitive].name) for key in cone)
+        return next(chain(self.obstacles(cone), filter(None, doubts)), None)
 
-    def reasons_unknown(self, goals: Iterable[Key]) -> Iterator[str]:
+    def obstacles(self, goals: Iterable[Key]) -> Iterator[str]:
+        """Why not even a placement that leaves them stopped would count."""
         for key in self.cone(goals):
             yield from filter(None, (self.units[key].unknown, self._why_room_is_unknown(key)))
 

@@ -61,17 +61,6 @@ def no_dual_activity(config: Config, resource: Resource) -> Claim:
     )
 
 
-def is_taken_for_stopped(scenario: PacemakerScenario) -> bool:
-    """Whether the spec is sure to refute `no_dual_activity`: the others go on without some host,
-    and wait for no fencing, or for one that does not stop it."""
-    fencing, constants = fencing_of(scenario.subject), scenario.problem.constants
-    hosts = constants["hosts"]
-    running_on = hosts
-    if constants["requires_fencing"]:
-        running_on = hosts & constants["unreliable"]
-    return len(hosts) > 1 and bool(running_on & fencing.quorate_after_crash)
-
-
 def with_doubt(config: Config, claim: Claim) -> Claim:
     """With what the files show against its assumptions about fencing."""
     scenario, doubt = claim.scenario, ""
