@@ -15,7 +15,7 @@ from tests.families.pacemaker.test_reproduction import DEVICE, THREE, TWO, line_
 from tests.oracles import fencing as oracle
 from tests.oracles.test_daemons import assert_signal_leaves_nothing
 
-SEEDS = (2, 3, 4, 6, 8, 10)
+SEEDS = (3, 4, 8, 10, 12, 19)
 UNLISTED = oracle.Case(StandIns(2, [Device({"pcmk_host_list": "n2"})], first_owner=1), crashes="n1")
 RUNS = {
     "race": (TWO + DEVICE, "survives-partition(1)"),
@@ -39,7 +39,7 @@ def test_seeded_clusters_end_as_quorate_allows():
     totals, differences, _ = oracle.compare_all(SEEDS)
     assert not differences
     assert min(totals["crashes"], totals["splits"], totals["violated and refuted"]) > 0
-    assert totals["what-if is UNKNOWN"] < 2
+    assert not totals["what-if is UNKNOWN"]
 
 
 def test_a_rule_that_ignores_host_lists_is_noticed(monkeypatch):
