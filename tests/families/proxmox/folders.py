@@ -109,7 +109,10 @@ def exported(folder):
 
 
 def unknown(loaded):
-    """The reason of each claim that is UNKNOWN, by its title."""
+    """The reason of each claim that cannot be proved, by its title."""
     family, config = loaded.family, loaded.config
-    reasons = {claim.title: family.why_unknown(config, claim) for claim in family.claims(config)}
+    reasons = {
+        claim.title: family.why_unknown(config, claim) or claim.doubt
+        for claim in family.claims(config)
+    }
     return {title: reason for title, reason in reasons.items() if reason}

@@ -6,7 +6,8 @@ import pytest
 
 from quorate.errors import InputError
 from quorate.families.proxmox.config import Pool, Zone
-from quorate.families.proxmox.simulation import works_after
+from quorate.families.proxmox.model import ask
+from quorate.families.proxmox.simulation import Simulator
 from tests.families.proxmox.folders import corosync_conf, read
 
 EAST, WEST = ("e1", "e2", "e3"), ("w1", "w2")
@@ -136,4 +137,7 @@ def test_a_guest_outlives_what_its_rule_and_stretch_mode_allow(
     tmp_path, steps, stretch, lost, works
 ):
     config = cluster(tmp_path, steps, monitors=monitors(stretch=stretch))
-    assert works_after(config, "vm:100", f"crash {lost}") == {works}
+    simulator = Simulator(config)
+    (course,), (_, guest) = simulator.run([f"crash {lost}"]), simulator.guests["vm:100"]
+    instance, states = simulator.parts[0].instance, course.states[0]
+    assert {ask(instance, state, lambda rules: rules.works(guest)) for state in states} == {works}

@@ -111,16 +111,15 @@ def test_what_a_terminal_lacks_makes_recovery_unknown_with_a_remedy(tmp_path, ch
     [
         ON_ZFS | {"pvesr list": JOBS},
         {"cat /etc/pve/ha/rules.cfg": None, "pveversion": "pve-manager/8.4.1/2a5f (running)\n"},
-        {"cat /etc/pve/ha/rules.cfg": None, "qm config 200": "scsi0: thin:a\n"},
         {"cat /etc/pve/datacenter.cfg": None},
     ],
-    ids=["replicated", "no rules before 9", "fails with any rules", "runs anywhere"],
+    ids=["replicated", "no rules before 9", "runs anywhere"],
 )
 def test_recovery_is_decided_if_what_is_missing_cannot_matter(tmp_path, changes):
     assert not unknown(pasted(tmp_path, terminal(changes)))
 
 
-def test_a_report_leaves_only_the_guests_of_other_nodes_unknown(tmp_path):
+def test_a_report_decides_a_local_disk_and_not_the_guests_of_other_nodes(tmp_path):
     outputs = {
         "hostname": "oak\n",
         "pveversion --verbose": "pve-manager: 8.4.1\n\n==== info about virtual guests ====\n",
@@ -136,7 +135,9 @@ def test_a_report_leaves_only_the_guests_of_other_nodes_unknown(tmp_path):
     }
     text = "".join(f"\n# {command}\n{output}" for command, output in outputs.items())
     loaded = pasted(tmp_path, f"\n==== general system info ====\n{text}".replace("\n", "\r"))
-    assert [*unknown(loaded)] == ["comes-back-after-crash of ct:300"]
+    claims = {claim.title: claim for claim in loaded.family.claims(loaded.config)}
+    assert loaded.family.why_unknown(loaded.config, claims[BACK]) is None
+    assert "pct config" in unknown(loaded)["comes-back-after-crash of ct:300"]
     assert (loaded.config.guest["ct:300"].node, loaded.config.cluster.now.down) == ("yew", ("yew",))
 
 

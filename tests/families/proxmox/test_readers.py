@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+import quorate
 from quorate.analysis.audit import AuditStore, find_configs
 from quorate.analysis.check import load, load_all
 from quorate.checker.notes import NoteKind
@@ -661,11 +662,8 @@ def with_token(token):
         (with_token(10000), set()),
         ({"ha/rules.cfg": rule("node", "aa", "200", "nodes oak", "weight 3")}, {BACK, *RESETS}),
         ({VM: "scsi0: nas:a\npin: oak"}, {BACK}),
-        ({VM: "scsi0: thin:a\npin: oak"}, set()),
-        ({VM: "scsi0: zfs:a\npin: oak", "replication.cfg": "local: 200-0\n\ttarget yew"}, set()),
-        ({VM: "scsi0: thin:a", "datacenter.cfg": "crs: spread=1"}, RESETS),
     ],
-    ids=range(7),
+    ids=range(4),
 )
 def test_only_claims_that_depend_on_an_unknown_setting_are_unknown(tmp_path, changes, titles):
     assert unknown(load(write(tmp_path, ONLY_200 | changes))).keys() == titles
@@ -677,3 +675,15 @@ def test_an_unknown_key_is_named_with_the_line_of_each_guest(tmp_path):
         "pin as a key of a guest (200.conf, line 1)",
         "pin as a key of a guest (300.conf, line 2)",
     ]
+
+
+def test_an_unknown_key_does_not_hide_the_failure_of_a_local_disk(tmp_path):
+    changes = {
+        VM: "scsi0: thin:a\npin: oak",
+        "nodes/pine/qemu-server/201.conf": "scsi0: nas:a\npin: oak",
+        "ha/resources.cfg": "vm: 200\n\tweight 3\n\nvm: 201\n\nct: 300\n",
+    }
+    report = quorate.check(
+        write(tmp_path, changes), claims=["comes-back-after-crash"], limits=quorate.Limits(300, 1)
+    )
+    assert [result.verdict for result in report.results] == ["refuted", "unknown", "proved"]

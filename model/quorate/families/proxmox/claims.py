@@ -18,10 +18,9 @@ from quorate.families.common.votequorum import proof as quorum_proof
 from quorate.families.common.votequorum.cluster import MOST_FAULTS, Cluster, Node
 from quorate.families.common.votequorum.spec import Membership, Operator
 from quorate.families.proxmox import proof, spec
-from quorate.families.proxmox.config import Config, Help, NodeRule, ResourceRule
+from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
 from quorate.families.proxmox.explanation import GuestExplanation
 from quorate.families.proxmox.model import Cut, Needs, Rules
-from quorate.families.proxmox.simulation import works_after
 from quorate.system import System, Trace
 from quorate.system.grounding import Grounding
 from quorate.system.spec.instance import SpecInstance
@@ -446,57 +445,59 @@ def _resets(config: Config) -> Iterator[Claim]:
 
 
 def why_unknown(config: Config, claim: Claim) -> str | None:
-    scenario, cluster = claim.scenario, config.cluster
+    scenario = claim.scenario
     if not isinstance(scenario, GuestScenario):
-        return quorum.why_unknown(cluster, claim)
+        return quorum.why_unknown(config.cluster, claim)
+    return next((reason for reason, may_help in _doubts(config, claim) if may_help), None)
+
+
+def with_doubt(config: Config, claim: Claim) -> Claim:
+    """A setting that cannot have caused a failure leaves it a failure, and only voids a proof."""
+    reason = next((reason for reason, _ in _doubts(config, claim)), None)
+    return replace(claim, doubt=reason) if reason else claim
+
+
+def _doubts(config: Config, claim: Claim) -> Iterator[tuple[str, bool]]:
+    """Each reason against a proof, and whether its setting could also undo a failure."""
+    scenario, cluster = claim.scenario, config.cluster
+    assert isinstance(scenario, GuestScenario)
+    is_recovery = scenario.setting == "faults" and bool(scenario.guests)
     votes_only = quorum.QuorumScenario(cluster, scenario.faults, risk=scenario.risk)
     if reason := quorum.why_unknown(cluster, replace(claim, scenario=votes_only)):
         keeps_quorum = cluster.all_votes - max(n.votes for n in cluster.nodes) >= cluster.quorum
-        is_crash = {*scenario.faults} == {("crash",)}
-        if not (is_crash and keeps_quorum and _fails_anyway(scenario, "placement")):
-            return reason
+        is_one_crash = is_recovery and scenario.faults == (("crash",),)
+        yield reason, not (is_one_crash and keeps_quorum and _is_pinned(config, scenario.guests[0]))
     guests = {*Rules.of(config).related(scenario.guests)} if config.unmodelled else set()
-    is_recovery = scenario.setting == "faults" and bool(scenario.guests)
     for setting in config.unmodelled:
         # Where a related guest fails to start, it still takes the same node.
         touched = scenario.guests if setting.only_recovery else guests
-        is_touched = not setting.guests or not set(setting.guests).isdisjoint(touched)
+        is_touched = not setting.guests or any(guest in setting.guests for guest in touched)
         is_spared = scenario.setting in setting.spared or (
             setting.only_recovery and not is_recovery
         )
-        if is_touched and not is_spared and not _fails_anyway(scenario, setting.may_help):
-            return setting.told(*scenario.guests[:1])
+        if not is_touched or is_spared:
+            continue
+        may_help = setting.may_help != "no"
+        if setting.may_help == "placement" and is_recovery:
+            guest = scenario.guests[0]
+            may_help = not (_is_pinned(config, guest) or _is_free(config, guest))
+        yield setting.told(*scenario.guests[:1]), may_help
     cuts_links = any(risk.links for risk in cluster.risks if risk.name == scenario.risk)
     if is_recovery and cuts_links and scenario.named.cut.other_monitors:
-        return "a Ceph monitor outside the cluster may side with either part of a divided network"
-    return None
+        yield "a Ceph monitor outside the cluster may side with either part of a network", False
 
 
-def _fails_anyway(scenario: GuestScenario, may_help: Help) -> bool:
-    """Whether the guest stays down after the loss of its node, whatever a setting means that can
-    help only so far. Its claim is then decided, and so refuted."""
-    if scenario.setting != "faults" or not scenario.guests or may_help == "yes":
-        return False
-    config, guest = scenario.subject, scenario.subject.guest[scenario.guests[0]]
-    cluster, needs = config.cluster, Rules.of(config).needs(guest.id)
-    site = next(node.site for node in cluster.nodes if node.name == guest.node)
-    if not guest.has_file:
-        return False
-    if scenario.faults[0] == ("crash",):
-        step = f"crash {guest.node}"
-    elif scenario.faults[0] == ("site",) and site in votes.promised_sites(cluster):
-        step = f"lose-site {site}"
-    else:
-        return False
-    if needs.disks <= {guest.node}:
-        return True
-    outcomes = Rules.of(config).outcomes
-    if (key := (scenario.named.cut.anonymous(), scenario.faults[0])) not in outcomes:
-        outcomes[key] = works_after(_only(config, scenario.guests), guest.id, step)
-    if may_help == "no":
-        return False in outcomes[key]
-    has_rules = needs.apart or needs.together or guest.id in Rules.of(config).node_rule
-    return outcomes[key] == {False} and not has_rules
+def _is_pinned(config: Config, name: str) -> bool:
+    """No other node has its disks, so no rule could save it."""
+    guest = config.guest[name]
+    return guest.has_file and Rules.of(config).needs(name).disks <= {guest.node}
+
+
+def _is_free(config: Config, name: str) -> bool:
+    """Every node has its disks and may take it, so a rule could only harm it."""
+    needs, nodes = Rules.of(config).needs(name), frozenset(config.cluster.names)
+    is_anywhere = needs.tiers == (nodes,) and needs.disks == nodes
+    return config.guest[name].has_file and is_anywhere and not (needs.apart or needs.together)
 
 
 def promising(config: Config, name: str) -> Config | None:

@@ -38,15 +38,17 @@ class Proxmox(ProxmoxFiles):
 
     def claims(self, config: "Config") -> Iterable[Claim]:
         from quorate.families.common.votequorum.claims import quorum_claims
-        from quorate.families.proxmox.claims import guest_claims
+        from quorate.families.proxmox.claims import guest_claims, with_doubt
 
-        return (*quorum_claims(config.cluster), *guest_claims(config))
+        own = (with_doubt(config, claim) for claim in guest_claims(config))
+        return (*quorum_claims(config.cluster), *own)
 
     def claims_on_request(self, config: "Config") -> Iterable[Claim]:
         from quorate.families.common.votequorum.claims import claims_on_request as about_quorum
-        from quorate.families.proxmox.claims import claims_on_request
+        from quorate.families.proxmox.claims import claims_on_request, with_doubt
 
-        return (*about_quorum(config.cluster), *claims_on_request(config))
+        own = (with_doubt(config, claim) for claim in claims_on_request(config))
+        return (*about_quorum(config.cluster), *own)
 
     def why_unknown(self, config: "Config", claim: Claim) -> str | None:
         from quorate.families.proxmox.claims import why_unknown

@@ -63,8 +63,6 @@ class Rules:
         for job in config.replications:
             self.replicas[job.guest] |= {job.target} & set(config.cluster.names)
         self._needs: dict[str, Needs] = {}
-        self.outcomes: dict[object, set[bool]] = {}
-        """What simulations have shown, so that guests that are alike need only one."""
 
     @staticmethod
     @lru_cache(maxsize=4)

@@ -18,7 +18,6 @@ from quorate.families.common.votequorum.explanation import Standings, quorate_ri
 from quorate.families.common.votequorum.model import (
     MOST_STATES,
     Simulation,
-    TooManyStates,
     standings,
 )
 from quorate.families.common.votequorum.spec import Node
@@ -410,19 +409,3 @@ class Simulator:
             if tuple(seen[other] for other in related) not in rows:
                 return False
         return True
-
-
-def works_after(config: Config, guest: str, step: str) -> set[bool]:
-    """Whether the guest runs with its disks after the step, for each choice of the manager. Empty
-    if that is not known."""
-    try:
-        simulator = Simulator(config, boots_after_reset=False)
-        courses = simulator.run([step])
-    except (Open, StepError, TooManyStates):
-        return set()
-    number, member = simulator.guests[guest]
-    return {
-        ask(simulator.parts[number].instance, state, lambda rules: rules.works(member))
-        for course in courses
-        for state in course.states[number]
-    }

@@ -159,7 +159,7 @@ def _without_files(
         if node in cluster.names:
             tool = "qm" if name.startswith("vm") else "pct"
             reason = f"the disks of a guest are not shown; add the output of {tool} config for it"
-            report.unknown(resources[name].place, reason, name, scope="start")
+            report.unknown(resources[name].place, reason, name, scope="start", may_help="yes")
         elif name != UNLISTED:
             unplaced.append(name)
         yield Guest(name, node if node in cluster.names else cluster.names[0], has_file=False)
