@@ -217,3 +217,11 @@ def test_a_bundle_hides_no_ban_of_what_depends_on_it():
     assert_cause(cluster("ab", *lines, "location l app -inf: b"), BACK, "bans app from b")
     config = cluster("ab", *lines)
     assert "bundle box" in why_unknown(config, claim_of(config, BACK))
+
+
+@pytest.mark.parametrize(("features", "is_unknown"), [("3.16.1", False), ("3.20.0", True)])
+def test_clone_node_max_makes_no_clone_unique_before_pacemaker_3(features, is_unknown):
+    meta = pairs("meta_attributes", {"clone-node-max": 2})
+    app = f'<clone id="app">{meta}<primitive id="p" class="ocf" type="Dummy"/></clone>'
+    config, _ = xml(app=app, root=f'crm_feature_set="{features}"')
+    assert (config.resource["app"].clone.node_max, bool(config.unmodelled)) == (1, is_unknown)

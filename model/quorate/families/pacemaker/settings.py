@@ -109,7 +109,9 @@ META_ATTRIBUTES: Table = SettingsTable(
         Entry("clone-min", Touches("placement", ("0", "1")), since=(1, 1, 14)),
         Entry("critical", Touches("placement", TRUE), since=(2, 1, 0)),
         Entry("multiple-active", Touches("placement", ("stop_start", "stop_unexpected"))),
-        Entry("restart-type", Touches("all", ("ignore",)), removed=(3,)),
+        Entry(
+            "restart-type", Harmless("it only adds restarts under optional orders"), removed=(3,)
+        ),
         Entry("container", Touches("all")),
         Entry("notify", Harmless("it only tells the agent of other instances' actions")),
         Entry("allow-unhealthy-nodes", Harmless("nodes are taken to stay healthy"), (2, 1, 3)),

@@ -145,7 +145,10 @@ class ResourceReader:
         is_promotable = element.tag == "master" or meta.flag("promotable")
         node_max, version = meta.score("clone-node-max", 1), self.cib.version
         is_unique = meta.flag("globally-unique", node_max > 1 and version >= (3,))
-        is_open = not version and "globally-unique" not in meta.settings
+        # Pacemaker 3, which changed that default, writes a feature set from 3.20 on.
+        features = self.cib.root.get("crm_feature_set")
+        is_dated = version or re.match(r"[12]\.|3\.1?[0-9]\b", features)
+        is_open = not is_dated and "globally-unique" not in meta.settings
         is_tied = is_unique and (is_promotable or meta.flag("interleave"))
         if node_max < 1 or is_open or is_tied:
             meta.expect("clone-node-max", "1")
