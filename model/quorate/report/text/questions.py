@@ -4,6 +4,7 @@ import enum
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from itertools import islice
 
 from quorate.checker.advice import has_edits
 from quorate.checker.claim import Expectation
@@ -185,8 +186,10 @@ def _by_reason(checked: Checked, results: Sequence[Result]) -> list[str]:
         if first.counterexample is not None:
             why += f" Likewise {some(parts[1:])}." if parts[1:] else ""
             why += f" Reason: {escaped(first.accepted)}" if first.accepted else ""
-        elif parts:
-            why = f"{some(parts)}: {why}"
+        else:
+            notes = (n for n in checked.loaded.notes if n.is_reason and n.text == first.reason)
+            why += "".join(_at(checked, note) for note in islice(notes, 1))
+            why = f"{some(parts)}: {why}" if parts else why
         sentences.append(why)
     return [*dict.fromkeys(sentences)]
 
@@ -262,10 +265,14 @@ def _to_add(checked: Checked, note: Note) -> list[str]:
 
 
 def _note(checked: Checked, note: Note) -> str:
+    return _labelled(_LABELS[note.kind], f"{_sentence(checked, note.text)}{_at(checked, note)}")
+
+
+def _at(checked: Checked, note: Note) -> str:
+    """Its line in brackets, if it has one."""
     is_here = note.place.source == checked.loaded.source
     place = f"line {note.place.line}" if is_here else f"{note.place.source}:{note.place.line}"
-    at = f" ({place})" if note.place.line is not None else ""
-    return _labelled(_LABELS[note.kind], f"{_sentence(checked, note.text)}{at}")
+    return f" ({place})" if note.place.line is not None else ""
 
 
 def _failures(checked: Checked, failed: Sequence[Result], room: int) -> list[str]:
