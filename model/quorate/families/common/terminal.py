@@ -12,8 +12,10 @@ _PROMPT = re.compile(
     r"|[\w.-]++@(?P<debian>[\w.-]++)(?:[: ] ?[~/][^#$>]*+| ?)"  # root@oak:~#
     r"|(?P<suse>[\w.-]++):[~/][^\s#>]*+ ?"  # oak:~ #
     r"|(?:ba|z)?sh-[\d.]++"
+    r"|(?=\$(?: |$))"
     r")[#$>](?: ++|$)"
 )
+_CRM_PROMPT = re.compile(r"[ \t]*+crm\([\w.-]++(?:/(?P<host>[\w.-]++))?\)(?P<level>[\w ]*+)#")
 _BARE_PROMPT = re.compile(r"[ \t]*+[\w.-]*+ ?[#$%>] ++")
 _PREFIXES = re.compile(r"(?:(?:sudo(?: -[EHin])*+|[A-Z_]++=\S*+) )*+(?:/(?:usr/)?s?bin/)?")
 
@@ -55,6 +57,8 @@ def _typed_in(line: str, known: re.Pattern[str]) -> tuple[str, str] | None:
     """The command and the host."""
     if prompt := _PROMPT.match(line):
         return _plain(line[prompt.end() :]), "".join(prompt.groups(""))
+    if prompt := _CRM_PROMPT.match(line):
+        return _plain(f"crm {prompt['level']} {line[prompt.end() :]}"), prompt["host"] or ""
     if (prompt := _BARE_PROMPT.match(line)) and known.match(typed := _plain(line[prompt.end() :])):
         return typed, ""
     return None

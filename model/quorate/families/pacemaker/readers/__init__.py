@@ -1,30 +1,32 @@
 """Reads the files of a Pacemaker cluster.
 
-`elements`, `crm` and `pcs` turn each form of the configuration into the elements of a CIB. `cib`
-evaluates those as Pacemaker does, and `resources` and `constraints` convert them. `files` puts a
-cluster together. Every command loads this module, so it imports the others late.
+`pasted` sorts texts by their form. `elements`, `crm`, `pcs` and `status` turn each into the
+elements of a CIB. `cib` evaluates those as Pacemaker does, and `resources` and `constraints`
+convert them. `files` puts a cluster together. Every command loads this module, so it imports the
+others late.
 """
 
 # ruff: noqa: PLC0415
 
 from collections.abc import Iterable, Iterator, Sequence
-from importlib import resources as package_files
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from quorate.checker.family import ConfigFile, Family, Loaded
 from quorate.checker.files import shown
-from quorate.families.pacemaker.readers.forms import CIB_FORMS, cibs_in, form_of, forms_of
+from quorate.families.pacemaker.readers.forms import CIB_FORMS, Form, cibs_in, form_of, forms_of
 
 if TYPE_CHECKING:
     from quorate.families.pacemaker.config import Config
 
 
-def _groups(paths: Sequence[Path]) -> Iterator[list[Path]]:
+def _groups(paths: Sequence[Path], instead: Form | None = None) -> Iterator[list[Path]]:
     """Each CIB with the other files that can only be of its cluster: all, if there is one CIB and
-    no second corosync.conf, or else those in its folder or with its stem."""
-    forms = forms_of(paths)
+    no second corosync.conf, or else those in its folder or with its stem. Without any, a file of
+    the form `instead` stands for it."""
+    forms = {path: form for path, form in forms_of(paths).items() if form != "commands"}
     cibs = [path for path, form in forms.items() if form in CIB_FORMS]
+    cibs = cibs or [path for path, form in forms.items() if form == instead]
     others = [path for path in forms if path not in cibs]
     for cib in cibs:
         near = [path for path in others if path.parent == cib.parent]
@@ -39,10 +41,10 @@ class PacemakerFiles(Family["Config"]):
     def recognises(self, path: Path, head: bytes) -> bool:
         if path.is_dir():
             return bool(cibs_in(path))
-        return form_of(path, head) in (*CIB_FORMS, "sbd")
+        return form_of(path, head) in (*CIB_FORMS, "sbd", "status", "commands")
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
-        return [group for group in _groups(paths) if group[1:]]
+        return [group for group in _groups(paths, "status") if group[1:]]
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterator[ConfigFile]:
         for first, *others in _groups(files):
@@ -61,4 +63,6 @@ class PacemakerFiles(Family["Config"]):
         return Loaded(self, config, first, tuple(notes), beside, tuple(others))
 
     def export_script(self) -> str:
-        return (package_files.files(__package__) / "export.sh").read_text(encoding="utf-8")
+        from quorate.families.pacemaker.readers.export import export_script
+
+        return export_script()

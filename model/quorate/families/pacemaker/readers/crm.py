@@ -6,7 +6,7 @@ from collections import deque
 from collections.abc import Iterator
 
 from quorate.errors import InputError, Place
-from quorate.families.pacemaker.readers.elements import MOST_ELEMENTS, PROMPT, Element, parse_xml
+from quorate.families.pacemaker.readers.elements import MOST_ELEMENTS, Element, parse_xml
 from quorate.text import written
 
 _WORD = re.compile(r"""(?:[^\s"'\\]++|\\.|"(?:[^"\\]++|\\.)*+"|'[^']*+')++|(\S)""", re.DOTALL)
@@ -31,7 +31,7 @@ _SECTION_OF = {
     **dict.fromkeys(("rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"), "constraints"),
 }
 _WITHOUT_EFFECT = {"alert", "role", "user", "acl_target", "acl_group", "acl_role", "acl_user"}
-_KEYWORDS = {
+KEYWORDS = {
     *(
         "node",
         "primitive",
@@ -103,15 +103,18 @@ def _statements(text: str, source: str) -> Iterator[tuple[int, str]]:
     for number, written_line in enumerate(text.splitlines(), 1):
         line = written_line.strip()
         indent = len(written_line) - len(written_line.lstrip())
-        if not line or (not is_continued and (line[0] == "#" or PROMPT.match(line))):
+        if not line or (not is_continued and line[0] == "#"):
             continue
         word = line.split(None, 1)[0]
-        if not is_continued and word in _KEYWORDS and (not parts or indent <= margin):
+        # A copy from a page may indent any line, so only words that also occur within a statement
+        # need the margin.
+        is_plain = word not in {*_WITHOUT_EFFECT, "master"} and line != word
+        if not is_continued and word in KEYWORDS and (not parts or indent <= margin or is_plain):
             if parts:
                 yield start, "\n".join(parts)
             start, margin, parts = number, indent, []
         elif not is_continued and (not parts or indent <= margin):
-            if re.match(r"(?:sudo )?crm |(?:ERROR|WARNING|INFO): |commit$", line):
+            if re.match(r"(?:ERROR|WARNING|INFO): |commit$", line):
                 continue
             reason = "this line is not from crm configure show; remove it, or join it to the last"
             raise InputError(reason, Place(source, number))
@@ -287,7 +290,7 @@ class _Statement:
             if match := self.take_if(r"@([^:=]+)(?::(.*))?"):
                 block.add("nvpair", {"id-ref": match[1]} | ({"name": match[2]} if match[2] else {}))
             elif match := self.take_if(r"(?:\$([^:=]+):)?([^=]+)(?:=(.*))?"):
-                if match[3] is None and (self.next == "=" or match[2] in _KEYWORDS):
+                if match[3] is None and (self.next == "=" or match[2] in KEYWORDS):
                     raise self.error()
                 pair = {"id": match[1], "name": match[2], "value": match[3]}
                 block.add("nvpair", {key: text for key, text in pair.items() if text is not None})
@@ -314,12 +317,7 @@ class _Statement:
         if word in {"defined", "not_defined"}:
             rule.add("expression", {"operation": word, "attribute": self.take()})
         elif word == "date":
-            rule.add("date_expression", {})
-            if self.take() in {"lt", "gt"}:
-                self.take()
-            units = "start|end|years?|months?|weeks?|days?|hours?|minutes?|seconds?|moon"
-            while self.take_if(rf"(?:{units}|(?:month|week|year)days|weekyears)=.*"):
-                pass
+            self.date(rule.add("date_expression", {}))
         elif match := self.take_if(_COMPARISON):
             attributes = {"attribute": word, "operation": match[2], "value": self.take()}
             if source := re.fullmatch(r"(param|meta)\{.*\}", attributes["value"]):
@@ -327,6 +325,20 @@ class _Statement:
             rule.add("expression", attributes | ({"type": match[1]} if match[1] else {}))
         else:
             raise self.error()
+
+    def date(self, element: Element) -> None:
+        operation = self.take()
+        operation = {"in": "in_range", "spec": "date_spec"}.get(operation, operation)
+        element.attributes["operation"] = operation
+        if operation in {"lt", "gt"}:
+            key = "end" if operation == "lt" else "start"
+            element.attributes[key] = self.take().removeprefix(f"{key}=")
+        while match := self.take_if("(start|end)=(.*)"):
+            element.attributes[match[1]] = match[2]
+        units = "years?|months?|weeks?|days?|hours?|minutes?|seconds?|moon|weekyears"
+        while match := self.take_if(f"({units}|(?:month|week|year)days)=(.*)"):
+            part = element.section("date_spec" if operation == "date_spec" else "duration")
+            part.attributes[match[1]] = match[2]
 
     def location(self, element: Element) -> None:
         if match := self.take_if("/(.*)/"):

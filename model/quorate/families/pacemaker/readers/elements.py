@@ -1,6 +1,5 @@
 """The elements of a CIB, and their XML. No message quotes the text, which may hold passwords."""
 
-import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from xml.parsers import expat
@@ -10,11 +9,6 @@ from quorate.errors import InputError, Place
 MOST_BYTES = 16 * 1024 * 1024
 MOST_ELEMENTS = 300_000
 MOST_DEPTH = 40
-
-PROMPT = re.compile(
-    r"(?:\[[^\]]{1,99}\]|[\w.@-]{1,99}:[~/]\S{0,99} ?|crm\(\S{1,99}|\S{1,99}@\S{1,99})?[#$](?: |$)"
-)
-"""How a line begins that was typed into a shell."""
 
 
 @dataclass(slots=True, eq=False)
@@ -60,8 +54,8 @@ class Element:
 
 
 def parse_xml(text: str, source: str, first_line: int = 1) -> Element:
-    """The root element. Lines before and after it, such as prompts, are skipped."""
-    start = match.end() if (match := re.search(r"(?m)^[ \t]*+(?=<)", text)) else 0
+    """The root element."""
+    start = len(text) - len(text.lstrip())
     offset = first_line - 1 + text.count("\n", 0, start)
     parser, stack, count = expat.ParserCreate(), [Element("")], 0
 
@@ -87,7 +81,5 @@ def parse_xml(text: str, source: str, first_line: int = 1) -> Element:
     try:
         parser.Parse(text[start:], True)
     except expat.ExpatError as error:
-        rest = text[start:].encode()[parser.ErrorByteIndex :]
-        if len(stack) > 1 or not count or b"<" in rest:
-            raise refuse(f"this XML is damaged ({expat.ErrorString(error.code)})") from None
+        raise refuse(f"this XML is damaged ({expat.ErrorString(error.code)})") from None
     return stack[0].children[0]

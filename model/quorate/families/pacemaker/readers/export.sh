@@ -7,9 +7,9 @@
 #
 #     quorate check pacemaker-export
 #
-# Of the parameters and meta attributes of resources and fence devices, only those that quorate
-# reads keep their values. Descriptions, comments, alerts, ACLs and digests are left out, and so are
-# the values of node attributes and cluster options that are named like a password.
+# A setting keeps its value only if quorate reads that; the lists are below. They include the
+# addresses of fence devices, without any user or password in them. Of other settings it copies the
+# name. Descriptions, comments, alerts, ACLs and digests are left out.
 set -eu
 export LC_ALL=C
 folder=${1:-pacemaker-export}
@@ -20,50 +20,21 @@ sbd=${3:-/etc/sysconfig/sbd}
 cib=$(cibadmin --query) || { echo "cibadmin failed; run this where Pacemaker runs" >&2; exit 2; }
 mkdir -- "$folder"
 
-kept='device|directory|fstype|datadir|pgdata|nfs_shared_infodir|drbd_resource|volgrpname|vgname'
-kept="$kept|activation_mode|exclusive|SID|InstanceNumber|AUTOMATED_REGISTER|PREFER_SITE_TAKEOVER"
-kept="$kept|pcmk_[a-z_]*|delay|action|hostlist|hostname|on-fail|requires|provides|priority|critical"
-kept="$kept|target-role|is-managed|maintenance|resource-stickiness|migration-threshold|container"
-kept="$kept|failure-timeout|allow-migrate|multiple-active|restart-type|remote-node|promotable"
-kept="$kept|(clone|promoted|master)-(node-)?m(ax|in)|globally-unique|interleave|ordered|collocated"
+printf '%s\n' "$cib" "$cib" "$cib" | awk 'CIB_PROGRAM' > "$folder/cib.xml"
+awk 'COROSYNC_PROGRAM' < "$conf" > "$folder/corosync.conf"
 
-# Each record is one tag: cibadmin writes < in a value as &lt;, and values in double quotes.
-printf '%s\n' "$cib" | awk -v kept=" name=\"($kept)\"" '
-    BEGIN { RS = "<" }
-    NR == 1 { next }
-    /^!--/ { in_comment = 1 }
-    in_comment { if (/-->/) in_comment = 0; next }
-    /^(alerts|acls)( [^>]*[^\/>])?>/ { skipped = 1 }
-    skipped { if (/^\/(alerts|acls)>/) skipped = 0; next }
-    /^(resources|rsc_defaults|op_defaults)>/ { in_resources = 1 }
-    /^\/(resources|rsc_defaults|op_defaults)>/ { in_resources = 0 }
-    { gsub(/ (description|options|run-command|exit-reason|op-[a-z-]*digest)="[^"]*"/, "") }
-    /^nvpair/ {
-        is_secret = tolower($0) ~ / name="[^"]*(passw|pwd|secret|token|key|credential|digest)/
-        is_secret = is_secret && $0 !~ / name="(fail-count|master)-/
-        if (in_resources ? $0 !~ kept : is_secret) sub(/ value="[^"]*"/, " value=\"removed\"")
-        gsub(/\/\/[^\/"]*@/, "//")
-    }
-    { printf "<%s", $0 }
-' > "$folder/cib.xml"
-
-awk '
-    /^[ \t]*(#|$)/ { next }
-    { name = $0; sub(/^[ \t]*/, "", name); sub(/[ \t]*[:{].*/, "", name) }
-    name ~ /^(exec_|key$)/ { next }
-    /[{][ \t\r]*$/ { if (!depth++) top = name; if (top ~ /^(totem|nodelist|quorum)$/) print; next }
-    /^[ \t]*[}][ \t\r]*$/ { if (top ~ /^(totem|nodelist|quorum)$/) print; if (!--depth) top = ""; next }
-    top ~ /^(nodelist|quorum)$/ { print }
-    top == "totem" && name ~ /^(version|cluster_name|clear_node_high_bit)$/ { print }
-' < "$conf" > "$folder/corosync.conf"
-
-# The package installs its settings even where SBD is not used.
-if [ -r "$sbd" ] && printf '%s\n' "$cib" | grep -Eq 'name="have-watchdog" value="true"|sbd"'; then
-    grep -E '^[[:space:]]*(export +)?SBD_[A-Z_]+=' < "$sbd" > "$folder/sbd" || true
-    sed -n 's/^[[:space:]]*\(export  *\)\{0,1\}SBD_DEVICE=//p' < "$sbd" | tail -n 1 |
-        sed 's/[[:space:]]#.*//' | tr -d "\"' " | tr ';' '\n' | while read -r disk; do
-        [ -z "$disk" ] || sbd -d "$disk" dump < /dev/null >> "$folder/sbd" ||
-            echo "sbd cannot read $disk, so its timeouts are not exported" >&2
-    done
+if [ -r "$sbd" ]; then
+    awk '
+        /^[ \t]*(#|$)/ { next }
+        { sub(/^[ \t]*(export[ \t]+)?/, ""); name = $0; sub(/=.*/, "", name) }
+        !/^[A-Za-z_][A-Za-z0-9_]*=/ { if (/^(\.|source)[ \t]|^[^#$]*SBD_[A-Z]/) print ". removed"; next }
+        name !~ /SBD_VARIABLES/ { print name "=removed"; next }
+        { sub(/[ \t]+#[^"\047]*$/, ""); print }
+    ' < "$sbd" > "$folder/sbd"
+    sed -n 's/^SBD_DEVICE=//p' < "$folder/sbd" | tail -n 1 | tr -d "\"' \r" | tr ';' '\n' |
+        while read -r disk; do
+            [ -z "$disk" ] || sbd -d "$disk" dump < /dev/null >> "$folder/sbd" ||
+                echo "sbd cannot read $disk, so its timeouts are not exported" >&2
+        done
 fi
 echo "Wrote $folder"

@@ -5,26 +5,32 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.checker.family import HEAD
+from quorate.checker.family import HEAD, head_of
 from quorate.checker.files import exported_text, read_bytes, read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.common.votequorum import conf_file
-from quorate.families.common.votequorum.cluster import Cluster, Node
-from quorate.families.common.votequorum.reading import read_cluster
+from quorate.families.common.votequorum.cluster import Cluster, Node, Now
 from quorate.families.common.votequorum.supplement import KEYS, Table, supplemented
-from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.config import Config, Unmodelled
 from quorate.families.pacemaker.readers.cib import Cib
 from quorate.families.pacemaker.readers.convert import cluster_options, convert
 from quorate.families.pacemaker.readers.crm import parse_crm
 from quorate.families.pacemaker.readers.elements import MOST_BYTES, Element, parse_xml
-from quorate.families.pacemaker.readers.forms import CIB_FORMS, Form, cibs_in, form_of, forms_of
+from quorate.families.pacemaker.readers.forms import Form, cibs_in, form_of, forms_of
 from quorate.families.pacemaker.readers.nodes import CibNode, read_nodes
-from quorate.families.pacemaker.readers.pcs import parse_pcs
+from quorate.families.pacemaker.readers.pasted import PCS_PARTS, Parts
+from quorate.families.pacemaker.readers.pcs import parse_pcs, parse_pcs_parts
 from quorate.families.pacemaker.readers.sbd import read_sbd
+from quorate.families.pacemaker.readers.status import Status, add_status, parse_status
 from quorate.text import enumerated, written
 
 _MOST_NOTES = 100
+_ALL = "add the output of cibadmin --query, crm configure show or pcs config"
+_ONLY_COMMANDS = (
+    "these are commands of pcs or crm, which quorate does not run; give the output of pcs config, "
+    "pcs cluster cib or crm configure show"
+)
 _IN_REPORTS = (
     "etc/corosync/corosync.conf",
     "etc/sysconfig/sbd",
@@ -34,21 +40,21 @@ _IN_REPORTS = (
 
 
 def read_files(paths: Sequence[Path], supplement: Path | None = None) -> tuple[Config, list[Note]]:
-    """The first path is a form of the CIB, or a folder. Raises `InputError`."""
+    """The first path may be a folder. Raises `InputError`."""
     first, *others = paths
     name = first.resolve().parent.name if first.stem in {"cib", "-"} else first.stem
     notes: list[Note] = []
     if first.is_dir():
         name = first.resolve().name
         first, others, notes = _in_folder(first)
-    content, source = read_bytes(first, MOST_BYTES), shown(first)
-    form = form_of(Path(), content[:HEAD]) or form_of(first, b"")
-    if form not in CIB_FORMS:
-        what = "the output of cibadmin --query, crm configure show or pcs config"
-        raise InputError(f"this is no CIB; name it together with one file that has {what}", source)
-    config, more = read_cib(
-        exported_text(content, source), form, source, name, others=others, supplement=supplement
-    )
+    parts = Parts()
+    for path in (first, *others):
+        content, source = read_bytes(path, MOST_BYTES), shown(path)
+        form = form_of(path, content[:HEAD])
+        if form == "commands":
+            raise InputError(_ONLY_COMMANDS, source)
+        parts.add(exported_text(content, source), source, form)
+    config, more = _cluster(parts, shown(first), name, supplement)
     return config, notes + more
 
 
@@ -71,8 +77,8 @@ def _in_folder(folder: Path) -> tuple[Path, list[Path], list[Note]]:
         [folder / name for name in _IN_REPORTS],
         *([*sorted(folder.glob(f"*/{name}"))][:1] for name in ("corosync.conf", "sbd")),
     ):
-        forms = forms_of(candidates)
-        for form in ("corosync", "votes", "sbd"):
+        forms = forms_of(path for path in candidates if path.is_file())
+        for form in ("corosync", "votes", "sbd", "status"):
             if paths := [path for path in forms if forms[path] == form]:
                 usual = [path for path in paths if path.name == "corosync.conf"]
                 chosen.setdefault(form, usual or paths)
@@ -89,46 +95,113 @@ def read_cib(
     supplement: Path | None = None,
 ) -> tuple[Config, list[Note]]:
     """`name` is for a cluster that has none. Raises `InputError`."""
-    quorum: Mapping[str, str] = {}
-    if form == "pcs":
-        root, quorum = parse_pcs(text, source)
-    else:
-        root = parse_crm(text, source) if form == "crm" else parse_xml(text, source)
-    cib = Cib(root, source)
-    if form == "pcs":
-        what = "the text of pcs config may lack node attributes such as standby, and fail counts"
-        cib.note(NoteKind.ASSUMED, root, f"{what}; cibadmin --query has them")
-    if form == "crm" and not cib.configuration.all("crm_config"):
-        what = "this text has no property statement, so it may be cut short"
-        cib.note(NoteKind.ASSUMED, root, f"{what}; it is taken for the whole configuration")
-    options, nodes, forms = cluster_options(cib), read_nodes(cib), forms_of(others)
+    parts = Parts()
+    parts.add(text, source, form)
+    for path in others:
+        parts.add(read_text(path), shown(path), form_of(path, head_of(path)))
+    return _cluster(parts, source, name, supplement)
+
+
+def _cluster(
+    parts: Parts, source: str, name: str, supplement: Path | None
+) -> tuple[Config, list[Note]]:
+    cib, quorum = _cib(parts, source)
+    options, nodes, votes = cluster_options(cib), read_nodes(cib), parts.votes
     name = options.text("cluster-name") or name or "cluster"
-    confs = [path for path in forms if forms[path] == "corosync"]
-    if confs[1:]:
-        raise InputError("this is a second corosync.conf; name only one", shown(confs[1]))
-    if votes := [*confs, *(path for path in forms if forms[path] == "votes")]:
-        corosync, notes = read_cluster(votes)
-        values = conf_file.parse(read_text(confs[0]), shown(confs[0])).values if confs else {}
+    values = dict(quorum)
+    if has_votes := bool(votes.confs or votes.statuses):
+        corosync, notes = votes.cluster(Path(source))
+        place = votes.confs[0][1] if votes.confs else "the output of corosync-quorumtool"
+        values = dict(conf_file.parse(votes.confs[0][0].text, place).values) if votes.confs else {}
         corosync = replace(corosync, name=values.get("totem.cluster_name") or name)
-        corosync = _with_names(cib, corosync, nodes, shown(votes[0]))
+        corosync = _with_names(cib, corosync, nodes, place)
     else:
-        corosync, notes, values = _usual_corosync(cib, nodes, name, quorum), [], dict(quorum)
+        corosync, notes = votes.with_unread(_usual_corosync(cib, nodes, name, quorum))
+    if votes.unread:
+        cib.unmodelled[Unmodelled(corosync.unmodelled[-1].reason, place=votes.unread[0][0])] = None
     if supplement:
         corosync, more = supplemented(corosync, Table.read(supplement).only(*KEYS))
         notes += more
-    sbd = read_sbd([(shown(path), read_text(path)) for path in forms if forms[path] == "sbd"])
+    if cib.root.all("status", "node_state") and corosync.now is None:
+        offline = {node.name for node in nodes if node.is_offline}
+        corosync = replace(corosync, now=Now(tuple(n for n in corosync.names if n in offline)))
     config = replace(
         convert(cib, options, nodes, corosync),
-        sbd=sbd,
-        has_corosync_conf=bool(votes),
+        sbd=read_sbd([(part.source, part.output.in_place) for part in parts.sbd]),
+        has_corosync_conf=has_votes,
         sync_timeout=int(values.get("quorum.device.sync_timeout", 30_000)),
     )
+    said = {note.text for note in notes}
     reasons = {setting.reason: setting.place or Place(source) for setting in config.unmodelled}
     notes += [
         Note(NoteKind.UNSUPPORTED, place, reason, is_reason=True)
         for reason, place in reasons.items()
+        if reason not in said
     ][:_MOST_NOTES]
     return config, [*notes, *[*cib.notes][:_MOST_NOTES]]
+
+
+def _cib(parts: Parts, source: str) -> tuple[Cib, Mapping[str, str]]:
+    """The CIB with what the texts lack of it, and the quorum options that pcs config shows."""
+    best, quorum = parts.best_cib(), dict[str, str]()
+    statuses = [parse_status(part.output.in_place, part.source) for part in parts.statuses]
+    # Of several, the last one that has most sections.
+    status = max(reversed(statuses), key=lambda status: len(status.sections), default=None)
+    if best is None:
+        source = next((part.source for part in parts.pcs_parts.values()), source)
+        root, missing = _from_pieces(parts, status, source)
+    else:
+        source, text = best.source, best.output.in_place
+        if best.form == "pcs":
+            root, quorum = parse_pcs(text, source)
+        else:
+            root = parse_crm(text, source) if best.form == "crm" else parse_xml(text, source)
+        missing = "" if best.is_whole else f"its command shows a part of the configuration; {_ALL}"
+    if root.tag == "configuration":
+        root = Element("cib", children=[root])
+    has_own = bool(root.all("status", "node_state"))
+    gaps = [*add_status(root, status)] if status and root.tag == "cib" and not has_own else []
+    cib = Cib(root, source)
+    for reason, element, resources in [(missing, root, ())] if missing else gaps:
+        cib.unmodelled[Unmodelled(reason, resources, place=cib.place(element))] = None
+    form = best.form if best else "pcs"
+    if status and has_own:
+        text = "this status is not read, since the CIB has its own"
+        cib.notes[Note(NoteKind.DEFAULTED, parts.statuses[0].place, text)] = None
+    if form == "pcs" and not (status and {"attributes", "counts"} <= status.sections):
+        lacks = (
+            "node attributes and fail counts"
+            if status
+            else "standby, node attributes and fail counts"
+        )
+        text = f"the text of pcs config may lack {lacks}; cibadmin --query has them"
+        cib.note(NoteKind.ASSUMED, root, text)
+    if form == "crm" and not any(
+        e.line for e in cib.configuration.all("crm_config", "cluster_property_set")
+    ):
+        what = "this text has no property statement, so it may be cut short"
+        cib.note(NoteKind.ASSUMED, root, f"{what}; it is taken for the whole configuration")
+    return cib, quorum
+
+
+def _from_pieces(parts: Parts, status: Status | None, source: str) -> tuple[Element, str]:
+    """Without the whole configuration in one output. Also says what is missing, if anything."""
+    texts = {heading: part.output.in_place for heading, part in parts.pcs_parts.items()}
+    root = parse_pcs_parts(texts, source)
+    resources = root.section("configuration").section("resources")
+    if status and "Resources" not in texts:
+        known = {element.id for element in resources.walk()}
+        resources.children += (e for name, e in status.agents.items() if name not in known)
+    if not resources.children:
+        if parts.changes:
+            raise InputError(_ONLY_COMMANDS, parts.changes[0])
+        raise InputError(f"this has no resources of Pacemaker; {_ALL}", source)
+    lacking = [command for heading, (command, _) in PCS_PARTS.items() if heading not in texts]
+    if not lacking:
+        return root, ""
+    if not texts:
+        return root, f"a status does not show the configuration; {_ALL}"
+    return root, f"the output of {enumerated(lacking)} is missing; add it, or that of pcs config"
 
 
 def _with_names(cib: Cib, corosync: Cluster, nodes: list[CibNode], source: str) -> Cluster:
@@ -159,7 +232,9 @@ def _with_names(cib: Cib, corosync: Cluster, nodes: list[CibNode], source: str) 
         raise cib.error(f"{what}; give the files of one cluster", unnamed[0].element)
     for node in unnamed:
         cib.leave_out(f"the node {written(node.name)}, which corosync does not list", node.element)
-    return replace(corosync, nodes=tuple(renamed))
+    new = dict(zip(corosync.names, (node.name for node in renamed), strict=True))
+    now = corosync.now and replace(corosync.now, down=tuple(new[n] for n in corosync.now.down))
+    return replace(corosync, nodes=tuple(renamed), now=now)
 
 
 def _usual_corosync(
@@ -168,7 +243,9 @@ def _usual_corosync(
     """What pcs and crmsh set up, with the `quorum` options that pcs config shows."""
     members = [node for node in nodes if node.kind == "cluster"]
     if not members:
-        raise InputError("this configuration lists no node; add corosync.conf", cib.source)
+        raise InputError(
+            "this configuration lists no node; add corosync.conf or pcs status", cib.source
+        )
     ids = [node.element.id for node in members]
     has_ids = len(set(ids)) == len(ids) and all(re.fullmatch(r"[1-9][0-9]{0,8}", i) for i in ids)
     if not has_ids:

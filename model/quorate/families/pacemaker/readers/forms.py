@@ -5,21 +5,26 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Literal, TypeAlias
 
-from quorate.checker.family import head_of
+from quorate.checker.family import HEAD, head_of
 from quorate.checker.files import beginning
-from quorate.families.common.votequorum import is_conf, is_status
+from quorate.families.common.votequorum import is_conf, is_status, with_rest
 
-Form: TypeAlias = Literal["xml", "crm", "pcs", "sbd", "corosync", "votes"]
+Form: TypeAlias = Literal["xml", "crm", "pcs", "sbd", "status", "commands", "corosync", "votes"]
 CIB_FORMS: tuple[Form, ...] = ("xml", "crm", "pcs")
 """The one that tells most is first."""
 
 _SIGNS: dict[Form, str] = {
     "pcs": r"Corosync Nodes:|Stonith Devices:|Resource: \S++ \(class=",
     "crm": r"node (?:\$id=\S++ |\d++: )\S|node \S++ \\|primitive [\w.-]++ [\w@:.-]++(?: \\| "
-    r"params | op | meta |$)|property (?:\$id=|cib-bootstrap-options:)",
+    r"params | op | meta |[ \t]*+$)|property (?:\$id=|cib-bootstrap-options:)",
     "xml": r"(?:<\?xml[^>]*+>\s*+)?<(?:!DOCTYPE )?cib[\s>]|<configuration>\s*+<crm_config",
     "sbd": r"(?:export )?SBD_[A-Z_]++=|==Dumping header on disk",
+    "status": r"(?:\* )?(?:Current DC: |Cluster Summary:|Online: \[ )",
 }
+_COMMANDS = re.compile(
+    r"(?m)^[^\n]{0,80}?\b(?:pcs (?:-f \S++ )?(?:cluster setup|(?:resource|stonith) create|"
+    r"property set|constraint \w++ )|crm configure (?:primitive|property|group|clone) )"
+)
 _OTHER_SUFFIXES = {".toml", ".json", ".csv", ".md", ".py", ".sh", ".html", ".yml", ".yaml"}
 _USUAL_PATHS = (
     "cib.xml",
@@ -32,17 +37,26 @@ _USUAL_PATHS = (
 )
 
 
+def form_of_text(text: str) -> Form | None:
+    """Of the output of Pacemaker's and SBD's tools. A text with several has the first form."""
+    signs = _SIGNS.items()
+    return next((form for form, sign in signs if re.search(rf"(?m)^[ \t]*+(?:{sign})", text)), None)
+
+
 def form_of(path: Path, head: bytes) -> Form | None:
-    if path.suffix.lower() in _OTHER_SUFFIXES:
+    suffix = path.suffix.lower()
+    if suffix in _OTHER_SUFFIXES - {".sh"}:
         return None
+    head = with_rest(path, head)
     text = beginning(head, len(head)).replace("\r", "\n")
-    for form, sign in _SIGNS.items():
-        if re.search(rf"(?m)^[ \t]*+(?:{sign})", text):
-            return form
+    if suffix != ".sh" and (form := form_of_text(text)):
+        return form
     if is_status(head):
         return "votes"
     if is_conf(path, text.encode("utf-8", "replace")):
         return "corosync"
+    if _COMMANDS.search(text[:HEAD]):
+        return "commands"
     names: dict[str, Form] = {"cib.xml": "xml", "sbd": "sbd"}
     return names.get(path.name) if path.is_file() else None
 

@@ -2,17 +2,18 @@
 0.12. No message quotes the text, which may hold passwords."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from itertools import takewhile
+from itertools import pairwise, takewhile
 
 from quorate.errors import InputError, Place
-from quorate.families.pacemaker.readers.elements import MOST_DEPTH, MOST_ELEMENTS, PROMPT, Element
+from quorate.families.pacemaker.readers.elements import MOST_DEPTH, MOST_ELEMENTS, Element
 
 _LONGEST_LINE = 20_000
 _PAIR = re.compile(r'(?<!\S)("[^"]*+"|[^\s="]++)=("(?:[^"\\]++|\\.)*+"(?!\S)|\S*+)')
 _ID = re.compile(r"\(id: ?([^\s()]++)\)")
 _DETAIL = re.compile(r"\(([\w-]++)[:=] ?([^()]*+)\)")
+_LABEL = re.compile(r"[A-Z][A-Za-z ]*+(?: \(\w++\))?:(?: |$)")
 _RESOURCES = {
     "Resource": "primitive",
     "Group": "group",
@@ -33,11 +34,14 @@ _CONSTRAINTS = {
     "Colocation": "rsc_colocation",
     "Ticket": "rsc_ticket",
 }
-_HEADING = re.compile(
+HEADING = re.compile(
     r"(Cluster Name|Corosync Nodes|Pacemaker Nodes|Resources|Stonith Devices|Fencing Levels|Alerts"
     r"|(?:Location|Ordering|Order|Colocation|Ticket)(?: Set)? Constraints|Resources Defaults|Tags"
     r"|Operations Defaults|Cluster Properties|Node Attributes|Quorum|UID/GID):"
 )
+_SKIPPED = {"Cluster Name", "Corosync Nodes", "Pacemaker Nodes", "Alerts", "UID/GID", "Tags"}
+"""Below these headings, any text would pass for what belongs there."""
+_UNKNOWN_LINE = "quorate does not know this line of pcs config; give the output of cibadmin --query"
 
 
 @dataclass(slots=True)
@@ -66,7 +70,29 @@ class _Line:
     @property
     def whole(self) -> str:
         """With everything below it, since pcs wraps long lines."""
-        return " ".join((self.text, *(line.text for line in self.walk())))
+        return _joined(self.text, *(line.text for line in self.walk()))
+
+    @property
+    def pair(self) -> str:
+        """As `whole`, for one NAME=VALUE. pcs also breaks a word that is longer than the line. A
+        value with a blank is quoted, and a line that is broken within a word is the longest."""
+        lines = [self, *self.walk()]
+        if '"' not in self.text:
+            return "".join(line.text for line in lines)
+        width = max(line.indent + len(line.text) for line in lines)
+        texts = [self.text]
+        for above, line in pairwise(lines):
+            word = texts[-1].rpartition(" ")[2] + line.text.partition(" ")[0]
+            if above.indent + len(above.text) == width and line.indent + len(word) > width:
+                texts[-1] += line.text
+            else:
+                texts.append(line.text)
+        return _joined(*texts)
+
+
+def _joined(*lines: str) -> str:
+    """In a terminal, pcs breaks lines at blanks, and after a hyphen between letters."""
+    return re.sub(r"(?<=[^\W\d]-)\n(?=[^\W\d])", "", "\n".join(lines)).replace("\n", " ")
 
 
 def parse_pcs(text: str, source: str) -> tuple[Element, dict[str, str]]:
@@ -82,29 +108,52 @@ def parse_pcs(text: str, source: str) -> tuple[Element, dict[str, str]]:
     return reader.root, reader.quorum
 
 
-def _sections(text: str, source: str) -> list[_Line]:
+def parse_pcs_parts(texts: Mapping[str, str], source: str) -> Element:
+    """From the output of commands such as `pcs resource config`, each by the heading that it has in
+    pcs config."""
+    reader = _Reader(source)
+    for heading, text in texts.items():
+        for section in _sections(text, source, heading):
+            reader.section(section)
+    return reader.root
+
+
+def _sections(text: str, source: str, heading: str = "") -> list[_Line]:
+    """`heading` is that of the lines before the first."""
     stack = [_Line("", 0, -2)]
-    margin: int | None = None
+    if heading:
+        stack.append(_Line(f"{heading}:", 1, -1))
+        stack[0].below.append(stack[1])
+    margin, seen = 0, set[str]()
     for number, written in enumerate(text.splitlines(), 1):
         content, place = written.strip(), Place(source, number)
         if len(written) > _LONGEST_LINE or number > MOST_ELEMENTS or len(stack) > MOST_DEPTH:
             raise InputError("this is too long for pcs config; give cibadmin --query", place)
         indent = len(written.expandtabs()) - len(written.expandtabs().lstrip())
-        if _HEADING.match(content) and (margin is None or indent <= margin):
-            margin, indent = indent, -1
-            if any(content.startswith(f"{section.label}:") for section in stack[0].below):
+        # A copy from a page may indent all lines but the first.
+        is_early = len(seen) < 2 and not heading
+        if (match := HEADING.match(content)) and (indent <= margin or is_early):
+            if match[0] in seen:
                 raise InputError("this heading comes twice; give one output of pcs config", place)
-        elif (
-            not content
-            or margin is None
-            or (indent <= margin and (PROMPT.match(content) or content.startswith("Warning: ")))
-        ):
+            seen.add(match[0])
+            margin, indent = indent, -1
+        elif not content or (indent <= margin and re.match(r"(?:Warning: .*|#.*)$", content)):
             continue
+        elif indent <= margin and _PAIR.match(content) and (block := _open_block(stack)):
+            # pcs drops the indentation of a word that fits the terminal only without it.
+            indent = block.indent + 2
+        elif indent <= margin and not heading and stack[1:] and stack[1].label in _SKIPPED:
+            raise InputError(_UNKNOWN_LINE, place)
         while stack[-1].indent >= indent:
             stack.pop()
         stack[-1].below.append(line := _Line(content, number, indent))
         stack.append(line)
     return stack[0].below
+
+
+def _open_block(stack: list[_Line]) -> _Line | None:
+    """A set of attributes that has each on a line of its own."""
+    return next((line for line in stack if line.label in _BLOCKS and "=" not in line.rest), None)
 
 
 def _pairs(text: str) -> list[tuple[str, str]]:
@@ -122,10 +171,7 @@ class _Reader:
         self.nodes: dict[str, Element] = {}
 
     def error(self, line: _Line) -> InputError:
-        reason = (
-            "quorate does not know this line of pcs config; give the output of cibadmin --query"
-        )
-        return InputError(reason, Place(self.source, line.number))
+        return InputError(_UNKNOWN_LINE, Place(self.source, line.number))
 
     def match(self, pattern: str, line: _Line, text: str | None = None) -> re.Match[str]:
         if match := re.fullmatch(pattern, line.text if text is None else text):
@@ -182,6 +228,8 @@ class _Reader:
             case label if label.endswith("Constraints"):
                 for line in lines:
                     self.constraint(_CONSTRAINTS[label.split()[0]], line)
+            case label if label not in _SKIPPED:
+                raise self.error(section)
 
     def properties(self, block: Element, lines: list[_Line]) -> None:
         for line in lines:
@@ -190,7 +238,7 @@ class _Reader:
             elif match := re.fullmatch(r"([^\s=:]+):(?: (.*))?", line.text):
                 block.add_pairs([(match[1], match[2] or "")], line.number)
             else:
-                block.add_pairs(_pairs(self.match(r"[^\s=]+=.*", line, line.whole)[0]), line.number)
+                block.add_pairs(_pairs(self.match(r"[^\s=]+=.*", line, line.pair)[0]), line.number)
 
     def quorum_options(self, section: _Line, path: str) -> None:
         paths = {
@@ -210,8 +258,8 @@ class _Reader:
         if line.label not in _RESOURCES:
             raise self.error(line)
         # A line that is wrapped goes on below, without a label.
-        wrapped = [below for below in line.below[:1] if re.match(r"\(?\w+=", below.text)]
-        text = " ".join((line.rest, *(below.whole for below in wrapped)))
+        wrapped = [*takewhile(lambda below: not _LABEL.match(below.text), line.below)]
+        text = _joined(line.rest, *(below.whole for below in wrapped))
         match = self.match(r"(\S+)(?: \((.*)\))?", line, text)
         attributes = {**dict(_pairs(match[2] or "")), "id": match[1]}
         element = parent.add(_RESOURCES[line.label], attributes, line.number)
@@ -231,13 +279,17 @@ class _Reader:
         if re.match(r"[^\s=]+=", line.rest):
             block.add_pairs(_pairs(line.whole))
             return
-        block.attributes |= dict(_pairs(line.rest))
-        for below in line.below:
+        # The id of the set may go on in the next lines, which are indented more than the values.
+        margin = min((below.indent for below in line.below), default=0)
+        wrapped = [*takewhile(lambda own: own.indent > margin or "=" not in own.text, line.below)]
+        wrapped = [below for below in wrapped if not _LABEL.match(below.text)]
+        block.attributes |= dict(_pairs(_joined(line.rest, *(below.whole for below in wrapped))))
+        for below in line.below[len(wrapped) :]:
             if below.label == "Rule":
                 self.rule(block, below)
             elif below.label != "Secret Attributes":
-                block.add_pairs(_pairs(below.whole), below.number)
-                self.match(r'"?[^=]+=.*', below)
+                text = self.match(r'"?[^=]+=.*', below, below.pair)[0]
+                block.add_pairs(_pairs(text), below.number)
 
     def operations(self, operations: Element, line: _Line) -> None:
         lines = [_Line(line.rest, line.number, 0), *line.walk()] if line.rest else line.below
@@ -287,7 +339,7 @@ class _Reader:
     def sentence(self, tag: str, line: _Line) -> None:
         """A constraint as pcs 0.11.6 and later print it."""
         wrapped = [*takewhile(lambda own: not re.match(r"[\w-]+=|\w+:$", own.text), line.below)]
-        text, below = " ".join((line.text, *(w.whole for w in wrapped))), line.below[len(wrapped) :]
+        text, below = _joined(line.text, *(w.whole for w in wrapped)), line.below[len(wrapped) :]
         element = self.new_constraint(tag, line, text)
         text = _ID.sub("", text).strip()
         name = r"(?:(\w+) )?resource '([^']+)'"
@@ -380,7 +432,14 @@ class _Reader:
     def expression(self, rule: Element, line: _Line) -> None:
         text = _ID.sub("", line.whole).partition(":")[2].strip()
         comparison = r"(\S+) (lt|gt|lte|gte|eq|ne) (?:(string|integer|number|version) )?(.*)"
-        if not text or re.match(r"date |date-spec |Date Spec", text):
+        if match := re.fullmatch(r"date (lt|gt) (.*)", text):
+            key = "end" if match[1] == "lt" else "start"
+            rule.add("date_expression", {"operation": match[1], key: match[2].strip('"')})
+        elif match := re.fullmatch(r"date in_range (?:(.+?) to )?((?:(?!duration).)+)", text):
+            times = {"start": (match[1] or "").strip('"'), "end": match[2].strip('"')}
+            given = {key: time for key, time in times.items() if time}
+            rule.add("date_expression", {"operation": "in_range", **given})
+        elif not text or re.match(r"date |date-spec |Date Spec", text):
             rule.add("date_expression", {})
         elif match := re.fullmatch(r"(defined|not_defined) (\S+)", text):
             rule.add("expression", {"operation": match[1], "attribute": match[2]})

@@ -1,0 +1,39 @@
+"""The export script, with its lists of settings from the tables."""
+
+from collections.abc import Iterable
+from importlib import resources
+
+from quorate.families.common.votequorum.known import export_program
+from quorate.families.pacemaker import settings
+from quorate.families.pacemaker.config import PARAMETERS
+from quorate.families.pacemaker.fencing.settings import PARAMETERS_READ, SBD_VARIABLES_READ
+
+_STATUS = (
+    "validate-with cib-last-written execution-date id uname in_ccm crmd granted standby "
+    "operation call-id rc-code op-status interval transition-key"
+)
+"""The attributes that are read of the element cib and of those in its status."""
+
+
+def export_script() -> str:
+    folder = resources.files(__package__)
+    script = (folder / "export.sh").read_text(encoding="utf-8")
+    script = script.replace("CIB_PROGRAM", (folder / "export.awk").read_text(encoding="utf-8"))
+    for mark, names in {
+        "OPTIONS": settings.names_read(settings.CLUSTER_OPTIONS),
+        "OPERATIONS": settings.names_read(settings.OPERATION_ATTRIBUTES),
+        "NODE_ATTRIBUTES": settings.names_read(settings.NODE_ATTRIBUTES),
+        "META_ATTRIBUTES": settings.names_read(settings.META_ATTRIBUTES),
+        "XML": (path for path in settings.names_read(settings.XML) if "@" in path),
+        "DEVICE_PARAMETERS": PARAMETERS_READ,
+        "PARAMETERS": PARAMETERS,
+        "STATUS": _STATUS.split(),
+        "SBD_VARIABLES": SBD_VARIABLES_READ,
+    }.items():
+        script = script.replace(f"/{mark}/", _pattern(names))
+    return script.replace("COROSYNC_PROGRAM", export_program())
+
+
+def _pattern(names: Iterable[str]) -> str:
+    options = (name.replace("*", ".*").replace("/", r"\/") for name in sorted(names))
+    return f"/^({'|'.join(options)})$/"

@@ -1,0 +1,274 @@
+"""Turns the text of `pcs status`, `crm status` and `crm_mon` into the status of a CIB. It knows the
+layouts of Pacemaker 1.1 to 3.0."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from quorate.errors import InputError, Place
+from quorate.families.pacemaker.readers.elements import MOST_ELEMENTS, Element
+from quorate.text import written
+
+_LONGEST_LINE = 5000
+_HEADINGS = {
+    "node attributes": "attributes",
+    "migration summary": "counts",
+    "failed resource actions": "failures",
+    "failed actions": "failures",
+    **dict.fromkeys(("cluster summary", "node list", "active resources"), ""),
+    **dict.fromkeys(("full list of resources", "inactive resources"), ""),
+    **dict.fromkeys(("daemon status", "pcsd status", "tickets", "operations"), "other"),
+    **dict.fromkeys(("fencing history", "failed fencing actions", "warnings"), "other"),
+    **dict.fromkeys(("pending fencing actions", "negative location constraints"), "other"),
+}
+_NODES = re.compile(r"(Online|OFFLINE|Standby[ \w]*+|Maintenance): \[(.*)\]")
+_NODE = re.compile(r"Node:? ([^\s:]++)(?: \(\w++\))?:(.*)")
+_PRIMITIVE = re.compile(r"([\w.-]++)(?::\d++)?\s++\((\w++):++([\w./@:-]++)(?:, \w++)*+\):\s*+(.*)")
+_ACTIVE = re.compile(r"(?:FAILED )?(Started|Master|Promoted|Slave|Unpromoted|FAILED)s?:? (.*)")
+_CLONE = re.compile(r"(?:Clone|Master/Slave) Set: \S++ \[(\S+)\].*")
+_FAILURES = (
+    re.compile(
+        r"(?P<resource>\S+?)_(?P<operation>start|stop|monitor|promote|demote|notify|reload|"
+        r"migrate_to|migrate_from)_(?P<interval>\d++) on (?P<node>\S++) '[^']*+' \((?P<code>\d++)\)"
+    ),
+    re.compile(
+        r"(?P<resource>\S++) (?P<interval>\S+-interval )?(?P<operation>[\w-]++) on (?P<node>\S++) "
+        r"(?:returned '(?P<result>[^']*+)'|could not be executed)"
+    ),
+)
+_CODES = {
+    **dict.fromkeys(("error", "error occurred", "unknown error"), 1),
+    "invalid parameter": 2,
+    **dict.fromkeys(("unimplemented feature", "unimplemented"), 3),
+    "insufficient privileges": 4,
+    "not installed": 5,
+    "not running": 7,
+    **dict.fromkeys(("promoted (failed)", "master (failed)", "failed in promoted role"), 9),
+}
+_NOT_CONFIGURED = 6
+"""The gravest result, which also stands for one that is not known."""
+
+
+@dataclass
+class Status:
+    """`states` has a node_state for each node, `agents` a primitive for each that is shown with its
+    agent, and `failed` the resource and the element of each failed action. `unread` has the lines
+    about nodes or failures that were not understood."""
+
+    source: str
+    version: str = ""
+    states: dict[str, Element] = field(default_factory=dict)
+    agents: dict[str, Element] = field(default_factory=dict)
+    failed: list[tuple[str, Element]] = field(default_factory=list)
+    unread: list[int] = field(default_factory=list)
+    sections: set[str] = field(default_factory=set)
+    is_unmanaged: bool = False
+    _histories: dict[tuple[str, str], Element] = field(default_factory=dict)
+
+    def state(self, node: str, line: int) -> Element:
+        if node not in self.states:
+            attributes = {"uname": node, "in_ccm": "true", "crmd": "online"}
+            self.states[node] = Element("node_state", attributes, line, source=self.source)
+        return self.states[node]
+
+    def set_attribute(self, node: str, name: str, value: str, line: int) -> None:
+        attributes = self.state(node, line).section("transient_attributes")
+        attributes.section("instance_attributes").add_pairs([(name, value)], line)
+
+    def add_operation(self, node: str, resource: str, line: int, **values: str) -> Element:
+        if (node, resource) not in self._histories:
+            resources = self.state(node, line).section("lrm").section("lrm_resources")
+            self._histories[node, resource] = resources.add("lrm_resource", {"id": resource})
+        return self._histories[node, resource].add("lrm_rsc_op", values, line)
+
+
+def parse_status(text: str, source: str) -> Status:
+    status, section, node, child = Status(source), "", "", ""
+    for number, line in _lines(text, source):
+        if (heading := line.removesuffix(":").lower()) in _HEADINGS:
+            section, node = _HEADINGS[heading], ""
+            status.sections.add(section)
+        elif section == "other":
+            continue
+        elif section == "failures":
+            _read_failure(status, line, number)
+        elif match := _NODE.fullmatch(line):
+            node = match[1]
+            if not section:
+                _read_node(status, node, match[2], number)
+        elif section:
+            node = "" if re.match(r"\w+Node", line) else node
+            if node in status.states:
+                _read_attribute(status, section, node, line, number)
+        elif match := _NODES.fullmatch(line):
+            for name in re.sub(r"\(\w++\)", "", match[2]).split():
+                _read_node(status, name, match[1], number)
+        elif match := _PRIMITIVE.fullmatch(line):
+            _read_primitive(status, match, node, number)
+        elif match := _CLONE.fullmatch(line):
+            child = match[1]
+        elif match := re.fullmatch(r"Current DC: .*\(version (\S+?)\).*|Version: (\d\S*)", line):
+            status.version = match[1] or match[2]
+        elif child and _ACTIVE.fullmatch(line):
+            _read_role(status, child, line, "", number)
+        elif re.match(r"\w+Node ", line):
+            node = ""
+        elif re.match(r"(?:Online|OFFLINE|Node)\b", line):
+            status.unread.append(number)
+        status.is_unmanaged |= "Resource management is DISABLED" in line
+    return status
+
+
+def _lines(text: str, source: str) -> Iterator[tuple[int, str]]:
+    for number, line in enumerate(text.splitlines(), 1):
+        if len(line) > _LONGEST_LINE or number > MOST_ELEMENTS:
+            reason = "this is too long for pcs status; give the output of cibadmin --query"
+            raise InputError(reason, Place(source, number))
+        if content := line.strip().lstrip("*+").strip():
+            yield number, content
+
+
+def _read_node(status: Status, node: str, words: str, line: int) -> None:
+    state, words = status.state(node, line), words.lower()
+    if re.search("offline|unclean|pending", words):
+        state.attributes["crmd"] = "offline"
+    for mode in ("standby", "maintenance"):
+        if mode in words:
+            status.set_attribute(node, mode, "on", line)
+
+
+def _read_attribute(status: Status, section: str, node: str, line: str, number: int) -> None:
+    name, _, rest = line.partition(":" if section == "attributes" else ": ")
+    if section == "attributes":
+        # After the value, crm_mon may say that connectivity is lost.
+        status.set_attribute(node, name.strip(), re.split(r"\s+: ", rest.strip())[0], number)
+    elif count := re.search(r"fail-count=(\w+)", rest):
+        status.set_attribute(node, f"fail-count-{name}", count[1], number)
+
+
+def _read_primitive(status: Status, match: re.Match[str], node: str, line: int) -> None:
+    name, kind, agent, words = match.groups()
+    if "ORPHANED" in words:
+        return
+    provider, _, type_ = agent.rpartition(":") if kind == "ocf" else ("", "", agent)
+    attributes = {"id": name, "class": kind, "provider": provider, "type": type_}
+    status.agents.setdefault(name, Element("primitive", attributes, line, source=status.source))
+    _read_role(status, name, f"{words} ", node, line)
+
+
+def _read_role(status: Status, name: str, words: str, node: str, line: int) -> None:
+    """In a list by node, the words name none."""
+    if match := _ACTIVE.fullmatch(words):
+        operation = "promote" if match[1] in {"Master", "Promoted"} else "start"
+        for where in [word for word in match[2].split() if word in status.states] or [node]:
+            if where in status.states:
+                status.add_operation(where, name, line, operation=operation)
+
+
+def _read_failure(status: Status, line: str, number: int) -> None:
+    match = next(filter(None, (pattern.match(line) for pattern in _FAILURES)), None)
+    if match is None:
+        # Pacemaker 1 and 2.0 go on with the times in a second line.
+        if not re.match(r"last-rc-change=|queued=", line):
+            status.unread.append(number)
+        return
+    parts = match.groupdict()
+    result = (parts.get("result") or "error").lower()
+    values = {
+        "operation": "monitor" if parts["operation"] == "probe" else parts["operation"],
+        "interval": "0" if parts["interval"] in {None, "0"} else "1",
+        "rc-code": parts.get("code") or str(_CODES.get(result, _NOT_CONFIGURED)),
+        "on_node": parts["node"],
+        # The list of resources says what runs now, so this and the recovery come before that.
+        "call-id": "-1",
+    }
+    node, resource = parts["node"], parts["resource"]
+    if node in status.states:
+        status.failed.append((resource, status.add_operation(node, resource, number, **values)))
+        if parts["operation"] != "stop":
+            status.add_operation(node, resource, number, operation="stop", **{"call-id": "-1"})
+
+
+def add_status(root: Element, status: Status) -> Iterator[tuple[str, Element, tuple[str, ...]]]:
+    """Gives the CIB this status. Yields what that leaves unknown: the reason, its element, and the
+    resources that it is about, if not all."""
+    configuration = root.section("configuration")
+    _add_nodes(configuration.section("nodes"), status)
+    options = _values(configuration.all("crm_config"))
+    if status.version and "dc-version" not in options:
+        block = configuration.section("crm_config").add("cluster_property_set", {})
+        block.add_pairs([("dc-version", status.version)])
+    is_whole = "attributes" in status.sections and not configuration.all(
+        "constraints", "rsc_ticket"
+    )
+    for state in status.states.values():
+        state.attributes["has-attributes"] = str(is_whole).lower()
+    root.section("status").children += status.states.values()
+
+    top = Element("status", {}, min((s.line or 1 for s in status.states.values()), default=1))
+    top.source = status.source
+    for line in status.unread[:1]:
+        reason = "quorate cannot read a line of the status; give the output of cibadmin --query"
+        yield reason, top.add("line", {}, line), ()
+    stops = {"true", "on", "yes", "y", "1"} & {
+        options.get(name, "").lower() for name in ("maintenance-mode", "stop-all-resources")
+    }
+    if status.is_unmanaged and not stops:
+        reason = "the status has maintenance-mode and the configuration has not; save both again"
+        yield reason, top, ()
+    yield from _missing_resources(configuration, status)
+    if "counts" not in status.sections:
+        yield from _uncounted_failures(configuration, status)
+
+
+def _values(owners: list[Element]) -> dict[str, str]:
+    pairs = (element for owner in owners for element in owner.walk() if element.tag == "nvpair")
+    return {pair.get("name"): pair.get("value") for pair in pairs}
+
+
+def _add_nodes(nodes: Element, status: Status) -> None:
+    """A status shows the attributes of the configuration too, and those stay permanent."""
+    known = {node.get("uname") or node.id: node for node in nodes.all("node")}
+    for name, state in status.states.items():
+        if known and name not in known:
+            reason = f"the configuration has no node {written(name)}; give the files of one cluster"
+            raise InputError(reason, Place(status.source, state.line))
+        node = known.get(name) or nodes.add("node", {"uname": name})
+        state.attributes["id"], permanent = node.id or name, _values([node])
+        for block in state.all("transient_attributes", "instance_attributes"):
+            block.children = [
+                pair
+                for pair in block.children
+                if permanent.get(pair.get("name")) != pair.get("value")
+            ]
+            # A node that is offline has no other attributes than permanent ones.
+            if state.get("crmd") == "offline":
+                modes = (p for p in block.children if p.get("name") in {"standby", "maintenance"})
+                node.add("instance_attributes", {"score": "INFINITY"}).children += modes
+
+
+def _missing_resources(
+    configuration: Element, status: Status
+) -> Iterator[tuple[str, Element, tuple[str, ...]]]:
+    resources = [*configuration.section("resources").walk()]
+    names = {element.id for element in resources}
+    bundles = tuple(element.id for element in resources if element.tag == "bundle")
+    for name, element in status.agents.items():
+        if name not in names and not name.startswith(bundles):
+            what = f"the status has {written(name)} and the configuration has not"
+            yield f"{what}; give all of pcs config or crm configure show", element, ()
+            return
+
+
+def _uncounted_failures(
+    configuration: Element, status: Status
+) -> Iterator[tuple[str, Element, tuple[str, ...]]]:
+    """By default a failed start counts as INFINITY. Other counts matter only beside a threshold."""
+    names = _values([configuration])
+    for resource, element in status.failed:
+        operation, node = element.get("operation"), element.get("on_node")
+        if operation == "start" and "start-failure-is-fatal" not in names:
+            status.set_attribute(node, f"fail-count-{resource}", "INFINITY", element.line or 1)
+        elif operation == "start" or "migration-threshold" in names:
+            what = f"the fail count of {written(resource)} on {written(node)} is missing"
+            yield f"{what}; add the output of crm_mon -1rfA", element, (resource,)
