@@ -122,8 +122,9 @@ def _cluster(
     if supplement:
         corosync, more = supplemented(corosync, Table.read(supplement).only(*KEYS))
         notes += more
-    if cib.root.all("status", "node_state") and corosync.now is None:
-        offline = {node.name for node in nodes if node.is_offline}
+    if (states := cib.root.all("status", "node_state")) and corosync.now is None:
+        seen = {word for state in states for word in (state.id, state.get("uname")) if word}
+        offline = {n.name for n in nodes if n.is_offline or seen.isdisjoint((n.element.id, n.name))}
         corosync = replace(corosync, now=Now(tuple(n for n in corosync.names if n in offline)))
     config = replace(
         convert(cib, options, nodes, corosync),

@@ -130,7 +130,7 @@ def _lines(text: str, source: str) -> Iterator[tuple[int, str]]:
 
 def _read_node(status: Status, node: str, words: str, line: int) -> None:
     state, words = status.state(node, line), words.lower()
-    if re.search("offline|unclean|pending", words):
+    if re.search("offline|pending", words):
         state.attributes["crmd"] = "offline"
     for mode in ("standby", "maintenance"):
         if mode in words:
@@ -143,7 +143,8 @@ def _read_attribute(status: Status, section: str, node: str, line: str, number: 
         # After the value, crm_mon may say that connectivity is lost.
         status.set_attribute(node, name.strip(), re.split(r"\s+: ", rest.strip())[0], number)
     elif count := re.search(r"fail-count=(\w+)", rest):
-        status.set_attribute(node, f"fail-count-{name}", count[1], number)
+        # Each instance of a clone is listed with the count of all.
+        status.set_attribute(node, f"fail-count-{name.partition(':')[0]}", count[1], number)
 
 
 def _read_primitive(status: Status, match: re.Match[str], node: str, line: int) -> None:
