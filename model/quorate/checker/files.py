@@ -28,7 +28,10 @@ _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 def plain(text: str) -> str:
     """The text with no-break spaces, as from a mail or a web page, replaced by blanks, and without
-    the terminal colours that PowerShell 7 writes to files, or a Markdown fence around all of it."""
+    the terminal colours that PowerShell 7 writes to files, or a Markdown fence around all of it.
+    Lines that all end with CR alone, as Excel for macOS saves them, get LF instead."""
+    if "\n" not in text.rstrip():
+        text = text.replace("\r\n", "\n").replace("\r", "\n")
     text = text.replace("\u00a0", " ")
     if "```" in text[:100] and (fenced := re.fullmatch(_FENCED, text)):
         text = fenced[1] + fenced[2]

@@ -125,8 +125,10 @@ def test_an_empty_supplement_is_told_to_be_left_out(saved, text):
 
 
 @pytest.mark.parametrize("name", ["a.toml", "a"])
-def test_toml_with_cr_line_ends_is_told_so(saved, name):
-    path = saved(name, NATIVE.replace("\n", "\r"))
+def test_toml_with_cr_line_ends_is_read_and_with_only_some_is_told_so(saved, name):
+    plain = read_cluster(saved(name, NATIVE)).cluster
+    assert read_cluster(saved(name, NATIVE.replace("\n", "\r"))).cluster == plain
+    path = saved(name, NATIVE.replace("\n", "\r", 1))
     assert "(CR) alone" in reason(read_cluster, path)
     assert "(CR) alone" in reason(Table.read, path)
 

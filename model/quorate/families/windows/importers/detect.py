@@ -103,11 +103,6 @@ _BY_SUFFIX = {
 """For files whose content does not tell."""
 
 
-def with_line_feeds(text: str) -> str:
-    """A text whose lines end with CR alone, as Excel for macOS saves it, with LF instead."""
-    return text if "\n" in text.rstrip() else text.replace("\r\n", "\n").replace("\r", "\n")
-
-
 def format_of(name: str, text: str) -> Format:
     """The format of the file with this name and this beginning.
 
@@ -117,7 +112,7 @@ def format_of(name: str, text: str) -> Format:
     suffix = pathlib.PurePath(name).suffix.lower()
     if suffix == ".toml":
         return Format.NATIVE
-    text = with_line_feeds(text[:LOOKED_AT])
+    text = text[:LOOKED_AT]
     if detected := _first(_BY_MAGIC, text):
         return detected
     named = next((key for key, known in _BY_SUFFIX.items() if suffix in known.split()), None)

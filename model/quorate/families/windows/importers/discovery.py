@@ -27,7 +27,6 @@ from quorate.families.windows.importers.detect import (
     LOOKED_AT,
     Format,
     format_of,
-    with_line_feeds,
 )
 from quorate.families.windows.importers.exports.kinds import Kind
 from quorate.families.windows.importers.exports.reading import are_a_cluster, kinds_in
@@ -101,7 +100,7 @@ def _sign(path: Path) -> tuple[_Sign, frozenset[Kind]]:
         # Its reader will say why it cannot be read.
         return (_Sign.CLUSTER if suffix == ".toml" or has_words else _Sign.NOTHING), nothing
     if suffix == ".toml":
-        return (_Sign.CLUSTER if _has_nodes(with_line_feeds(text)) else _Sign.NOTHING), nothing
+        return (_Sign.CLUSTER if _has_nodes(text) else _Sign.NOTHING), nothing
     kinds = kinds_in(text, shown(path))
     if not kinds:
         return _Sign.NOTHING, kinds

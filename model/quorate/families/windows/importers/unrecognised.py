@@ -23,7 +23,6 @@ from quorate.families.windows.importers.detect import (
     LOOKED_AT,
     Format,
     format_of,
-    with_line_feeds,
 )
 from quorate.families.windows.importers.exports.reading import kinds_in
 from quorate.families.windows.importers.folder import EXPORT_SUFFIXES, MOST_FILES
@@ -58,9 +57,7 @@ def other_file(path: Path, text: str) -> InputError | None:
     source = shown(path)
     if _shows_windows(source, text):
         return None
-    if (is_standard_input(path) or not os.path.isfile(path)) and re.search(
-        _LINUX, with_line_feeds(text)
-    ):
+    if (is_standard_input(path) or not os.path.isfile(path)) and re.search(_LINUX, text):
         return InputError(
             "this looks like output of a Linux cluster, which is not read from a pipe; save it in "
             "a file, and name that file",
@@ -110,7 +107,7 @@ def _not_recognised(what: str, source: str) -> InputError:
 
 
 def _shows_windows(source: str, text: str) -> bool:
-    head = with_line_feeds(text[:LOOKED_AT])
+    head = text[:LOOKED_AT]
     file_format = format_of(source, head)
     if file_format in _WINDOWS_FORMATS and (file_format is not Format.CLIXML or "<Objs" in head):
         return True

@@ -17,7 +17,6 @@ from quorate.families.windows.importers.detect import (
     Format,
     format_of,
     not_read,
-    with_line_feeds,
 )
 from quorate.families.windows.importers.exports.changes import after_changes
 from quorate.families.windows.importers.exports.clixml import read_clixml
@@ -78,7 +77,6 @@ class Content:
 
 def content_of(text: str, source: str) -> Content:
     """Raises `InputError` if the file is damaged, too large, or in a format that is not read."""
-    text = with_line_feeds(text)
     file_format = format_of(source, text)
     if file_format not in EXPORT_FORMATS:
         raise not_read(file_format, source)
@@ -260,7 +258,7 @@ def _refuse_unread(
 
 def _commented_out(kind: Kind, text: str, source: str) -> int | None:
     """The line of the first such object in comments."""
-    bare, comments = _COMMENT.subn("", with_line_feeds(text))
+    bare, comments = _COMMENT.subn("", text)
     try:
         records = read_text_records(bare, source).records if comments else []
     except InputError:
