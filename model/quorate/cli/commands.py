@@ -510,11 +510,12 @@ def show(trace: str, form: str, claims: Path | None, driver: str | None) -> None
 @click.argument("trace")
 @json_option
 def reproduce(trace: str, as_json: bool) -> None:
-    """Play TRACE on real corosync daemons (Linux, as root).
+    """Play TRACE on real corosync or Pacemaker daemons (Linux, as root).
 
-    TRACE is given as for show, and must be about corosync's quorum. The daemons run in namespaces
-    of their own, without a route out; no cluster of yours is contacted. What they report is shown
-    beside the model. The exit code is 1 if they go another way.
+    TRACE is given as for show, and must be about corosync's quorum or Pacemaker's fencing. The
+    daemons run in namespaces of their own, without a route out; no cluster of yours is contacted,
+    and no agent of yours is run. What they report is shown beside the model. The exit code is 1 if
+    they go another way.
     """
     played = play_trace(trace, progress=StatusLine(shown=not as_json).write)
     _finish(_json(played.to_json()) if as_json else map(flowing, played.lines()), played.exit_code)
