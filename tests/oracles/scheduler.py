@@ -285,7 +285,7 @@ def read_graph(path):
         name, node, task = action.get("operation"), action.get("on_node"), None
         if action.tag == "rsc_op" and name in INVERSE:
             task = Task(name, action.find("primitive").get("id").partition(":")[0], node)
-        elif name == "stonith":
+        elif name == "stonith" and action.find("attributes").get("CRM_meta_stonith_action") != "on":
             task = Task("fence", "", node)
         graph.add_node(action.get("id"), task=task)
         if task and action.find("attributes").get("CRM_meta_globally_unique") == "true":

@@ -69,6 +69,13 @@ def test_clusters_at_the_limits_of_the_model_give_no_difference(seed):
     assert not comparison.differences
 
 
+@pytest.mark.parametrize("seed", [42, 167, 275, 673])
+def test_clusters_with_rare_features_give_no_difference(seed):
+    comparison = scheduler.compare_seed(seed)
+    assert comparison.counts["clusters"] == 1
+    assert not comparison.differences
+
+
 def test_a_reversed_edge_is_noticed(shop):
     config, simulator = shop
     graph = simulator.graphs[0]

@@ -399,7 +399,13 @@ class Scheduler:
 
     def suiting(self, key: Key, *, every: bool) -> frozenset[str]:
         """The nodes on which those followers are allowed."""
-        if not self.companions(self.config.resource[key.primitive]):
+        top = self.config.resource
+        resource = top[key.primitive]
+        if not self.companions(resource):
+            return frozenset()
+        # A primary does not always avoid the nodes that are too small for another resource.
+        others = self.followers(key, every=True) if self._crowding else ()
+        if any(self.crowding(other) for other in others if top[other.primitive] is not resource):
             return frozenset()
         return frozenset.intersection(*map(self.allowed, self.followers(key, every=every)))
 
@@ -441,7 +447,7 @@ class Scheduler:
                 is_with_clone = top[c.primary].clone and c.primary_role == "Started"
                 is_modelled = c.score <= -INFINITY or (c.score >= INFINITY and is_with_clone)
             else:
-                is_modelled = bool(self.companions(resource))
+                is_modelled = bool(self.suiting(Key(resource.members[0].name), every=True))
             if not is_modelled:
                 what = (
                     f"the constraint {written(c.id)} narrows the nodes of {written(resource.name)}"

@@ -51,9 +51,10 @@ def _readings(kind: str, left: str, right: str, version: Version) -> Iterator[tu
         parts = [*zip_longest(left.split("."), right.split("."), fillvalue="0")]
         yield [int(part) for part, _ in parts], [int(part) for _, part in parts]
     elif kind in {"number", "integer"} and both_match(r"-?[0-9]{1,15}(?:\.[0-9]{1,9})?"):
+        # Before 2.0.5, a number is an integer, unless a vendor has ported the change back.
         if kind == "integer" or version < (2, 0, 5):
             yield int(float(left)), int(float(right))
-        if kind == "number" and (not version or version >= (2, 0, 5)):
+        if kind == "number":
             yield float(left), float(right)
 
 
