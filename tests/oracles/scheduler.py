@@ -285,7 +285,9 @@ def read_graph(path):
         name, node, task = action.get("operation"), action.get("on_node"), None
         if action.tag == "rsc_op" and name in INVERSE:
             task = Task(name, action.find("primitive").get("id").partition(":")[0], node)
-        elif name == "stonith" and action.find("attributes").get("CRM_meta_stonith_action") != "on":
+        elif action.find("attributes[@CRM_meta_stonith_action='on']") is not None:
+            graph.graph["unfences"] = True
+        elif name == "stonith":
             task = Task("fence", "", node)
         graph.add_node(action.get("id"), task=task)
         if task and action.find("attributes").get("CRM_meta_globally_unique") == "true":
@@ -374,7 +376,8 @@ class Simulator:
                 self.carry_out(task, graph.graph.get("instances", {}).get(vertex))
         for primitive, node in graph.graph.get("arrivals", ()):
             self.placed.setdefault(Key(primitive.partition(":")[0]), set()).add(node)
-        return any(tasks.values())
+        # crm_simulate keeps no record of unfencing, so it repeats it and does not come to rest.
+        return any(tasks.values()) or "unfences" in graph.graph
 
     def carry_out(self, task, instance):
         action, primitive, node = task
