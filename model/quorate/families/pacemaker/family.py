@@ -37,6 +37,7 @@ class Pacemaker(PacemakerFiles):
                     "stop",
                     "beside",
                     "failback",
+                    "failure",
                     "all",
                 )
             ),

@@ -199,8 +199,7 @@ class ResourceReader:
             name,
             agent,
             tuple(
-                # The address of a share may hold a password.
-                (key, re.sub(r"(?<=//)[^/]*@", "", parameters.text(key)[:1000]))
+                (key, _without_password(parameters.text(key))[:1000])
                 for key in sorted(PARAMETERS & settings.keys())
                 if not is_device
             ),
@@ -321,3 +320,9 @@ class ResourceReader:
             settings.pop("requires", None)
         options = cib.known(OPERATION_ATTRIBUTES, settings, name, name)
         return options.choice("on-fail", _ON_FAIL, None)
+
+
+def _without_password(text: str) -> str:
+    """The address of a share may hold one, with any signs."""
+    scheme, slashes, rest = text.partition("//")
+    return f"{scheme}{slashes}{rest.rpartition('@')[2]}"
