@@ -1,7 +1,8 @@
 """The changes after which the claims hold that fail now, and a search for them."""
 
 import difflib
-from collections.abc import Iterator, Mapping, Sequence
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from time import monotonic
 from typing import Any, Protocol, runtime_checkable
@@ -16,7 +17,8 @@ from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED
 from quorate.text import escaped
 
 MOST_DECISIONS = 2
-"""With more decisions, there are too many combinations to prove."""
+"""With more decisions, there are too many combinations to prove. More are combined only if each
+repairs a claim."""
 
 MANY = 10
 """If several changes are equally small, this many are enough to choose from."""
@@ -141,8 +143,9 @@ def find_advice(
     known: Sequence[Result] | None = None,
     until: float = float("inf"),
 ) -> Advice:
-    """Tries the family's edits, first alone and then in pairs. `known` are the results of all
-    claims, if they were decided already. The search ends at `until`, on the monotonic clock."""
+    """Tries the family's edits, first alone, then in pairs, then for one failure after another.
+    `known` are the results of all claims, if they were decided already. The search ends at `until`,
+    on the monotonic clock."""
     family = loaded.family
     if isinstance(family, Adviser):
         return family.advise(loaded, limits, known, until)
@@ -165,15 +168,47 @@ def find_advice(
         is_decided &= not any(result.outcome is Outcome.UNDECIDED for result in after)
         if _is_repaired(comparison, after):
             repairs.append(_repair(loaded, edits, comparison, advice.failing))
+    if not repairs and len(advice.failing) > 1:
+        repairs += _one_by_one(loaded, results, limits, until)
     tried = f"{ALL_TRIED}{'' if is_decided else ', but not all could be decided'}."
     return replace(advice, repairs=tuple(repairs), tried=tried, not_finished=())
+
+
+def _one_by_one(
+    loaded: Loaded[Any], results: Sequence[Result], limits: Limits, until: float
+) -> list[Repair]:
+    """One repair, or none: edits of which each repairs some more of the claims and harms none. Some
+    claims may still fail after all of them."""
+    family, config, now = loaded.family, loaded.config, by_title(results)
+    edits, untried = list[Edit[Any]](), iter(family.edits(config))
+    while _failing(now) and monotonic() < until and (edit := next(untried, None)):
+        names = tuple(c.title for c in family.claims(edit.config) if c.title in _failing(now))
+        again = solve(Selection(family, edit.config, names), limits) if names else ()
+        if not any(result.is_claim and result.as_expected for result in again):
+            continue
+        after = solve(Selection(family, edit.config), limits)
+        left = {*_failing(now)} & {*_failing(by_title(after))}
+        if len(left) < len(_failing(now)) and _is_repaired(
+            Comparison(now, by_title(after)), after, left
+        ):
+            edits.append(edit)
+            now, untried = by_title(after), iter(family.edits(edit.config))
+    if not edits:
+        return []
+    before = by_title(results)
+    repaired = [title for title in _failing(before) if title not in _failing(now)]
+    return [_repair(loaded, edits, Comparison(before, now), repaired)]
+
+
+def _failing(results: Mapping[str, Result]) -> list[str]:
+    return [title for title, result in results.items() if result.as_expected is False]
 
 
 def _fails_again(
     family: Family[Any], config: Any, before: Sequence[Result], limits: Limits
 ) -> bool:
     """Most edits do not repair even one failing claim, which is quicker to decide than all."""
-    failing = [title for title, result in by_title(before).items() if result.as_expected is False]
+    failing = _failing(by_title(before))
     if not any(claim.title == failing[-1] for claim in family.claims(config)):
         return False
     again = by_title(solve(Selection(family, config, (failing[-1],)), limits)).get(failing[-1])
@@ -188,7 +223,7 @@ def has_edits(loaded: Loaded[Any]) -> bool:
 def without_search(loaded: Loaded[Any], results: Sequence[Result]) -> Advice:
     """What fails and what is undecided."""
     claims = by_title(results)
-    failing = tuple(sorted(t for t, result in claims.items() if result.as_expected is False))
+    failing = tuple(sorted(_failing(claims)))
     undecided: dict[str, list[str]] = {}
     for title, result in claims.items():
         if result.outcome is Outcome.UNDECIDED:
@@ -219,21 +254,31 @@ def _edited(loaded: Loaded[Any]) -> Iterator[tuple[Edit[Any], ...]]:
                     yield frontier[-1]
 
 
-def _is_repaired(comparison: Comparison, results: Sequence[Result]) -> bool:
+def _is_repaired(
+    comparison: Comparison, results: Sequence[Result], left: Collection[str] = ()
+) -> bool:
     """Every promise is still made, in the same words, and is kept; only one that was not decided
-    before may stay so. `results` are those afterwards, with the covers: a proof about a situation
-    that was not reached may say nothing."""
+    before may stay so, and those that are `left` may still fail. `results` are those afterwards,
+    with the covers: a proof about a situation that was not reached may say nothing.
+
+    A promise may come to share an assumption of another, as a file system does with the disk that
+    it is made to follow."""
 
     def promise(claim: Claim) -> object:
-        return claim.expectation, claim.sentence, claim.given
+        return claim.expectation, claim.sentence, claim.provided and claim.provided.sentence
+
+    def assumptions(claim: Claim) -> set[str]:
+        return set(re.split(", and (?:that )?", claim.assuming)) - {""}
 
     before, after = comparison.before, comparison.after
+    assumed = {text for old in before.values() if old.is_promised for text in assumptions(old.claim)}
     undecided = {result.claim for result in results if result.outcome is Outcome.UNDECIDED}
     for title, old in before.items():
         is_made = title in after and promise(after[title].claim) == promise(old.claim)
-        if old.is_promised and not is_made:
+        if old.is_promised and not (is_made and assumptions(after[title].claim) <= assumed):
             return False
-        if old.as_expected is False and old.claim.expectation is Expectation.REFUTED:
+        is_failing = old.as_expected is False and title not in left
+        if is_failing and old.claim.expectation is Expectation.REFUTED:
             # A change after which more can go wrong is no repair.
             return False
     for title, new in after.items():
@@ -242,7 +287,7 @@ def _is_repaired(comparison: Comparison, results: Sequence[Result]) -> bool:
         if new.condition and not (was and was.condition):
             is_kept = False
         was_open = was is not None and was.as_expected is None and new.outcome is was.outcome
-        if new.is_promised and not (is_kept or was_open):
+        if new.is_promised and not (is_kept or was_open or title in left):
             return False
     return True
 

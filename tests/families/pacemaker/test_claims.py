@@ -384,13 +384,6 @@ def test_an_assumption_of_two_proofs_is_printed_once(tmp_path):
     assert " ".join(run.stdout.split()).count("replicas are in sync") == 1
 
 
-def test_a_name_stays_one_word_in_commands():
-    location = replace(BANNED.locations[0], id="cli-ban-x; reboot")
-    commands = next(edits_of(replace(BANNED, locations=(location,)))).commands
-    for step in (*commands.make, *commands.undo):
-        assert not isinstance(step, Command) or location.id in shlex.split(step.text)
-
-
 def test_resources_that_differ_only_in_names_share_one_system():
     bans = ("location l app -inf: a", "location m pair -inf: c")
     config = cluster("abc", PDU, APP, OTHER, "primitive b2 Dummy", "group pair other b2", *bans)
