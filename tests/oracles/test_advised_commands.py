@@ -34,7 +34,9 @@ def pairs(tag, owner, values):
 def primitive(name, agent="ocf:pacemaker:Dummy", meta=None, **parameters):
     kind, *provider, program = agent.split(":")
     of = "".join(f' provider="{text}"' for text in provider)
-    sets = pairs("instance_attributes", name, parameters) + pairs("meta_attributes", name, meta)
+    sets = pairs("instance_attributes", name, parameters) + pairs(
+        "meta_attributes", name, meta or {}
+    )
     return f'<primitive id="{name}" class="{kind}"{of} type="{program}">{sets}</primitive>'
 
 
@@ -45,6 +47,7 @@ def device(name, **parameters):
 def cib(*resources, constraints="", levels="", version="2.1.5", options=None, standby=False):
     properties = pairs("cluster_property_set", "x", {"dc-version": version, **(options or {})})
     attributes = pairs("instance_attributes", "nodes-2", {"standby": "on"} if standby else {})
+    attributes = attributes.replace("nodes-2-instance_attributes", "nodes-2")
     schema = "3.8" if version >= "2.1" else "3.2"
     return f"""<cib validate-with="pacemaker-{schema}" crm_feature_set="3.16.1" epoch="1"
     num_updates="0" admin_epoch="0"><configuration>
@@ -92,7 +95,11 @@ CASES = {
         SPLIT,
     ),
     "time-out": (cib(APP, device("of-a", pcmk_host_list="a", delay=90), OF_B), "raise", BACK),
-    "order": (cib(*MOUNT, DELAYED, constraints=WITHOUT_ROLES), "order", "offline-in-reverse of app"),
+    "order": (
+        cib(*MOUNT, DELAYED, constraints=WITHOUT_ROLES),
+        "order",
+        "offline-in-reverse of app",
+    ),
     "role": (cib(*MOUNT, DELAYED, constraints=WITHOUT_ROLES), "colocate", BESIDE),
     "old role": (cib(*MOUNT, OF_A, OF_B, constraints=WEAK, version="2.0.5"), "colocate", BESIDE),
 }
@@ -110,11 +117,7 @@ def lines_for(tool, steps):
 
 
 def run(tool, steps, file):
-    # crmsh pings a node before it changes its standby.
-    (ping := file.parent / "ping").write_text("#!/bin/sh\n", encoding="utf-8")
-    ping.chmod(0o755)
-    path = f"{file.parent}{os.pathsep}{os.environ['PATH']}"
-    environment = {"PATH": path, "HOME": str(file.parent), "CIB_file": str(file)}
+    environment = {"PATH": os.environ["PATH"], "HOME": str(file.parent), "CIB_file": str(file)}
     for line in lines_for(tool, steps):
         filled = line.replace("<agent>", "fence_virsh")
         filled = filled.replace("<parameters>", " ".join(map("=".join, ACCESS.items())))
@@ -140,24 +143,28 @@ def in_order(config):
     fields = {"devices": tuple(sorted(devices, key=repr))}
     for name in ("resources", "locations", "colocations", "orders", "levels"):
         fields[name] = tuple(sorted(getattr(config, name), key=repr))
-    return Pacemaker().dump(replace(config, **fields)).replace("'stonith:<agent>'", "stonith:fence_virsh")
+    return (
+        Pacemaker()
+        .dump(replace(config, **fields))
+        .replace("'stonith:<agent>'", "stonith:fence_virsh")
+    )
 
 
 def settings(xml):
     """Every element with its attributes. The tools leave empty sets behind, and give a pair a new
-    id; pcs ends a standby by removing the attribute."""
+    id."""
     found = set()
     for parent in ElementTree.fromstring(xml).find("configuration").iter():
         for child in parent:
             if child.tag == "nvpair":
                 found.add((parent.get("id"), child.get("name"), child.get("value")))
-            elif len(child) or not child.tag.endswith("_attributes"):
+            elif len(child) or not child.tag.endswith(("_attributes", "operations")):
                 found.add((parent.tag, child.tag, *sorted(child.attrib.items())))
     return found
 
 
 def holds(config, title):
-    results = solve(Selection(Pacemaker(), config, (title,)), Limits(jobs=1))
+    results = solve(Selection(Pacemaker(), config, (title,)), Limits(processes=1))
     return by_title(results)[title].as_expected
 
 

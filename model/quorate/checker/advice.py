@@ -271,7 +271,9 @@ def _is_repaired(
         return set(re.split(", and (?:that )?", claim.assuming)) - {""}
 
     before, after = comparison.before, comparison.after
-    assumed = {text for old in before.values() if old.is_promised for text in assumptions(old.claim)}
+    assumed = {
+        text for old in before.values() if old.is_promised for text in assumptions(old.claim)
+    }
     undecided = {result.claim for result in results if result.outcome is Outcome.UNDECIDED}
     for title, old in before.items():
         is_made = title in after and promise(after[title].claim) == promise(old.claim)

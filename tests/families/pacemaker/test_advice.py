@@ -34,7 +34,7 @@ def typed(steps):
 
 def advice_for(tmp_path, nodes, *lines):
     (path := tmp_path / "lab.crm").write_text(text(nodes, *lines), encoding="utf-8")
-    return quorate.advise(path, limits=Limits(jobs=1))
+    return quorate.advise(path, limits=Limits(processes=1))
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,6 @@
 
 import json
 import re
-import shlex
 from dataclasses import replace
 from functools import cache
 
@@ -11,7 +10,6 @@ import pytest
 import quorate
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
-from quorate.checker.family import Command
 from quorate.checker.specs import NO_ERRORS, SpecModel
 from quorate.families.common.votequorum.cluster import Device
 from quorate.families.pacemaker.claims import claims_of, why_unknown

@@ -97,9 +97,15 @@ def set_option(config: Config, field: str, value: bool | int) -> Commands:
 
 def end_standby(config: Config, node: str) -> Commands:
     name, group = shlex.quote(node), "cluster" if _is_before(config, 2) else "node"
+    # `crm node online` asks the daemons for the node, and does nothing to a copy of the CIB.
+    crm = f"crm node attribute {name}"
+    until_reboot = ByHand(
+        f"If the standby was set until the next reboot, run crm_standby --node {name} --delete "
+        "--lifetime reboot instead"
+    )
     return steps(
-        _either(f"{group} unstandby {name}", f"crm node online {name}"),
-        _either(f"{group} standby {name}", f"crm node standby {name}"),
+        [*_either(f"{group} unstandby {name}", f"{crm} delete standby"), until_reboot],
+        _either(f"{group} standby {name}", f"{crm} set standby on"),
     )
 
 
@@ -197,7 +203,8 @@ def remove_constraint(old: Constraint) -> Commands:
     first. Nor would `pcs constraint location add` do: it deletes others for the same node."""
     if isinstance(old, Location) and _is_plain_ban(old):
         ban = f"resource ban {shlex.join((old.resource, old.node))}"
-        again = f"crm configure {shlex.join(constraint_line(old))}"
+        words = ("location", old.id, old.resource, "role=Started", "-INFINITY:", old.node)
+        again = f"crm configure {shlex.join(words)}"
         return steps(_removing(old.id), _either(ban, again))
     file, path = f"constraint-{_plain(old.id)}.xml", f"//constraints/*[@id={quoteattr(old.id)}]"
     return steps(
