@@ -65,6 +65,10 @@ STATUS = f"""<node_state id="1" uname="east" in_ccm="true" crmd="online"><transi
 ADDED = {
     "nothing": {},
     "two boards with one address": {"resources": board("east") + board("west")},
+    "a password before a host, and in the query of an address": {
+        "resources": service(parameters(device="me:SECRET@files:/share"))
+        + device("bmc", parameters("bmc", ip="https://bmc/?token=SECRET", key="SECRET"))
+    },
     "a password with a slash in a share": {
         "resources": service(parameters(device="//me:a/SECRET@files/share", options="SECRET"))
     },

@@ -160,7 +160,7 @@ def test_what_is_not_read_or_is_missing_makes_claims_unknown(load, text, reason)
     assert reason in reasons(loaded.config)
     claims = [claim for claim in loaded.family.claims(loaded.config) if claim.about]
     assert claims
-    assert all(loaded.family.why_unknown(loaded.config, claim) for claim in claims)
+    assert all(loaded.family.why_unknown(loaded.config, c) or c.doubt for c in claims)
 
 
 def test_the_configuration_below_a_change_counts(load):

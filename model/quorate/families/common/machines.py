@@ -3,7 +3,7 @@
 import re
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
-_URL = re.compile(r"(?:[a-z+]++:)?//(?:[^/]*@)?([^/]*+)")
+_URL = re.compile(r"(?:[a-z+]++:)?//(?:.*@)?([^/?]*+)")
 _WITH_PORT = re.compile(r"\[([^\]]*+)\](?::\d*+)?|([^:]*+):\d*+")
 
 
@@ -18,11 +18,23 @@ def same_machine(one: str, other: str) -> bool:
     return first == second
 
 
+def is_named_after(text: str, machine: str) -> bool:
+    """Whether a name such as oak-ipmi or vm_oak has that of the machine among its words. Domains do
+    not count."""
+    own, name = _host(text), _host(machine)
+    if not (isinstance(own, str) and isinstance(name, str)):
+        return False
+    words, wanted = (re.sub(r"[\W_]", "-", host.partition(".")[0]) for host in (own, name))
+    return len(wanted) > 2 and f"-{wanted}-" in f"-{words}-"
+
+
 def _host(text: str) -> str | IPv4Address | IPv6Address:
     text = text.strip().lower()
-    text = url[1] if (url := _URL.match(text)) else text.partition("/")[0]
+    text = url[1] if (url := _URL.match(text)) else text.rpartition("@")[2].partition("/")[0]
     if with_port := _WITH_PORT.fullmatch(text):
         text = with_port[1] or with_port[2] or ""
+    if re.fullmatch(r"[0-9.]++", text):
+        text = re.sub(r"\b0+(?=[0-9])", "", text)
     try:
         address = ip_address(text.partition("%")[0])
     except ValueError:

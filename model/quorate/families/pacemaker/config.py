@@ -263,6 +263,8 @@ class Config:
     spellings: tuple[tuple[str, str], ...] = ()
     """For an option such as stonith-enabled, the newer name under which the CIB sets it."""
     tickets: tuple[Ticket, ...] = ()
+    is_whole: bool = True
+    """False if the texts lack a part of the configuration; `unmodelled` then says which."""
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
 
     def __post_init__(self) -> None:

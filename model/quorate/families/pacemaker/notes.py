@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
 from quorate.families.pacemaker.config import Config, Primitive
-from quorate.families.pacemaker.fencing.notes import Remark, on_fencing, on_sbd, some_of
+from quorate.families.pacemaker.fencing.notes import Remark, on_fencing, on_sbd, on_votes, some_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.text import written
 
@@ -15,7 +15,8 @@ _LOCAL = {"ext2", "ext3", "ext4", "xfs", "btrfs"}
 
 
 def notes_on(config: Config, source: str) -> Iterator[Note]:
-    for remarks in (on_fencing, on_sbd, _resources):
+    """Most rest on the absence of a setting, so they need the whole configuration."""
+    for remarks in (on_fencing, on_sbd, _resources) if config.is_whole else (on_votes,):
         for kind, place, text in remarks(config):
             yield Note(kind, place or Place(source), text, is_reason=kind is NoteKind.UNSUPPORTED)
 

@@ -57,9 +57,13 @@ class FenceDevice:
     plugs: tuple[tuple[str, str], ...] = ()
     """The same for each node that has an entry in a map."""
     same_as: str = ""
-    """The first device with the same address, unless it is this one. Addresses are not stored."""
+    """Another device with its address, which stands for all of them. No address is stored."""
     on_node: str = ""
     """The node that has its address."""
+    named_after: tuple[str, ...] = ()
+    """The nodes whose names are in the address of a board."""
+    failed_on: tuple[str, ...] = ()
+    """The nodes that a failure in the status bars it from, whatever its fail count."""
     cycles: bool = False
     unfences: bool = False
     disks: tuple[str, ...] = ()

@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import lru_cache
 from posixpath import dirname
 
-from quorate.families.common.machines import same_machine
+from quorate.families.common.machines import is_named_after, same_machine
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.config import (
     ALL,
@@ -100,9 +100,25 @@ def _of_device(fencing: Fencing, device: FenceDevice, target: str) -> Iterator[D
             yield Doubt(reason, WRONG_MACHINE, place=place)
         else:
             yield Doubt(f"{reason}, which may be down or cut off", RECOVERY, place=place)
+    if device.named_after and target not in device.named_after and not device.plugs:
+        other = written(device.named_after[0])
+        reason = (
+            f"the address of {name} is named after {other}, but it is to fence {written(target)}"
+        )
+        yield Doubt(reason, WRONG_MACHINE, place=place)
     primitive = fencing.config.primitive[device.name]
     failed = {n for n, count in primitive.fail_counts if count >= primitive.migration_threshold}
-    if fencing.users[device.name] - {target} <= failed:
+    users = fencing.users[device.name] - {target} - failed - {*device.failed_on}
+    # The fencer reads no status, so to it an attribute that agents set is never defined.
+    rules = [
+        c
+        for c in fencing.locations[device.name]
+        if c.score < 0 and c.node in users and (c.now or "not_defined" in c.condition)
+    ]
+    if rules and users <= {rule.node for rule in rules}:
+        what = f"the rule of {written(rules[0].id)} may ban {name} from every node"
+        yield Doubt(f"{what} that could fence {written(target)}", RECOVERY, place=rules[0].place)
+    if not users:
         reason = f"the device {name} has failed on every node that could fence {written(target)}"
         yield Doubt(reason, RECOVERY, place=place)
     timeout = fencing.timeout(device, target)
@@ -147,9 +163,14 @@ def _of_plugs(fencing: Fencing) -> Iterator[Doubt]:
                 reason = f"one {what} serves {written(owner)} and {node}, in {devices}"
                 yield Doubt(reason, WRONG_MACHINE, place=device.place)
             if plug and not same_machine(plug, target):
-                for other in (other for other in names if same_machine(plug, other)):
+                is_like = same_machine if is_named_after(plug, target) else _is_plug_of
+                for other in (other for other in names if is_like(plug, other)):
                     reason = f"to fence {node}, {name} switches the machine {written(other)}"
                     yield Doubt(reason, WRONG_MACHINE, place=device.place)
+
+
+def _is_plug_of(plug: str, node: str) -> bool:
+    return same_machine(plug, node) or is_named_after(plug, node)
 
 
 def _of_levels(fencing: Fencing, target: str) -> Iterator[Doubt]:

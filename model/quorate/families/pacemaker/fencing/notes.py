@@ -21,6 +21,13 @@ def some_of(names: list[str], last: str = "and") -> str:
     return enumerated([*map(written, names[:3]), *more], last)
 
 
+def on_votes(config: Config) -> Iterator[Remark]:
+    if not config.has_corosync_conf:
+        votes = "two_node is set" if len(config.nodes) == 2 else "each node has one vote"
+        text = f"without corosync.conf, quorate assumes that {votes}; name that file too"
+        yield NoteKind.ASSUMED, None, text
+
+
 def on_fencing(config: Config) -> Iterator[Remark]:
     fencing, option = fencing_of(config), config.places.get
     if not config.stonith_enabled:
@@ -30,10 +37,7 @@ def on_fencing(config: Config) -> Iterator[Remark]:
         yield NoteKind.WARNING, option("stonith-enabled"), fencing.why_nothing_starts
     for doubt in doubts_of(config)[:_MOST_DOUBTS]:
         yield NoteKind.UNSUPPORTED, doubt.place, doubt.reason
-    if not config.has_corosync_conf:
-        votes = "two_node is set" if len(config.nodes) == 2 else "each node has one vote"
-        text = f"without corosync.conf, quorate assumes that {votes}; name that file too"
-        yield NoteKind.ASSUMED, None, text
+    yield from on_votes(config)
     if has_quorate_halves(config):
         text = (
             "with two_node, both sides of a split are quorate by design (no-split-brain is "

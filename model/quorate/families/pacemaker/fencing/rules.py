@@ -7,7 +7,7 @@ from functools import cached_property, lru_cache
 from quorate.families.common.machines import same_machine
 from quorate.families.common.votequorum.model import Simulation, has_plain_votes, standings
 from quorate.families.common.votequorum.steps import Situation, events_between
-from quorate.families.pacemaker.config import Config, add_scores
+from quorate.families.pacemaker.config import Config, Location, add_scores
 from quorate.families.pacemaker.fencing.config import FenceDevice
 from quorate.families.pacemaker.fencing.settings import (
     DELAYS_LENGTHEN_TIMEOUT_SINCE,
@@ -97,15 +97,23 @@ class Fencing:
         return device.hosts is None or target.casefold() in map(str.casefold, device.hosts)
 
     @cached_property
+    def locations(self) -> Mapping[str, Sequence[Location]]:
+        """Those of each device."""
+        config, locations = self.config, {}
+        for device in self.devices:
+            resource = config.resource[device.name]
+            names = {device.name, resource.name, resource.group}
+            locations[device.name] = [c for c in config.locations if c.resource in names]
+        return locations
+
+    @cached_property
     def users(self) -> Mapping[str, frozenset[str]]:
         """F7: the nodes that may use each device. It need not be started there."""
         config, users = self.config, {}
         for device in self.devices:
-            resource = config.resource[device.name]
-            names = {device.name, resource.name, resource.group}
             scores: dict[str, list[int]] = {n: [] for n in config.names}
-            for location in config.locations:
-                if location.resource in names and not location.condition:
+            for location in self.locations[device.name]:
+                if not location.condition:
                     scores.get(location.node, []).append(location.score)
             is_enabled = config.primitive[device.name].target_role != "Stopped"
             users[device.name] = frozenset(

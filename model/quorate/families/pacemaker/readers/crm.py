@@ -222,7 +222,7 @@ class _Statement:
                 self.resources(element, ("first", "then"), "action")
             case "rsc_ticket":
                 element = add("constraints", "rsc_ticket")
-                self.take()
+                element.attributes["ticket"] = self.take().removesuffix(":")
                 self.resources(element, ("rsc",), "role")
             case "fencing_topology":
                 self.topology(configuration.section("fencing-topology"))

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
-from quorate.families.common.machines import same_machine
+from quorate.families.common.machines import is_named_after, same_machine
 from quorate.families.common.votequorum.cluster import Cluster
 from quorate.families.pacemaker.fencing.config import RECOVERY, WRONG_MACHINE, Doubt, FenceDevice
 from quorate.families.pacemaker.fencing.settings import (
@@ -26,7 +26,7 @@ from quorate.families.pacemaker.fencing.settings import (
 )
 from quorate.families.pacemaker.readers.cib import TRUTH, Cib, Options, Setting, milliseconds
 from quorate.families.pacemaker.readers.elements import Element
-from quorate.families.pacemaker.readers.nodes import CibNode
+from quorate.families.pacemaker.readers.nodes import BANS_ALL_NODES, BANS_NODE, CibNode
 from quorate.text import written
 
 _FENCER_NAMES = [name for name, _ in FENCER_PARAMETERS.names()]
@@ -39,11 +39,18 @@ _RESETTING = {"fence_gce", "fence_sbd", "fence_heuristics_ping"}
 
 @dataclass(frozen=True)
 class _Location:
-    """Two devices control the same machines if their `host` is one machine and the rest is equal.
-    Without a host, the rest begins with the agent."""
+    """Without a `host`, `kind` is the agent. Otherwise it is the port and the bridged target."""
 
     host: str
-    rest: tuple[str, ...]
+    kind: tuple[str, ...]
+    qualifiers: tuple[str, ...]
+    is_board: bool = False
+
+    def may_be(self, other: "_Location") -> bool:
+        """For two of one kind. A qualifier that is not set has a default, which may be any."""
+        pairs = zip(self.qualifiers, other.qualifiers, strict=True)
+        is_same = self.host == other.host or same_machine(self.host, other.host)
+        return is_same and all(one == two or not (one and two) for one, two in pairs)
 
 
 @dataclass
@@ -61,27 +68,42 @@ class DeviceReader:
         device = _Device(self.cib, element, agent, [node.name for node in self.nodes], settings)
         is_off = self.cluster.text("stonith-action").lower() in {"off", "poweroff"}
         unfences = meta.text("provides").lower() == "unfencing"
-        self._devices.append((device.read(is_off=is_off, unfences=unfences), device.location()))
+        read = device.read(is_off=is_off, unfences=unfences)
+        self._devices.append((replace(read, failed_on=self._failed_on(read)), device.location()))
+
+    def _failed_on(self, device: FenceDevice) -> tuple[str, ...]:
+        codes = {n.name: {f.code for f in n.failures.get(device.name, ())} for n in self.nodes}
+        if any(BANS_ALL_NODES in own for own in codes.values()):
+            return tuple(codes)
+        return tuple(node for node, own in codes.items() if own.intersection(BANS_NODE))
 
     def located(self, corosync: Cluster) -> tuple[FenceDevice, ...]:
         """By their names, with what their addresses say. The addresses themselves are dropped."""
-        devices, firsts = [], dict[tuple[str, ...], list[tuple[str, str]]]()
-        for device, location in sorted(self._devices, key=lambda pair: pair[0].name):
+        devices, firsts = [], dict[tuple[str, ...], list[tuple[str, _Location]]]()
+
+        def rank(pair: tuple[FenceDevice, _Location | None]) -> tuple[int, str]:
+            """One that leaves more open comes later, or it would join two that differ."""
+            return pair[1].qualifiers.count("") if pair[1] else 0, pair[0].name
+
+        for device, location in sorted(self._devices, key=rank):
             # Large clusters have hundreds of devices for remote nodes.
             if location is None or not {*(device.hosts or corosync.names)} & {*corosync.names}:
                 devices.append(device)
                 continue
-            host, earlier = location.host, firsts.setdefault(location.rest, [])
+            host, earlier = location.host, firsts.setdefault(location.kind, [])
             self.cib.spend(4 * (len(earlier) + len(corosync.nodes)))
-            same = (name for name, other in earlier if other == host or same_machine(other, host))
+            same = (name for name, other in earlier if other.may_be(location))
             if not (same_as := next(same, "")):
-                earlier.append((device.name, host))
+                earlier.append((device.name, location))
             node = corosync.node_at(host) or ""
             is_its_own = device.hosts is None or node in device.hosts
             if is_its_own and _MANAGEMENT_DOMAIN.search(host) and host.lower() != node.lower():
                 node = ""
-            devices.append(replace(device, same_as=same_as, on_node=node))
-        return tuple(devices)
+            named = tuple(
+                n for n in corosync.names if location.is_board and is_named_after(host, n)
+            )
+            devices.append(replace(device, same_as=same_as, on_node=node, named_after=named))
+        return tuple(sorted(devices, key=lambda device: device.name))
 
 
 class _Device:
@@ -173,13 +195,16 @@ class _Device:
 
     def location(self) -> _Location | None:
         """None if the file does not say where the device is."""
-        values = {name: self.options.text(name) for name in QUALIFIERS}
-        if values["ipport"] in _USUAL_PORTS:
-            values["ipport"] = ""
+        values = {name: self.options.text(name).lower() for name in QUALIFIERS}
+        port, target = values.pop("ipport"), values.pop("target")
+        kind = ("" if port in _USUAL_PORTS else port, target)
         host = self._first(("plug", "port") if self._takes_address() else ADDRESSES)
-        if not self.agent.has_address or not (host or self.agent.kind is Kind.BOARD):
-            return _Location("", (self.type, *values.values()))
-        return _Location(host, tuple(values.values())) if host and not is_masked(host) else None
+        is_board = self.agent.kind is Kind.BOARD
+        if not self.agent.has_address or not (host or is_board):
+            return _Location("", (self.type, *kind), tuple(values.values()))
+        if not host or is_masked(host):
+            return None
+        return _Location(host, kind, tuple(values.values()), is_board and not self.agent.selectors)
 
     def _takes_address(self) -> bool:
         """Whether a board gets its address where other devices get a plug."""

@@ -1,5 +1,6 @@
 """The elements of a CIB, and their XML. No message quotes the text, which may hold passwords."""
 
+import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from xml.parsers import expat
@@ -9,6 +10,8 @@ from quorate.errors import InputError, Place
 MOST_BYTES = 16 * 1024 * 1024
 MOST_ELEMENTS = 300_000
 MOST_DEPTH = 40
+_BROKEN_NAME = re.compile(r'\s(?:id|name|node|uname|target|type|attribute|devices)="[^"\n<]*+\n')
+"""A copy from a terminal may have these. XML reads the break as a blank within the name."""
 
 
 @dataclass(slots=True, eq=False)
@@ -75,6 +78,9 @@ def parse_xml(text: str, source: str, first_line: int = 1) -> Element:
     def declare(*_: object) -> None:
         raise refuse("a CIB has no DOCTYPE and no entities")
 
+    if broken := _BROKEN_NAME.search(text):
+        reason = "this name is broken across lines; save the output of cibadmin --query in a file"
+        raise InputError(reason, Place(source, first_line + text.count("\n", 0, broken.end() - 1)))
     parser.StartElementHandler = enter
     parser.EndElementHandler = lambda _: stack.pop()
     parser.StartDoctypeDeclHandler = declare

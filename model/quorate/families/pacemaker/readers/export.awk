@@ -53,7 +53,11 @@ function attribute(name, text,    path, is_kept) {
     else if (tag == "op") is_kept = name == "id" || name ~ /OPERATIONS/
     else is_kept = path ~ /XML/
     # The address of a share or a server may hold a password, with any signs.
-    sub(/\/\/.*@/, "//", text)
+    if (!sub(/\/\/.*@/, "//", text)) sub(/^[^\/]*:.*@/, "", text)
+    if (text ~ /:\/\//) sub(/[?].*/, "", text)
+    # The key of a disk reservation is a short number. Any other opens something.
+    if (name == "value" && value("name") == "key" && (text !~ /^(0x)?[0-9a-fA-F]*$/ || length(text) > 18))
+        is_kept = 0
     return " " name "=\"" (is_kept ? text : "removed") "\""
 }
 

@@ -25,9 +25,9 @@ awk 'COROSYNC_PROGRAM' < "$conf" > "$folder/corosync.conf"
 
 if [ -r "$sbd" ]; then
     awk '
-        /^[ \t]*(#|$)/ { next }
+        /^[ \t\r]*([#;]|$)/ { next }
         { sub(/^[ \t]*(export[ \t]+)?/, ""); name = $0; sub(/=.*/, "", name) }
-        !/^[A-Za-z_][A-Za-z0-9_]*=/ { if (/^(\.|source)[ \t]|^[^#$]*SBD_[A-Z]/) print ". removed"; next }
+        !/^[A-Za-z_][A-Za-z0-9_]*=/ { print ". removed"; next }
         name !~ /SBD_VARIABLES/ { print name "=removed"; next }
         { sub(/[ \t]+#[^"\047]*$/, ""); print }
     ' < "$sbd" > "$folder/sbd"

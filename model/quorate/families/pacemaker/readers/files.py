@@ -13,13 +13,14 @@ from quorate.families.common.votequorum import conf_file
 from quorate.families.common.votequorum.cluster import Cluster, Node, Now
 from quorate.families.common.votequorum.supplement import KEYS, Table, supplemented
 from quorate.families.pacemaker.config import Config, Unmodelled
+from quorate.families.pacemaker.fencing.config import Doubt, Sbd
 from quorate.families.pacemaker.readers.cib import Cib
 from quorate.families.pacemaker.readers.convert import cluster_options, convert
 from quorate.families.pacemaker.readers.crm import parse_crm
 from quorate.families.pacemaker.readers.elements import MOST_BYTES, Element, parse_xml
 from quorate.families.pacemaker.readers.forms import Form, cibs_in, form_of, forms_of
 from quorate.families.pacemaker.readers.nodes import CibNode, read_nodes
-from quorate.families.pacemaker.readers.pasted import PCS_PARTS, Parts
+from quorate.families.pacemaker.readers.pasted import PCS_PARTS, Part, Parts
 from quorate.families.pacemaker.readers.pcs import parse_pcs, parse_pcs_parts
 from quorate.families.pacemaker.readers.sbd import read_sbd
 from quorate.families.pacemaker.readers.status import Status, add_status, parse_status
@@ -105,7 +106,7 @@ def read_cib(
 def _cluster(
     parts: Parts, source: str, name: str, supplement: Path | None
 ) -> tuple[Config, list[Note]]:
-    cib, quorum = _cib(parts, source)
+    cib, quorum, is_whole = _cib(parts, source)
     options, nodes, votes = cluster_options(cib), read_nodes(cib), parts.votes
     name = options.text("cluster-name") or name or "cluster"
     values = dict(quorum)
@@ -128,7 +129,8 @@ def _cluster(
         corosync = replace(corosync, now=Now(tuple(n for n in corosync.names if n in offline)))
     config = replace(
         convert(cib, options, nodes, corosync),
-        sbd=read_sbd([(part.source, part.output.in_place) for part in parts.sbd]),
+        sbd=_sbd(parts.sbd),
+        is_whole=is_whole,
         has_corosync_conf=has_votes,
         sync_timeout=int(values.get("quorum.device.sync_timeout", 30_000)),
     )
@@ -142,12 +144,24 @@ def _cluster(
     return config, [*notes, *[*cib.notes][:_MOST_NOTES]]
 
 
-def _cib(parts: Parts, source: str) -> tuple[Cib, Mapping[str, str]]:
-    """The CIB with what the texts lack of it, and the quorum options that pcs config shows."""
+def _sbd(parts: Sequence[Part]) -> Sbd | None:
+    """A filter may have dropped the setting that counts."""
+    whole = [part for part in parts if part.is_whole]
+    if any("SBD_" in part.output.text for part in whole):
+        parts = [part for part in parts if part.is_whole or "SBD_" not in part.output.text]
+    sbd = read_sbd([(part.source, part.output.in_place) for part in parts])
+    if sbd and (filtered := [part for part in parts if not part.is_whole]):
+        reason = "a command shows only some settings of SBD; give its whole output, or use cat"
+        return replace(sbd, doubts=(*sbd.doubts, Doubt(reason, place=filtered[0].place)))
+    return sbd
+
+
+def _cib(parts: Parts, source: str) -> tuple[Cib, Mapping[str, str], bool]:
+    """The CIB with what the texts lack of it, the quorum options that pcs config shows, and whether
+    the configuration is whole."""
     best, quorum = parts.best_cib(), dict[str, str]()
-    statuses = [parse_status(part.output.in_place, part.source) for part in parts.statuses]
-    # Of several, the last one that has most sections.
-    status = max(reversed(statuses), key=lambda status: len(status.sections), default=None)
+    texts = [(part.source, part.output.in_place) for part in parts.statuses]
+    status = parse_status(texts) if texts else None
     if best is None:
         source = next((part.source for part in parts.pcs_parts.values()), source)
         root, missing = _from_pieces(parts, status, source)
@@ -163,13 +177,20 @@ def _cib(parts: Parts, source: str) -> tuple[Cib, Mapping[str, str]]:
     has_own = bool(root.all("status", "node_state"))
     gaps = [*add_status(root, status)] if status and root.tag == "cib" and not has_own else []
     cib = Cib(root, source)
-    for reason, element, resources in [(missing, root, ())] if missing else gaps:
-        cib.unmodelled[Unmodelled(reason, resources, place=cib.place(element))] = None
+    if missing:
+        gaps = [Unmodelled(missing, place=cib.place(root))]
+    for place in parts.cuts[:1]:
+        gaps.append(Unmodelled("lines were left out of this text; give all of it", place=place))
+    cib.unmodelled |= dict.fromkeys(gaps)
     form = best.form if best else "pcs"
     if status and has_own:
         text = "this status is not read, since the CIB has its own"
         cib.notes[Note(NoteKind.DEFAULTED, parts.statuses[0].place, text)] = None
-    if form == "pcs" and not (status and {"attributes", "counts"} <= status.sections):
+    if (
+        form == "pcs"
+        and not missing
+        and not (status and {"attributes", "counts"} <= status.sections)
+    ):
         lacks = (
             "node attributes and fail counts"
             if status
@@ -182,7 +203,7 @@ def _cib(parts: Parts, source: str) -> tuple[Cib, Mapping[str, str]]:
     ):
         what = "this text has no property statement, so it may be cut short"
         cib.note(NoteKind.ASSUMED, root, f"{what}; it is taken for the whole configuration")
-    return cib, quorum
+    return cib, quorum, not (missing or parts.cuts)
 
 
 def _from_pieces(parts: Parts, status: Status | None, source: str) -> tuple[Element, str]:
@@ -195,7 +216,7 @@ def _from_pieces(parts: Parts, status: Status | None, source: str) -> tuple[Elem
         resources.children += (e for name, e in status.agents.items() if name not in known)
     if not resources.children:
         if parts.changes:
-            raise InputError(_ONLY_COMMANDS, parts.changes[0])
+            raise InputError(_ONLY_COMMANDS, next(iter(parts.changes)))
         raise InputError(f"this has no resources of Pacemaker; {_ALL}", source)
     lacking = [command for heading, (command, _) in PCS_PARTS.items() if heading not in texts]
     if not lacking:

@@ -13,6 +13,7 @@ from quorate.families.pacemaker.settings import NODE_ATTRIBUTES
 from quorate.text import written
 
 _OK, _NOT_RUNNING, _PROMOTED, _FAILED_PROMOTED = 0, 7, 8, 9
+BANS_NODE, BANS_ALL_NODES = (2, 3, 4, 5), 6
 _DEGRADED = {190: _OK, 191: _PROMOTED}
 
 

@@ -13,12 +13,16 @@ from quorate.families.pacemaker.readers.crm import KEYWORDS
 from quorate.families.pacemaker.readers.forms import CIB_FORMS, Form, form_of_text
 from quorate.families.pacemaker.readers.pcs import HEADING
 
+_CONFIGURE = r"crm(?: -\S++(?: [a-z]++(?= (?:-|conf)))?+)*+ conf(?:ig(?:ure)?)?\b"
 _COMMANDS = re.compile(
-    r"pcs (?:-|config|status|cluster|resource|stonith|constraint|property|node|quorum|tag)"
-    r"|crm (?:-|conf|status|resource|node|cluster)|crm_\w++ -|crm_mon|cibadmin -|sbd -d"
-    rf"|{reading.COMMANDS.pattern}"
+    r"pcs (?:-|(?:config|status|cluster|resource|stonith|constraint|property|node|quorum|tag)\b)"
+    rf"|{_CONFIGURE}|crm (?:-|status|resource|node|cluster|maintenance|sbd)|crm_\w++ -|crm_mon"
+    r"|cibadmin -|sbd -d|attrd_updater -|stonith_admin -|systemctl [a-z-]++ (?:--now )?sbd"
+    rf"|(?:e?grep|sed|head|tail) .*(?:sysconfig|default)/sbd|{reading.COMMANDS.pattern}"
 )
-_PAGER = re.compile(r"(?: 2>\S++)?(?: ?\| ?(?:less|more|cat|tee)\b[^|]*+)?$")
+_REMOTE = re.compile(r"""^ssh (?:-\w++ )*+\S++ ["']?(?:sudo )?(.+?)["']?$""")
+_ONE_COMMAND = re.compile(r"""(?:"[^"]*+"|'[^']*+'|[^;&]|(?<!&)&(?!&))++""")
+_PAGER = re.compile(r"(?: 2>\S++)?(?: ?\| ?(?:less|more|cat|tee)\b[^|]*+)?(?: # .*)?$")
 _SHOWS = r"(?: (?:config|show|list))?(?: --(?:full|all))*+"
 PCS_PARTS: Mapping[str, tuple[str, str]] = {
     "Resources": ("pcs resource config", r"pcs resource (?:config|(?:show )?--full)"),
@@ -39,11 +43,46 @@ _ONLY_SHOWS = re.compile(
     r"|configure|up|cd.*|quit|exit)|crm_mon.*|crm_verify.*|pacemakerd --version|rpm -q.*"
     r"|drbdadm status.*|SAPHanaSR-showAttr.*|sbd (?:query-watchdog|-d \S++ list)"
 )
-_SHOWS_A_PART = re.compile(
-    r".*\||crm configure show (?!xml$)\S|pcs (?:resource|stonith|constraint)"
-    r"|cibadmin.* (?:-o|--scope)[ =](?!configuration)"
+_TROUBLE = re.compile(
+    r"""(?m)\b(?:standby|maintenance)(?:=|: )"?(?:on|true|yes|1)\b|\bpingd\W++0\b|fail-count="""
+    r"|^[ \t*]*+(?:(?:Standby|Maintenance)[ \w()]*+: *+\S|Node .*(?:standby|maintenance))"
+    r"|\b(?:FAILED|SFAIL|Inconsistent|Outdated)\b"
 )
+"""Output that has this is not skipped, since it contradicts what proofs assume."""
+_MAY_FILTER = re.compile(
+    r"(?:.*; )?(?:pcs|crm|cibadmin|[efz]?grep|rg|sed|g?awk|perl|head|tail|cut|diff|xmllint)\b|.*\|"
+)
+_SHOWS_ALL = re.compile(
+    rf"|{reading.SHOWS_FILE}[^|]++|{_CONFIGURE} show(?: xml)?"
+    r"|pcs(?: -f \S++| --\S++)*+ (?:config(?: show)?|cluster cib)"
+    r"(?: -f \S++| --\S++| scope=configuration)*+"
+    r"|cibadmin(?: -[Ql]++| --query| --local| (?:-o|--scope)[ =]configuration)++"
+)
+_TYPED = r"(?:sudo )?(?:crm configure show|pcs config|pcs cluster cib|cibadmin -(?:Q|-query))\b.*"
+"""A command that was copied without its prompt."""
+_LEFT_OUT = re.compile(
+    r"(?mi)^[ \t]*+(?:# ?|<!-- ?)?[\[(<]? ?(?:\.{3,}+|\u2026|snip|--More--.*"
+    r"|(?:output )?(?:truncated|omitted)) ?[\])>]?(?: ?-->)?(?=[ \t]*+\\?$)"
+    r"|(?<=>)[ \t]*+(?:\.{3,}+|\u2026)(?=[ \t]*+<)"
+)
+_CHANGES_CONFIGURATION = re.compile(
+    r"pcs (?:-f \S++ )?(?:resource|stonith(?! sbd)|constraint(?! ticket (?:revoke|standby))"
+    r"|property|tag|alert|acl|config|status|host|cluster (?:cib|auth|start|enable)"
+    r"|(?:node|cluster) un(?:standby|maintenance))"
+    rf"|{_CONFIGURE}|crm (?:resource|maintenance|status)|cibadmin|crm_resource|crm_mon"
+)
+_CHANGES_NODE = re.compile(
+    r"pcs (?:node|cluster standby)|crm node|crm_(?:attribute|standby|failcount|ticket)"
+)
+_CHANGES_VOTES = re.compile(r"pcs (?:quorum|cluster (?:setup|node))")
 _SBD = re.compile(rf"{reading.SHOWS_FILE}\S*sbd|sbd .*dump|e?grep .*/sbd")
+_FILTER = re.compile(r"""(?:"[^"]*+"|'[^']*+'|[^|])++""")
+_KEEPS_SETTINGS = re.compile(
+    rf"{reading.SHOWS_FILE}[^|]++|sbd .*|(?:e?grep(?: -[EPi])*+"
+    r"(?: -[EP]?v[EP]?(?: (?:-[Ee]|(?:\\s|\[:space:\]|[^\w ./-])++))++"
+    r"""| ["']?(?:\^?SBD_?|\^\[\^#\]|\^\[A-Z\]|=|Timeout)["']?)|sed ["'\s/^#$d;e-]++)(?: \S*sbd)?"""
+)
+"""A command, or a filter in a pipe, that drops no more of SBD's settings than comments."""
 _BEGINNINGS: Mapping[Form, str] = {
     "xml": "<",
     "crm": rf"(?:{'|'.join(sorted(KEYWORDS))})[ \t]",
@@ -63,37 +102,48 @@ class Part:
 
     @property
     def is_whole(self) -> bool:
-        return not _SHOWS_A_PART.match(self.output.command)
+        commands = self.output.command.split("; ")
+        if not _MAY_FILTER.match(self.output.command):
+            return True
+        if self.form != "sbd":
+            return any(map(_SHOWS_ALL.fullmatch, commands))
+        filters = (part.strip() for command in commands for part in _FILTER.findall(command))
+        return all(map(_KEEPS_SETTINGS.fullmatch, filters))
 
 
 @dataclass
 class Parts:
     """`pcs_parts` has the output of the commands in `PCS_PARTS`. `votes` has what is about
-    corosync, and what was not read. `changes` are other commands of pcs and crmsh."""
+    corosync, and what was not read. `changes` are other commands of pcs and crmsh. `cuts` are
+    marks such as [...] in what is read."""
 
     cibs: list[Part] = field(default_factory=list)
     pcs_parts: dict[str, Part] = field(default_factory=dict)
     statuses: list[Part] = field(default_factory=list)
     sbd: list[Part] = field(default_factory=list)
     votes: reading.Texts = field(default_factory=reading.Texts)
-    changes: list[Place] = field(default_factory=list)
+    changes: dict[Place, str] = field(default_factory=dict)
+    cuts: list[Place] = field(default_factory=list)
 
     def add(self, text: str, source: str, form: Form | None = None) -> None:
         """`form` is that of the text if its content does not tell."""
         outputs = [*reading.outputs_of(text, source, _COMMANDS)]
         if form in {"crm", "sbd", "corosync"} and _has_only_comments(outputs, form):
             outputs = [Output("", "", 1, text)]
+        outputs = [one for output in outputs for one in _separated(output)]
         for output in outputs:
-            plain = replace(output, command=_PAGER.sub("", output.command, count=1))
             if not output.command and not re.search(r"(?m)^\s*+[^#\s]", output.text):
                 # A file for SBD may have only comments, and then means the defaults.
-                self.sbd += [Part("sbd", plain, source)] if form == "sbd" else []
+                self.sbd += [Part("sbd", output, source)] if form == "sbd" else []
                 continue
-            self._add(plain, source, None if outputs[1:] else form)
+            self._add(output, source, None if outputs[1:] else form)
 
     def _add(self, output: Output, source: str, given: Form | None) -> None:
         command, form = output.command, _form_of(output) or given
         heading = next((h for h, (_, p) in PCS_PARTS.items() if re.fullmatch(p, command)), "")
+        if heading or form in {*CIB_FORMS, "sbd", "status"}:
+            output = self._without_marks(output, source)
+        has_content = bool(re.search(r"(?m)^[ \t]*+[^#\s]", output.text))
         if heading:
             self.pcs_parts[heading] = Part("pcs", output, source)
         elif form in CIB_FORMS:
@@ -102,34 +152,55 @@ class Parts:
                 if re.search(r"(?m)^\s*+[^#\s]", other.text):
                     self._add_beside(other, source)
             self._add_cib(Part(form, own, source))
-        elif form == "sbd" or _SBD.fullmatch(command):
+        elif form == "sbd" or (_SBD.fullmatch(command) and not has_content):
             self.sbd.append(Part("sbd", output, source))
         elif given == "corosync":
             self.votes.confs.append((output, source))
         else:
             self._add_beside(output, source)
 
+    def _without_marks(self, output: Output, source: str) -> Output:
+        if mark := _LEFT_OUT.search(output.text):
+            self.cuts.append(Place(source, output.line + output.text.count("\n", 0, mark.start())))
+            return replace(output, text=_LEFT_OUT.sub("", output.text))
+        return output
+
     def _add_beside(self, output: Output, source: str) -> None:
         command, form = output.command, form_of_text(output.text[:HEAD])
         if form == "status" and "|" not in command:
             self.statuses.append(Part(form, output, source))
+        elif _ONLY_SHOWS.fullmatch(command) and _TROUBLE.search(output.text):
+            place = Place(source, output.line - 1)
+            self.votes.unread.append((place, f"the output of {reading.named(command)}"))
         elif _ONLY_SHOWS.fullmatch(command):
             self.votes.skip(output, source)
         else:
             count = len(self.votes.unread)
             self.votes.add(output, source)
             if self.votes.unread[count:] and re.match(r"pcs|crm|cibadmin", command):
-                self.changes.append(self.votes.unread[-1][0])
+                self.changes[self.votes.unread[-1][0]] = command
 
     def _add_cib(self, part: Part) -> None:
         """A configuration shows what the commands above it have done."""
         if part.is_whole:
-            done = {place for place in self.changes if place.source == part.source}
+            done = {
+                place
+                for place, command in self.changes.items()
+                if place.source == part.source and self._shows_effect(part.form, command)
+            }
             self.votes.unread = [item for item in self.votes.unread if item[0] not in done]
             if done:
                 self.cibs = [other for other in self.cibs if other.source != part.source]
-            self.changes = [place for place in self.changes if place not in done]
+            self.changes = {place: c for place, c in self.changes.items() if place not in done}
         self.cibs.append(part)
+
+    def _shows_effect(self, form: Form, command: str) -> bool:
+        if _CHANGES_CONFIGURATION.match(command):
+            return True
+        if _CHANGES_NODE.match(command):
+            is_lasting = not re.search("reboot|status|failcount|ticket", command)
+            return form == "xml" or (form == "crm" and is_lasting)
+        return bool(_CHANGES_VOTES.match(command)) and form == "pcs" and not self.votes.confs
 
     def best_cib(self) -> Part | None:
         """The others are skipped. Raises `InputError` if they may be of other clusters."""
@@ -146,6 +217,22 @@ class Parts:
         elif self.pcs_parts:
             return None
         return next(iter(ranked), None)
+
+
+def _separated(output: Output) -> Iterator[Output]:
+    """The commands of a line such as `a; b && c`, without ssh and pagers. Those that show something
+    stay together, and have the text."""
+    line = _REMOTE.sub(r"\1", output.command)
+    commands = [_PAGER.sub("", one.strip(), count=1) for one in _ONE_COMMAND.findall(line)]
+    commands = [command.removeprefix("sudo ") for command in commands if command]
+    patterns = (_SHOWS_ALL, _ONLY_SHOWS, _SBD, *(re.compile(p) for _, p in PCS_PARTS.values()))
+    showing = [c for c in commands if any(pattern.fullmatch(c) for pattern in patterns)]
+    showing = showing or commands[-1:] or [""]
+    for command in dict.fromkeys(commands or [""]):
+        if command == showing[-1]:
+            yield replace(output, command="; ".join(showing))
+        elif command not in showing:
+            yield replace(output, command=command, text="")
 
 
 def _form_of(output: Output) -> Form | None:
@@ -169,13 +256,15 @@ def _divided(output: Output, form: Form) -> Iterator[Output]:
     last = text.rfind(">") if form == "xml" else -1
     end = last + 1 if last > start else len(text)
     yield Output("", output.host, output.line, _without_messages(text[:start]))
-    yield replace(output, line=output.line + text.count("\n", 0, start), text=text[start:end])
+    command = output.command
+    if not command and (typed := re.findall(rf"(?m)^[ \t]*+({_TYPED})", text[:start])):
+        command = _PAGER.sub("", " ".join(typed[-1][:2000].split()).removeprefix("sudo "), count=1)
+    yield Output(command, output.host, output.line + text.count("\n", 0, start), text[start:end])
     yield Output("", output.host, output.line + text.count("\n", 0, end), text[end:])
 
 
 def _without_messages(text: str) -> str:
     """Those of the tools, and the command where it was copied without its prompt."""
-    typed = r"(?:sudo )?(?:crm configure show|pcs config|pcs cluster cib|cibadmin -(?:Q|-query))\b"
     return re.sub(
-        rf"(?mi)^[ \t]*+(?:(?:deprecation )?warning: |error: |info: |{typed}).*", "", text
+        rf"(?mi)^[ \t]*+(?:(?:deprecation )?warning: |error: |info: |{_TYPED}).*", "", text
     )

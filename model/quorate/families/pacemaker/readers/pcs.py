@@ -52,6 +52,8 @@ class _Line:
     number: int
     indent: int
     below: list["_Line"] = field(default_factory=list)
+    width: int = 0
+    """That of the terminal, as far as the lines that pcs wraps show it."""
 
     @property
     def label(self) -> str:
@@ -79,7 +81,7 @@ class _Line:
         lines = [self, *self.walk()]
         if '"' not in self.text:
             return "".join(line.text for line in lines)
-        width = max(line.indent + len(line.text) for line in lines)
+        width = self.width or max(line.indent + len(line.text) for line in lines)
         texts = [self.text]
         for above, line in pairwise(lines):
             word = texts[-1].rpartition(" ")[2] + line.text.partition(" ")[0]
@@ -148,6 +150,17 @@ def _sections(text: str, source: str, heading: str = "") -> list[_Line]:
             stack.pop()
         stack[-1].below.append(line := _Line(content, number, indent))
         stack.append(line)
+    wrapped = [
+        line
+        for section in stack[0].below
+        if section.label in {"Resources", "Stonith Devices"}
+        for line in section.walk()
+    ]
+    width = max(
+        (line.indent + len(line.text) for line in wrapped if line.indent > margin), default=0
+    )
+    for line in wrapped:
+        line.width = width
     return stack[0].below
 
 
@@ -353,7 +366,7 @@ class _Reader:
             pattern, keys = {
                 "rsc_order": (f"{name} then {name}", "first-action first then-action then"),
                 "rsc_colocation": (f"{name} with {name}", "rsc-role rsc with-rsc-role with-rsc"),
-                "rsc_ticket": (f"{name} depends on ticket '.*'", "rsc-role rsc"),
+                "rsc_ticket": (f"{name} depends on ticket '(.*)'", "rsc-role rsc ticket"),
             }[tag]
             values = dict(zip(keys.split(), self.match(pattern, line, text).groups(), strict=True))
         element.attributes |= {key: value for key, value in values.items() if value}
@@ -392,7 +405,9 @@ class _Reader:
         element = self.new_constraint(tag, line)
         head, text = line.whole.partition(" (")[0], line.whole
         if tag == "rsc_ticket":
-            element.attributes["rsc"] = self.match(r"(?:\w+ )?([^\s=]+) \S+=.*", line, head)[1]
+            match = self.match(r"(?:(\w+) )?([^\s=]+) (\S+=.*)", line, head)
+            element.attributes |= {"rsc": match[2], **dict(_pairs(match[3]))}
+            element.attributes |= {"rsc-role": match[1]} if match[1] else {}
         elif tag == "rsc_colocation":
             match = self.match(r"(\S+) with (\S+)", line, head)
             element.attributes |= {"rsc": match[1], "with-rsc": match[2]}

@@ -26,7 +26,7 @@ from quorate.families.pacemaker.readers.cib import (
 )
 from quorate.families.pacemaker.readers.devices import DeviceReader
 from quorate.families.pacemaker.readers.elements import Element
-from quorate.families.pacemaker.readers.nodes import CibNode
+from quorate.families.pacemaker.readers.nodes import BANS_ALL_NODES, BANS_NODE, CibNode
 from quorate.families.pacemaker.settings import META_ATTRIBUTES, OPERATION_ATTRIBUTES
 from quorate.text import written
 
@@ -40,7 +40,6 @@ _TARGET_ROLES: Mapping[str, Any] = {
 _REQUIRES: Mapping[str, Any] = {key: key for key in ("nothing", "quorum", "fencing", "unfencing")}
 _ON_FAIL: Mapping[str, OnFail] = {**{key: key for key in get_args(OnFail)}, "nothing": "ignore"}
 _OPERATIONS = ("start", "stop", "monitor", "promote", "demote")
-_BANS_NODE, _BANS_ALL_NODES = (2, 3, 4, 5), 6
 
 
 @dataclass
@@ -249,8 +248,8 @@ class ResourceReader:
                 default = "block" if failure.operation == "stop" else "restart"
                 if (
                     on_fail.get(failure.operation, default) != "restart"
-                    or failure.code == _BANS_ALL_NODES
-                    or (failure.code in _BANS_NODE and node.fail_counts.get(name, 0) < INFINITY)
+                    or failure.code == BANS_ALL_NODES
+                    or (failure.code in BANS_NODE and node.fail_counts.get(name, 0) < INFINITY)
                 ):
                     what = f"the failed {written(failure.operation)} of {written(name)}"
                     what += f" on {written(node.name)} (code {failure.code}) in the status"
@@ -324,5 +323,10 @@ class ResourceReader:
 
 def _without_password(text: str) -> str:
     """The address of a share may hold one, with any signs."""
-    scheme, slashes, rest = text.partition("//")
-    return f"{scheme}{slashes}{rest.rpartition('@')[2]}"
+    login, _, host = text.rpartition("@")
+    scheme, slashes, _ = login.partition("//")
+    if slashes:
+        text = f"{scheme}//{host}"
+    elif ":" in login.partition("/")[0]:
+        text = host
+    return text.partition("?")[0] if "://" in text else text

@@ -21,8 +21,11 @@ _LONGEST_VALUE = 4096
 _ASSIGNMENT = re.compile(r"\s*(?:export\s+)?([A-Za-z_]\w*)=(.*)")
 _VALUE = re.compile(r"""(?:"([^"]*)"|'([^']*)'|([^\s"']*))(?:\s+#.*|\s*)""")
 _HEADER = re.compile(r"\s*Timeout \((watchdog|msgwait)\)\s*: (\d{1,9})\s*$")
-_SHELL = re.compile(r"\s*(?:\.|source)\s|[^#$]*SBD_[A-Z]")
-"""A line that may set a variable in another way. A prompt or a comment has # or $ before that."""
+_WITHOUT_EFFECT = re.compile(
+    r"\s*+(?:[#;]|$|==Dumping |==Header on disk \S++ is dumped|\d++\s++\S++\s++clear"
+    r"|(?:Header version|UUID|Number of slots|Sector size|Timeout \((?:allocate|loop)\))\s*+:)"
+)
+"""Comments, and the other lines of `sbd dump` and `sbd list`."""
 _ACTION = "(?:reboot|crashdump|off|flush|noflush)"
 
 
@@ -62,12 +65,14 @@ def read_sbd(texts: Sequence[tuple[str, str]]) -> Sbd | None:
                     doubts.append(Doubt(reason, SBD_VARIABLES.unknown, place=place))
             elif match := _HEADER.match(line):
                 headers[match[1]].add(1000 * int(match[2]))
-            elif _SHELL.match(line):
+            elif not _WITHOUT_EFFECT.match(line):
                 reason = "quorate cannot read a line in the settings of SBD"
                 doubts.append(Doubt(reason, place=place))
-        for key, (text, place) in own.items():
-            if values.setdefault(key, (text, place))[0] != text:
-                raise InputError(f"another file has another {key}; name only one of them", place)
+        values = values or own
+        for key in sorted(SBD_VARIABLES_READ):
+            if own and _Variables(own).text(key) != _Variables(values).text(key):
+                reason = f"another file has another {key}; name only one of them"
+                raise InputError(reason, _Variables(own).place(key) or Place(source))
     if not texts:
         return None
     return _converted(_Variables(values), headers, doubts, Place(texts[0][0]))

@@ -2,11 +2,13 @@
 layouts of Pacemaker 1.1 to 3.0."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
 from quorate.errors import InputError, Place
+from quorate.families.pacemaker.config import Unmodelled
 from quorate.families.pacemaker.readers.elements import MOST_ELEMENTS, Element
+from quorate.families.pacemaker.settings import FALSE, TRUE
 from quorate.text import written
 
 _LONGEST_LINE = 5000
@@ -17,8 +19,10 @@ _HEADINGS = {
     "failed actions": "failures",
     **dict.fromkeys(("cluster summary", "node list", "active resources"), ""),
     **dict.fromkeys(("full list of resources", "inactive resources"), ""),
-    **dict.fromkeys(("daemon status", "pcsd status", "tickets", "operations"), "other"),
-    **dict.fromkeys(("fencing history", "failed fencing actions", "warnings"), "other"),
+    "tickets": "tickets",
+    "daemon status": "daemons",
+    "failed fencing actions": "fencing",
+    **dict.fromkeys(("pcsd status", "operations", "fencing history", "warnings"), "other"),
     **dict.fromkeys(("pending fencing actions", "negative location constraints"), "other"),
 }
 _NODES = re.compile(r"(Online|OFFLINE|Standby[ \w]*+|Maintenance): \[(.*)\]")
@@ -33,7 +37,7 @@ _FAILURES = (
     ),
     re.compile(
         r"(?P<resource>\S++) (?P<interval>\S+-interval )?(?P<operation>[\w-]++) on (?P<node>\S++) "
-        r"(?:returned '(?P<result>[^']*+)'|could not be executed)"
+        r"(?:returned '(?P<result>[^']*+)'|could not be executed(?P<lacks> \(Not installed)?)"
     ),
 )
 _CODES = {
@@ -45,6 +49,11 @@ _CODES = {
     "not running": 7,
     **dict.fromkeys(("promoted (failed)", "master (failed)", "failed in promoted role"), 9),
 }
+_TICKET = re.compile(r"([^\s:]++):?\s++(granted|revoked)( \[standby\])?.*")
+_FAILED_FENCING = re.compile(
+    r"\w++(?: off)? of (\S++) (?:by \S++ )?(?:for \S++ )?failed(?!.*later attempt succeeded)"
+)
+_MARK = re.compile(r"[(, ](unmanaged|maintenance|blocked|disabled)[,)]")
 _NOT_CONFIGURED = 6
 """The gravest result, which also stands for one that is not known."""
 
@@ -53,14 +62,19 @@ _NOT_CONFIGURED = 6
 class Status:
     """`states` has a node_state for each node, `agents` a primitive for each that is shown with its
     agent, and `failed` the resource and the element of each failed action. `unread` has the lines
-    about nodes or failures that were not understood."""
+    about nodes or failures that were not understood. `marks` has words such as unmanaged by their
+    resource. `source` is the file that is being read."""
 
     source: str
     version: str = ""
     states: dict[str, Element] = field(default_factory=dict)
     agents: dict[str, Element] = field(default_factory=dict)
     failed: list[tuple[str, Element]] = field(default_factory=list)
-    unread: list[int] = field(default_factory=list)
+    unread: list[Place] = field(default_factory=list)
+    marks: dict[str, str] = field(default_factory=dict)
+    tickets: dict[str, bool] = field(default_factory=dict)
+    failed_fencing: dict[str, Place] = field(default_factory=dict)
+    stopped_sbd: Place | None = None
     sections: set[str] = field(default_factory=set)
     is_unmanaged: bool = False
     _histories: dict[tuple[str, str], Element] = field(default_factory=dict)
@@ -73,33 +87,82 @@ class Status:
 
     def set_attribute(self, node: str, name: str, value: str, line: int) -> None:
         attributes = self.state(node, line).section("transient_attributes")
-        attributes.section("instance_attributes").add_pairs([(name, value)], line)
+        pair = Element("nvpair", {"name": name, "value": value}, line, source=self.source)
+        attributes.section("instance_attributes").children.append(pair)
 
     def add_operation(self, node: str, resource: str, line: int, **values: str) -> Element:
         if (node, resource) not in self._histories:
             resources = self.state(node, line).section("lrm").section("lrm_resources")
             self._histories[node, resource] = resources.add("lrm_resource", {"id": resource})
-        return self._histories[node, resource].add("lrm_rsc_op", values, line)
+        operation = Element("lrm_rsc_op", values, line, source=self.source)
+        self._histories[node, resource].children.append(operation)
+        return operation
 
 
-def parse_status(text: str, source: str) -> Status:
-    status, section, node, child = Status(source), "", "", ""
+def parse_status(texts: Sequence[tuple[str, str]]) -> Status:
+    """Each text comes after the name of its source. The commands differ in their sections, so each
+    section is read from the last text that has it."""
+    latest: dict[str, tuple[str, list[tuple[int, str]]]] = {}
+    for source, text in texts:
+        sections = _sections(text, source)
+        # Every command shows the failed actions, if there are any.
+        latest.pop("failures", None)
+        latest |= {name: (source, lines) for name, lines in sections.items()}
+    status = Status(texts[-1][0], sections=set(latest))
+    for name, (status.source, lines) in latest.items():
+        if not name:
+            _read_summary(status, lines)
+        elif name in {"attributes", "counts"}:
+            _read_by_node(status, name, lines)
+        else:
+            for number, line in lines:
+                _read_line(status, name, line, number)
+    return status
+
+
+def _sections(text: str, source: str) -> dict[str, list[tuple[int, str]]]:
+    sections: dict[str, list[tuple[int, str]]] = {"": []}
+    lines = sections[""]
     for number, line in _lines(text, source):
         if (heading := line.removesuffix(":").lower()) in _HEADINGS:
-            section, node = _HEADINGS[heading], ""
-            status.sections.add(section)
-        elif section == "other":
-            continue
-        elif section == "failures":
-            _read_failure(status, line, number)
+            lines = sections.setdefault(_HEADINGS[heading], [])
+        if heading not in _HEADINGS or not _HEADINGS[heading]:
+            lines.append((number, line))
+    return sections
+
+
+def _read_by_node(status: Status, section: str, lines: list[tuple[int, str]]) -> None:
+    node = ""
+    for number, line in lines:
+        if match := _NODE.fullmatch(line):
+            node = match[1]
+        elif re.match(r"\w+Node", line):
+            node = ""
+        elif node in status.states:
+            _read_attribute(status, section, node, line, number)
+
+
+def _read_line(status: Status, section: str, line: str, number: int) -> None:
+    place = Place(status.source, number)
+    if section == "failures":
+        _read_failure(status, line, number)
+    elif section == "tickets" and (match := _TICKET.fullmatch(line)):
+        status.tickets[match[1]] = match[2] == "granted" and not match[3]
+    elif section == "daemons" and re.match(r"sbd: (?!active)", line):
+        status.stopped_sbd = place
+    elif section == "fencing" and (match := _FAILED_FENCING.match(line)):
+        status.failed_fencing[match[1]] = place
+
+
+def _read_summary(status: Status, lines: list[tuple[int, str]]) -> None:
+    """The version, the nodes and the resources."""
+    node, child = "", ""
+    for number, line in lines:
+        if line.removesuffix(":").lower() in _HEADINGS:
+            node = ""
         elif match := _NODE.fullmatch(line):
             node = match[1]
-            if not section:
-                _read_node(status, node, match[2], number)
-        elif section:
-            node = "" if re.match(r"\w+Node", line) else node
-            if node in status.states:
-                _read_attribute(status, section, node, line, number)
+            _read_node(status, node, match[2], number)
         elif match := _NODES.fullmatch(line):
             for name in re.sub(r"\(\w++\)", "", match[2]).split():
                 _read_node(status, name, match[1], number)
@@ -114,9 +177,8 @@ def parse_status(text: str, source: str) -> Status:
         elif re.match(r"\w+Node ", line):
             node = ""
         elif re.match(r"(?:Online|OFFLINE|Node)\b", line):
-            status.unread.append(number)
+            status.unread.append(Place(status.source, number))
         status.is_unmanaged |= "Resource management is DISABLED" in line
-    return status
 
 
 def _lines(text: str, source: str) -> Iterator[tuple[int, str]]:
@@ -154,6 +216,8 @@ def _read_primitive(status: Status, match: re.Match[str], node: str, line: int) 
     provider, _, type_ = agent.rpartition(":") if kind == "ocf" else ("", "", agent)
     attributes = {"id": name, "class": kind, "provider": provider, "type": type_}
     status.agents.setdefault(name, Element("primitive", attributes, line, source=status.source))
+    if mark := _MARK.search(words):
+        status.marks[name] = mark[1]
     _read_role(status, name, f"{words} ", node, line)
 
 
@@ -171,10 +235,10 @@ def _read_failure(status: Status, line: str, number: int) -> None:
     if match is None:
         # Pacemaker 1 and 2.0 go on with the times in a second line.
         if not re.match(r"last-rc-change=|queued=", line):
-            status.unread.append(number)
+            status.unread.append(Place(status.source, number))
         return
     parts = match.groupdict()
-    result = (parts.get("result") or "error").lower()
+    result = "not installed" if parts.get("lacks") else (parts.get("result") or "error").lower()
     values = {
         "operation": "monitor" if parts["operation"] == "probe" else parts["operation"],
         "interval": "0" if parts["interval"] in {None, "0"} else "1",
@@ -190,33 +254,43 @@ def _read_failure(status: Status, line: str, number: int) -> None:
             status.add_operation(node, resource, number, operation="stop", **{"call-id": "-1"})
 
 
-def add_status(root: Element, status: Status) -> Iterator[tuple[str, Element, tuple[str, ...]]]:
-    """Gives the CIB this status. Yields what that leaves unknown: the reason, its element, and the
-    resources that it is about, if not all."""
+def add_status(root: Element, status: Status) -> Iterator[Unmodelled]:
+    """Gives the CIB this status. Yields what that leaves unknown."""
     configuration = root.section("configuration")
     _add_nodes(configuration.section("nodes"), status)
     options = _values(configuration.all("crm_config"))
     if status.version and "dc-version" not in options:
         block = configuration.section("crm_config").add("cluster_property_set", {})
         block.add_pairs([("dc-version", status.version)])
-    is_whole = "attributes" in status.sections and not configuration.all(
-        "constraints", "rsc_ticket"
-    )
     for state in status.states.values():
-        state.attributes["has-attributes"] = str(is_whole).lower()
+        state.attributes["has-attributes"] = str("attributes" in status.sections).lower()
     root.section("status").children += status.states.values()
+    for name in {ticket.get("ticket") for ticket in configuration.all("constraints", "rsc_ticket")}:
+        granted = str(status.tickets.get(name, "tickets" not in status.sections)).lower()
+        root.section("status").section("tickets").add(
+            "ticket_state", {"id": name, "granted": granted}
+        )
 
-    top = Element("status", {}, min((s.line or 1 for s in status.states.values()), default=1))
-    top.source = status.source
-    for line in status.unread[:1]:
+    for place in status.unread[:1]:
         reason = "quorate cannot read a line of the status; give the output of cibadmin --query"
-        yield reason, top.add("line", {}, line), ()
-    stops = {"true", "on", "yes", "y", "1"} & {
+        yield Unmodelled(reason, repairs_nothing=True, place=place)
+    for node in sorted(status.failed_fencing.keys() & status.states.keys())[:1]:
+        reason = (
+            f"the status shows that fencing {written(node)} has failed; once it works, clear that "
+            "with stonith_admin --cleanup --history"
+        )
+        yield Unmodelled(reason, (), "placement", True, place=status.failed_fencing[node])
+    has_disk = any(element.get("type").endswith("sbd") for element in configuration.walk())
+    if status.stopped_sbd and (has_disk or options.get("have-watchdog", "").lower() in TRUE):
+        reason = "the status shows that SBD does not run"
+        yield Unmodelled(reason, repairs_nothing=True, place=status.stopped_sbd)
+    stops = {*TRUE} & {
         options.get(name, "").lower() for name in ("maintenance-mode", "stop-all-resources")
     }
     if status.is_unmanaged and not stops:
         reason = "the status has maintenance-mode and the configuration has not; save both again"
-        yield reason, top, ()
+        yield Unmodelled(reason, repairs_nothing=True, place=Place(status.source))
+    yield from _unexplained_marks(configuration, status)
     yield from _missing_resources(configuration, status)
     if "counts" not in status.sections:
         yield from _uncounted_failures(configuration, status)
@@ -248,22 +322,50 @@ def _add_nodes(nodes: Element, status: Status) -> None:
                 node.add("instance_attributes", {"score": "INFINITY"}).children += modes
 
 
-def _missing_resources(
-    configuration: Element, status: Status
-) -> Iterator[tuple[str, Element, tuple[str, ...]]]:
+def _place(element: Element) -> Place:
+    return Place(element.source, element.line)
+
+
+def _unexplained_marks(configuration: Element, status: Status) -> Iterator[Unmodelled]:
+    """The configuration is older or newer than the status."""
+
+    def explained_by(owners: list[Element]) -> set[str]:
+        marks = set[str]()
+        for pair in (element for owner in owners for element in owner.walk()):
+            name, value = pair.get("name"), pair.get("value").lower()
+            if name == "target-role" and value != "started":
+                marks.add("disabled")
+            elif (name.startswith("is-managed") and value in FALSE) or (
+                name.startswith("maintenance") and value in TRUE
+            ):
+                marks |= {"unmanaged", "maintenance", "blocked"}
+        return marks
+
+    shared = [section for section in configuration.children if section.tag != "resources"]
+    everywhere = explained_by([*shared, *status.states.values()])
+    failed = {resource for resource, _ in status.failed}
+    for top in configuration.section("resources").children:
+        explained = everywhere | explained_by([top])
+        for name in sorted({e.id for e in top.walk() if e.id in status.marks} - failed):
+            if (mark := status.marks[name]) not in explained:
+                what = f"{written(name)} is {mark} in the status and not in the configuration"
+                reason, place = f"{what}; save both again", _place(status.agents[name])
+                yield Unmodelled(reason, (top.id,), repairs_nothing=True, place=place)
+
+
+def _missing_resources(configuration: Element, status: Status) -> Iterator[Unmodelled]:
     resources = [*configuration.section("resources").walk()]
     names = {element.id for element in resources}
     bundles = tuple(element.id for element in resources if element.tag == "bundle")
     for name, element in status.agents.items():
         if name not in names and not name.startswith(bundles):
             what = f"the status has {written(name)} and the configuration has not"
-            yield f"{what}; give all of pcs config or crm configure show", element, ()
+            reason = f"{what}; give all of pcs config or crm configure show"
+            yield Unmodelled(reason, place=_place(element))
             return
 
 
-def _uncounted_failures(
-    configuration: Element, status: Status
-) -> Iterator[tuple[str, Element, tuple[str, ...]]]:
+def _uncounted_failures(configuration: Element, status: Status) -> Iterator[Unmodelled]:
     """By default a failed start counts as INFINITY. Other counts matter only beside a threshold."""
     names = _values([configuration])
     for resource, element in status.failed:
@@ -272,4 +374,5 @@ def _uncounted_failures(
             status.set_attribute(node, f"fail-count-{resource}", "INFINITY", element.line or 1)
         elif operation == "start" or "migration-threshold" in names:
             what = f"the fail count of {written(resource)} on {written(node)} is missing"
-            yield f"{what}; add the output of crm_mon -1rfA", element, (resource,)
+            reason = f"{what}; add the output of crm_mon -1rfA"
+            yield Unmodelled(reason, (resource,), repairs_nothing=True, place=_place(element))
