@@ -318,3 +318,19 @@ def test_what_if_now_starts_without_the_node_that_the_status_lacks(tmp_path):
 def test_a_comment_that_names_a_command_is_no_prompt_in_a_conf(tmp_path):
     content = text(3).replace("quorum {", "# corosync-quorumtool shows the votes\nquorum {")
     assert load(tmp_path, content, name="lab.conf").config == cluster(3)
+
+
+@pytest.mark.parametrize(
+    ("shown", "node"),
+    [
+        ("ip -br a\neth1 UP 10.9.0.1/24", "a"),
+        ("ip -br a\neth1 UP 10.9.0.10/24", None),
+        ("cat /etc/hosts\n10.9.0.1 b.example.org", "b"),
+        ("cat /etc/hosts\n10.9.0.1 judge", None),
+    ],
+)
+def test_a_folder_of_pastes_shows_whether_the_qdevice_is_a_node(tmp_path, shown, node):
+    conf = text(2, *DEVICE).replace("127.0.0.9", "10.9.0.1")
+    pasted = f"root@a:~# cat /etc/corosync/corosync.conf\n{conf}root@a:~# {shown}\n"
+    (tmp_path / "a.txt").write_text(pasted, encoding="utf-8")
+    assert quorate.load(tmp_path).config.device.on_node == node

@@ -97,14 +97,16 @@ def read(folder, changes=None):
     return loaded
 
 
-def exported(folder):
-    """What pvecm and ceph would print is copied from the folder."""
+def exported(folder, texts=None):
+    """What pvecm and ceph would print is copied from the folder. `texts` gets every file."""
     with TemporaryDirectory() as temporary:
         export = Path(temporary, "export")
         script = ProxmoxFiles().export_script().partition("# save FILE")[0]
         subprocess.run(["sh", "-s", export, folder], input=script, text=True, check=True)
         for file in folder.glob("*.txt"):
             shutil.copy(file, export)
+        if texts is not None:
+            texts += (p.read_text(encoding="utf-8") for p in export.rglob("*") if p.is_file())
         return ProxmoxFiles().read(export, None).config
 
 

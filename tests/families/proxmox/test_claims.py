@@ -264,9 +264,3 @@ def test_a_guest_without_quorum_is_told_with_the_armed_node_that_resets_itself()
     verdict = checker.decide(claim.make_property(model), claim.depth_bound, claim.shown_along)
     conclusion = model.explanation(verdict.trace, claim.frame(None)).conclusion
     assert conclusion[-1] == "After 60 s, b resets itself, with all its guests (rule W8)."
-
-
-def test_the_hint_to_accept_the_failure_of_one_guest_names_it():
-    two = config(3, vm(1, "a", "lvm"), vm(2, "b", "lvm"))
-    *_, hint = Proxmox().remedies(two, [claim_of(two, BACK)])
-    assert 'claim = "comes-back-after-crash", group = "vm:1" and' in hint

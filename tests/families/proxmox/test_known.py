@@ -20,6 +20,8 @@ pytestmark = pytest.mark.skipif(not SOURCES, reason="QUORATE_PVE_SOURCES is not 
         (known.GUEST, "qemu-server/**/QemuServer.pm", r"my \$confdesc(?:_cloudinit)? =", 4),
         (known.GUEST, "pve-container/**/LXC/Config.pm", r"my \$confdesc =", 4),
         (known.GUEST, "pve-container/**/LXC/Config.pm", r"my \$valid_lxc_conf_keys =", 4),
+        (known.DISK_OPTION, "qemu-server/**/Drive.pm", r"my \$(?:efidisk|tpmstate)_fmt =", 4),
+        (known.DISK_OPTION, "pve-container/**/LXC/Config.pm", r"my \$(?:rootfs|mp)_desc =", 4),
         (known.STORAGE_KEYS, "pve-storage/**/Storage/*Plugin.pm", "sub options", 8),
         (known.RESOURCE, "pve-ha-manager/**/Resources/PVE*.pm", "sub options", 8),
         (known.GROUP, "pve-ha-manager/**/Groups.pm", "sub options", 8),
@@ -29,7 +31,7 @@ pytestmark = pytest.mark.skipif(not SOURCES, reason="QUORATE_PVE_SOURCES is not 
         (known.CRS_OPTION, "pve-cluster/**/DataCenterConfig.pm", r"my \$crs_format =", 4),
         (known.HA_OPTION, "pve-cluster/**/DataCenterConfig.pm", r"my \$ha_format =", 4),
     ],
-    ids=range(11),
+    ids=range(13),
 )
 def test_each_key_of_a_schema_is_in_its_table(table, files, start, depth):
     text = "".join(path.read_text(encoding="utf-8") for path in Path(SOURCES).glob(files))

@@ -6,6 +6,7 @@ import textwrap
 import pytest
 
 from quorate.analysis.check import load, load_all
+from quorate.errors import InputError
 from tests.families.proxmox.folders import FILES, STATUS, STORAGE, read, unknown, write
 
 BACK = "comes-back-after-crash of vm:200"
@@ -154,5 +155,138 @@ def test_texts_of_two_nodes_are_one_cluster_and_another_name_is_another(tmp_path
 
 def test_what_if_now_starts_without_the_node_that_the_status_lacks(tmp_path):
     loaded = load(write(tmp_path, {"status.txt": STATUS}))
-    (outcome,) = loaded.family.what_if(loaded, ["crash oak"], now=True).outcomes[:1]
+    answer = loaded.family.what_if(loaded, ["crash oak"], now=True)
+    outcome = answer.outcomes[0]
     assert outcome.summary.startswith("no node is quorate")
+    assert [line.partition(".")[0] for line in answer.course] == [
+        "Start: As the status shows, after crash yew",
+        "1",
+    ]
+    assert answer.steps == ["crash oak"]
+    assert "As the status shows" in outcome.picture()
+    with pytest.raises(InputError, match="step 1, 'crash yew'"):
+        loaded.family.what_if(loaded, ["crash yew"], now=True)
+
+
+RULES = "cat /etc/pve/ha/rules.cfg"
+RULE_TABLE = """\
+┌─────────┬────────┬──────┬───────────────┬───────────┬─────────┐
+│ enabled │ state  │ rule │ type          │ resources │ comment │
+╞═════════╪════════╪══════╪═══════════════╪═══════════╪═════════╡
+│ 1       │ in use │ home │ node-affinity │ vm:200    │         │
+└─────────┴────────┴──────┴───────────────┴───────────┴─────────┘
+"""
+ON_CEPH = {
+    "cat /etc/pve/storage.cfg": "rbd: vms\n\tpool vms\n",
+    "cat /etc/pve/ceph.conf": "[global]\nmon_host = 192.0.2.1 192.0.2.2 192.0.2.3\n",
+    "qm config 200": "scsi0: vms:vm-200-disk-0\n",
+}
+CONF = "cat /etc/pve/corosync.conf"
+TWINS = {
+    "joined commands": ({"ls; qm set 200 --scsi1 thin:8": ""}, {"ls -l | head": "a\n"}, "joined"),
+    "a command on another node": ({"ssh pine qm set 200": ""}, {"ssh pine": "Hi\n"}, "ssh pine"),
+    "a copy of a file": (
+        {"cat /root/old/storage.cfg": STORAGE},
+        {"cat storage.cfg": STORAGE},
+        "did not read",
+    ),
+    "a wrong path": (
+        {RULES: None, "cat /etc/pve/rules.cfg 2>/dev/null": ""},
+        {RULES: None, f"{RULES} 2>/dev/null": ""},
+        "did not read",
+    ),
+    "filtered votes": (
+        {CONF: None, f"{CONF} | grep -v two_node": FILES["corosync.conf"]},
+        {CONF: None, f"{CONF} | grep -Ev '^\\s*(#|$)'": FILES["corosync.conf"]},
+        "filtered",
+    ),
+    "lines left out": (
+        {"cat /etc/pve/datacenter.cfg": "keyboard: de\n[...]\n"},
+        {"ha-manager groupconfig": "cannot index groups: ha groups have been migrated to rules\n"},
+        "left out",
+    ),
+    "a rule that rules.cfg lacks": (
+        {"ha-manager rules config": RULE_TABLE},
+        {RULES: None, "ha-manager rules config": RULE_TABLE.replace("│ 1 ", "│ 0 ")},
+        RULES,
+    ),
+    "a rule in a wrapped table": (
+        {RULES: None, "ha-manager rules config": RULE_TABLE.replace("vm:200", "vm:   ")},
+        {RULES: None, "ha-manager rules config": ""},
+        RULES,
+    ),
+    "a server at an interface of the node": (
+        {"ip a": "    inet 192.0.2.200/24 scope global vmbr1\n"},
+        {"ip a": "    inet 192.0.2.20/24 brd 192.0.2.200\n    inet 127.0.0.1/8\n"},
+        "a node serves",
+    ),
+    "a server in /etc/hosts": (
+        {"cat /etc/hosts": "192.0.2.200 files erp.example.org\n"},
+        {"cat /etc/hosts": "192.0.2.200 files\n192.0.2.1 oak\n"},
+        "the guest vm:200 serves",
+    ),
+    "an inactive storage": (
+        {"pvesm status": STORAGE_LIST.replace("nfs     active", "nfs inactive")},
+        {"pvesm status": STORAGE_LIST},
+        "not active",
+    ),
+    "a job that fails again": (
+        ON_ZFS | {"pvesr status": JOB_STATUS.partition("200-1")[0].replace("0 OK", "9 SYNCING")},
+        ON_ZFS | {"pvesr status": JOB_STATUS.partition("200-1")[0].replace("0 OK", "0 SYNCING")},
+        "job fails",
+    ),
+    "a status of Ceph": (ON_CEPH | {"ceph -s": "osd: 2 osds\n"}, ON_CEPH, "ceph osd tree"),
+}
+
+
+@pytest.mark.parametrize(("changes", "twin", "phrase"), TWINS.values(), ids=TWINS)
+def test_a_half_read_terminal_is_unknown_and_its_twin_not(tmp_path, changes, twin, phrase):
+    assert not unknown(pasted(tmp_path, terminal(twin)))
+    assert phrase in unknown(pasted(tmp_path, terminal(changes)))[BACK]
+
+
+def test_the_commands_of_reports_from_7_to_9_leave_nothing_unread(tmp_path):
+    commands = (
+        *("iptables-save", 'iptables-save -c | column -t -l4 -o" "', "multipath -v3", "zarcstat"),
+        *("top -b -n 1  | head -n 15", 'apt-cache policy | grep -vP "^ +origin "', "df --human"),
+        *("ls -l /dev/disk/by-*/", "ethtool 'eno1'", "cat /etc/pve/sdn/.running-config"),
+        *("pvesh get /cluster/resources --type node --output-format=yaml", "head /proc/pressure/*"),
+        *("ip -details -statistics address", "cat /etc/network/interfaces.d/sdn", "date -R"),
+    )
+    assert not unknown(pasted(tmp_path, terminal(dict.fromkeys(commands, "text\n"), prompt="# ")))
+
+
+@pytest.mark.parametrize("command", ["sed -i s/nas/thin/ /etc/pve/storage.cfg", "pvesh set /a"])
+def test_a_change_after_a_bare_prompt_is_no_comment(tmp_path, command):
+    assert "did not read" in unknown(pasted(tmp_path, terminal({command: ""}, "# ")))[BACK]
+
+
+def test_an_agent_that_does_not_answer_is_reported_as_the_state_now(tmp_path):
+    status = HA_STATUS.replace("yew (idle", "yew (old timestamp - dead?")
+    notes = pasted(tmp_path, terminal({"ha-manager status": status})).notes
+    assert "the HA agent of yew does not answer" in [note.text for note in notes]
+
+
+def test_rules_as_json_are_those_of_the_file(tmp_path):
+    listed = (
+        '[{"rule":"home","type":"node-affinity","resources":"vm:200","nodes":"oak","strict":1}]'
+    )
+    file = "node-affinity: home\n\tresources vm:200\n\tnodes oak\n\tstrict 1\n"
+    as_json = {RULES: None, "ha-manager rules config --output-format json": listed}
+    config = pasted(tmp_path, terminal(as_json)).config
+    assert config == pasted(tmp_path, terminal({RULES: file})).config
+
+
+def test_a_folder_of_pastes_is_one_cluster_and_names_what_it_does_not_read(tmp_path):
+    files = {"corosync.conf": FILES["corosync.conf"], "ha.txt": terminal({CONF: None})}
+    loaded = load(write(tmp_path / "one", {}, files))
+    assert (loaded.config.guest["vm:200"].storages, unknown(loaded)) == (("nas",), {})
+    loaded = load(write(tmp_path / "two", {}, {"a.txt": terminal(), "b.txt": "scsi1: thin:a\n"}))
+    assert "b.txt" in unknown(loaded)[BACK]
+    assert len(load_all([tmp_path / "one", tmp_path / "two"])) == 2
+
+
+def test_a_paste_that_is_named_counts_in_place_of_the_file_of_the_folder(tmp_path):
+    write(tmp_path, {"new.txt": "root@oak:~# qm config 200\nscsi0: thin:a\n"}, {})
+    (loaded,) = load_all([write(tmp_path / "pve"), tmp_path / "new.txt"])
+    assert loaded.config.guest["vm:200"].storages == ("thin",)

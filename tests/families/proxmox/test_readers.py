@@ -78,7 +78,6 @@ def test_files_saved_on_windows_give_the_same_cluster(tmp_path, convert):
         (VM, "scsi1: zfs:vm-200-disk-1,replicate=no", "nas zfs", "scsi1 (replicate=0)"),
         (VM, "hostpci0: 0000:01:00,pcie=1\nusb0: spice\nserial0: socket", "nas", "hostpci0"),
         (VM, "usb1: host=046d:c52b", "nas", ""),
-        (VM, "scsi1: zfs:base-9-disk-0/vm-200-disk-1", "nas zfs", ""),
         (VM, "scsi1: zfs:vm-9-disk-1", "nas zfs", "scsi1 (not replicated, since guest 9 owns it)"),
         (CT, "mp0: /mnt/pve/nas/photos,mp=/p\nmp1: /mnt/pve/nas2,mp=/q", "nas", "mp1"),
         (CT, "mp0: /mnt/pve/nas/../other,mp=/p", "nas", "mp0"),
@@ -167,7 +166,7 @@ ID  CLASS  WEIGHT   TYPE NAME      STATUS  REWEIGHT  PRI-AFF
             on_storage("nfs: extra\n\tserver 10.0.0.7", **{CT: "net0: name=e,ip=10.0.0.7/8"}),
             "the guest ct:300 serves",
         ),
-        (on_storage("lvm: extra\n\tvgname pve\n\tshared 1"), "system disk"),
+        (on_storage("lvm: extra\n\tvgname pve\n\tshared 1"), "own disk"),
         (on_storage("lvm: extra\n\tbase gone:0\n\tshared 1"), "the base"),
         (on_storage("rbd: extra", **{"ceph.conf": f"{CEPH}mon new thing = 1"}), "mon_new_thing"),
         (on_storage("nfs: extra\n\tserver 198.51.100.2"), "that a node serves"),
@@ -262,7 +261,9 @@ def test_ceph_has_the_defaults_of_its_file_unless_pools_are_listed(tmp_path):
     assert [note.kind for note in loaded.notes] == [NoteKind.ASSUMED]
     write(tmp_path, {"ceph-pools.txt": POOLS, "ceph-osds.txt": OSDS}, {})
     loaded = ProxmoxFiles().read(tmp_path, None)
-    assert (loaded.config.storage["extra"].pool, loaded.notes) == (Pool(2, 1), ())
+    assert loaded.config.storage["extra"].pool == Pool(2, 1)
+    (note,) = loaded.notes
+    assert note.text == "the default CRUSH rule is taken to be unchanged"
     assert loaded.config.ceph.osd_hosts == ("oak", "pine")
 
 

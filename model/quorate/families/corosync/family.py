@@ -12,7 +12,7 @@ from quorate.checker.family import Chapter, ConfigFile, Edit, Example, Family, L
 from quorate.checker.files import shown
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
-from quorate.families.common.votequorum import is_conf, is_status, with_rest
+from quorate.families.common.votequorum import is_conf, is_status, shows_votes, texts_in, with_rest
 from quorate.report.text.what_if import WhatIf
 
 if TYPE_CHECKING:
@@ -36,7 +36,10 @@ class Corosync(Family["Cluster"]):
 
     def recognises(self, path: Path, head: bytes) -> bool:
         head = with_rest(path, head)
-        return is_conf(path, head) or is_status(head) or (path / "corosync.conf").is_file()
+        if is_conf(path, head) or is_status(head) or (path / "corosync.conf").is_file():
+            return True
+        texts = texts_in(path)
+        return bool(texts) and all(map(shows_votes, texts))
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
         if not any(is_status(with_rest(path, head_of(path))) for path in paths):

@@ -98,7 +98,7 @@ class Pool:
 class Storage:
     """`shared` is what is in effect (S1). `nodes` have the storage: None for all, and empty if it
     is disabled. `pool` is set only for a pool of the cluster's own Ceph. `path` is where its
-    files are on a node, if it has any."""
+    files are on a node, if it has any. `content` is empty if it is not written."""
 
     name: str
     type: str
@@ -106,6 +106,7 @@ class Storage:
     nodes: tuple[str, ...] | None = None
     pool: Pool | None = None
     path: str = field(default="", compare=False)
+    content: tuple[str, ...] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True)

@@ -224,9 +224,7 @@ class Simulator:
             try:
                 courses = self._staged(c for one in courses for c in self._step(one, text.strip()))
             except StepError as error:
-                raise StepError(
-                    f"step {index + 1}, {written(text[:200])!r}: {error}", index
-                ) from None
+                raise quorum.located(error, texts, index) from None
         return courses
 
     def _staged(self, courses: Iterable[Course]) -> list[Course]:

@@ -11,7 +11,8 @@ from quorate.errors import InputError
 from quorate.families.common.names import StepError
 from quorate.families.common.votequorum.explanation import as_json, counted, listed, quorate_rings
 from quorate.families.common.votequorum.model import TooManyStates
-from quorate.families.common.votequorum.what_if import starting
+from quorate.families.common.votequorum.steps import count_past, titles_of
+from quorate.families.common.votequorum.what_if import course_of, starting
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.explanation import Moment, called, picture_of, why_down
 from quorate.families.proxmox.model import Rules, ask
@@ -48,12 +49,11 @@ def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     reasons += [setting.told() for setting in config.unmodelled if not setting.guests]
     if reasons:
         return WhatIf(loaded, texts, reason=reasons[0])
-    titles = ["All nodes run.", *(f"{written(text.strip())}." for text in texts)]
-    lines = []
-    for number, title in enumerate(titles):
-        effects = {_effects(config, course.stages[number]) for course in courses}
-        effect = effects.pop() if len(effects) == 1 else "What follows may differ."
-        lines.append(f"{f'{number}.' if number else 'Start:'} {title} {effect}")
+    titles, effects = titles_of(texts, "All nodes run."), []
+    for number in range(count_past(texts), len(texts) + 1):
+        possible = {_effects(config, course.stages[number]) for course in courses}
+        effects.append(possible.pop() if len(possible) == 1 else "What follows may differ.")
+    lines = course_of(titles, effects)
     endings = [[*_by_choice(simulator, course)] for course in courses]
     outcomes = [_outcome(simulator, course, titles) for same in endings for course in same]
     outcomes = [*{repr((o.summary, o.details, o.data)): o for o in outcomes}.values()]
@@ -170,7 +170,7 @@ def _fate(simulator: Simulator, stage: Stage, guest: str) -> tuple[str, bool]:
 
 def _picture(simulator: Simulator, course: Course, titles: Sequence[str], title: str) -> str:
     def moments() -> Iterator[Moment]:
-        for event, stage in zip(titles, course.stages, strict=True):
+        for event, stage in zip(titles, course.stages[-len(titles) :], strict=True):
             labels = defaultdict[str, list[str]](list)
             for guest in simulator.guests:
                 fates = set(simulator.fates(stage, guest))

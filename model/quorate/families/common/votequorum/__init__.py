@@ -20,9 +20,12 @@ that other kinds of files do not wait for them. families/corosync/family.py uses
   from the steps of `steps.read_steps`, and `explanation.counted` words the vote arithmetic.
 """
 
+import os
 import re
 from contextlib import suppress
 from pathlib import Path
+
+from quorate.checker.family import head_of
 
 _SECTION = rb"(?m)^[ \t]*+(?:totem|nodelist|quorum)[ \t:]*+\{"
 _STATUS = rb"(?m)^[ \t]*+(?:Votequorum information|Quorum provider:[ \t]++corosync_|Nodeid +Votes )"
@@ -32,19 +35,36 @@ _MOST_PASTED = 4 * 1024 * 1024
 
 def with_rest(path: Path, head: bytes) -> bytes:
     """All of a pasted terminal, in which the telling command may come late. Of another file, only
-    its `head`."""
+    its `head`. A CR counts as the end of a line."""
+    head = head.replace(b"\r", b"\n")
     if path.suffix.lower() in {"", ".txt", ".log", ".out"} and re.search(_TERMINAL, head):
         with suppress(OSError), path.open("rb") as file:
-            return file.read(_MOST_PASTED)
+            return file.read(_MOST_PASTED).replace(b"\r", b"\n")
     return head
 
 
 def is_conf(path: Path, head: bytes) -> bool:
     """A file with the name or the sections of corosync.conf."""
     is_other = path.suffix.lower() in {".toml", ".json", ".xml", ".csv", ".md", ".py", ".sh"}
-    return path.name == "corosync.conf" or (not is_other and bool(re.search(_SECTION, head)))
+    has_section = not is_other and re.search(_SECTION, head.replace(b"\r", b"\n"))
+    return path.name == "corosync.conf" or bool(has_section)
 
 
 def is_status(head: bytes) -> bool:
     """The output of corosync-quorumtool or pvecm status. PowerShell saves it as UTF-16."""
-    return bool(re.search(_STATUS, head.replace(b"\0", b"")))
+    return bool(re.search(_STATUS, head.replace(b"\0", b"").replace(b"\r", b"\n")))
+
+
+def texts_in(folder: Path) -> list[Path]:
+    """The files of a folder without those that are hidden or are supplements."""
+    try:
+        entries = sorted(folder.iterdir())
+    except OSError:
+        return []
+    return [p for p in entries if p.name[0] != "." and p.suffix != ".toml" and os.path.isfile(p)]
+
+
+def shows_votes(path: Path) -> bool:
+    """The file has corosync.conf or a status."""
+    head = with_rest(path, head_of(path))
+    return is_conf(path, head) or is_status(head)

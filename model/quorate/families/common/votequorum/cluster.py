@@ -58,7 +58,8 @@ class Now:
 
 @dataclass(frozen=True)
 class Device:
-    """A QDevice. `votes` is None if it is not written, and `reached_by` if all nodes reach it."""
+    """A QDevice. `votes` is None if it is not written, and `reached_by` if all nodes reach it.
+    `timeout_ms` is the longer of timeout and sync_timeout, as far as they are written."""
 
     algorithm: str = "ffsplit"
     votes: int | None = 1
@@ -69,6 +70,7 @@ class Device:
     on_node: str | None = None
     reached_by: tuple[str, ...] | None = None
     host: str = field(default="", compare=False)
+    timeout_ms: int = field(default=0, compare=False)
 
 
 @dataclass(frozen=True)
@@ -215,6 +217,15 @@ class Cluster:
             if any(same_machine(host, own) for own in (node.name, *node.addresses)):
                 return node.name
         return None
+
+    def is_own_address(self, host: str) -> bool:
+        """On each node, this host is the node itself. Nodes that share a machine, as in a test,
+        have such addresses as their own."""
+        if any(same_machine(host, own) for own in ("localhost", "ip6-localhost", "::1")):
+            return True
+        addresses = (address for node in self.nodes for address in node.addresses)
+        is_one_machine = any(address.startswith("127.") for address in addresses)
+        return same_machine(host, "127.0.0.1") or (host.startswith("127.") and not is_one_machine)
 
     def nodes_in(self, *sites: str) -> frozenset[str]:
         return frozenset(node.name for node in self.nodes if node.site in sites)

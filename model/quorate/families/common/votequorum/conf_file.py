@@ -11,7 +11,6 @@ from typing import Any
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.machines import same_machine
 from quorate.families.common.origin import shortened
 from quorate.families.common.votequorum.cluster import (
     MOST_NODES,
@@ -41,7 +40,6 @@ _LARGEST = {
 }
 _KNOWN = [name for name, _ in SETTINGS.names() if "*" not in name]
 _SECTION_OF = {name.rpartition(".")[2]: name.rpartition(".")[0] for name in _KNOWN}
-_LOCAL = "localhost", "127.0.0.1", "::1"
 _TOKEN_MS, _COEFFICIENT_MS = 3000, 650
 _TRUTH = dict.fromkeys(("on", "yes", "1"), True) | dict.fromkeys(("off", "no", "0"), False)
 
@@ -218,6 +216,7 @@ def _device(settings: Settings) -> Device | None:
         _TRUTH.get(net("keep_active_partition_tie_breaker", "on").lower(), True),
         bool(net("host", "")),
         host=net("host", ""),
+        timeout_ms=max(settings.number(f"quorum.device.{k}") for k in ("timeout", "sync_timeout")),
     )
 
 
@@ -258,7 +257,7 @@ def _unmodelled(
     for key, more in (("keep_active_partition_tie_breaker", ""), ("tls", "required")):
         if values.get(f"quorum.device.net.{key}", "on").lower() not in {*_TRUTH, more or "on"}:
             yield setting(f"quorum.device.net.{key}")
-    if not device.on_node and any(same_machine(device.host, own) for own in _LOCAL):
+    if not device.on_node and cluster.is_own_address(device.host):
         yield setting("quorum.device.net.host", "a QDevice that each node looks for on itself")
 
 

@@ -30,6 +30,7 @@ SETTINGS = SettingsTable[Literal["all"]](
         Entry(_in("nodelist.node", "name nodeid quorum_votes ring[0-7]_addr"), Modelled("V1")),
         Entry(_in("totem", "cluster_name clear_node_high_bit"), Modelled("V9")),
         Entry(_in("totem", "token token_coefficient consensus"), Modelled("T1")),
+        Entry(_in("quorum.device", "timeout sync_timeout"), Modelled("T1")),
         Entry(
             _in("quorum", "allow_downscale expected_votes_tracking device.master_wins"),
             Touches("all", ("0",)),
@@ -40,7 +41,7 @@ SETTINGS = SettingsTable[Literal["all"]](
             Harmless("heuristics run only with a mode"),
         ),
         Entry(_in("quorum", "last_man_standing_window leaving_timeout"), _PACE),
-        Entry(_in("quorum.device", "timeout sync_timeout net.connect_timeout"), _PACE),
+        Entry("quorum.device.net.connect_timeout", _PACE),
         Entry(_in("quorum.device.net", "port force_ip_version"), _OWN_NETWORK),
         Entry(
             _in(

@@ -10,7 +10,8 @@ from quorate.checker.files import beginning, read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.common.terminal import Output, outputs_in
-from quorate.families.common.votequorum import is_conf, is_status, with_rest
+from quorate.families.common.votequorum import is_conf, is_status, texts_in, with_rest
+from quorate.families.common.votequorum.addresses import Addresses
 from quorate.families.common.votequorum.cluster import Cluster, Unmodelled
 from quorate.families.common.votequorum.conf_file import read_conf
 from quorate.families.common.votequorum.status import (
@@ -31,30 +32,46 @@ SHOWS_FILE = r"(?:cat|less|more)(?: --)? "
 _CONF = re.compile(
     rf"(?:{SHOWS_FILE}\S*corosync\.conf|pcs cluster corosync|crm corosync show)(?: 2>\S+)?"
 )
+SHOWS_ADDRESSES = re.compile(
+    rf"(?:ip(?: -\S+)* a(?:ddr|ddress)?|{SHOWS_FILE}/etc/(?:hosts|network/interfaces\S*))(?: |$)"
+)
 _MEMBERS = re.compile(r"pvecm nodes|corosync-quorumtool -l")
 _WITHOUT_BEARING = re.compile(
-    r"(?:cd|ls|ll|pwd|clear|exit|logout|ssh|su|hostname|date|uptime|uname|whoami|ping|df|free|top"
+    r"(?:cd|ls|ll|pwd|clear|exit|logout|hostname|date|uptime|uname|whoami|ping|df|free|top"
     r"|lscpu|lsblk|lspci|lsusb|dmesg|dmidecode|findmnt|journalctl|ethtool|pveversion|corosync -v"
-    r"|systemctl (?:status|is-active|is-enabled)|ip(?: -\S+)* (?:a|addr|address|r|route|link)"
+    r"|systemctl (?:status|is-active|is-enabled)|ip(?: -\S+)* (?:r|route|link)"
     r"|corosync-cfgtool -[sn]b?|corosync-q(?:device|netd)-tool -[slv]+"
-    rf"|{SHOWS_FILE}/etc/(?:hosts|hostname|os-release|fstab|network/\S+))(?: |$)"
+    rf"|{SHOWS_FILE}/etc/(?:hostname|os-release|fstab|network/\S+))(?: |$)"
+    r"|(?:ssh(?: -[pil] \S+| -[AXt])* \S+|su(?: -l?)?(?: \w+)?)$"
+)
+_ERRORS_ELSEWHERE = re.compile(r" 2> ?(?:/dev/null|&1)")
+_QUOTED = re.compile(r"'[^']*+'|\"[^\"]*+\"")
+_FILTER = r"(?:e?grep|head|tail|sed|awk|cut|diff|sort|wc|column)\b"
+_PAGER = r"(?:less|more|cat)\b"
+_ONE_PROGRAM = re.compile(rf"[^|;&<>`]*+(?:\| ?(?:{_FILTER}|{_PAGER})[^|;&<>`]*+)*+")
+_DROPS_COMMENTS = re.compile(
+    r"e?grep(?: -[EP])? -[EP]?v[EP]? (['\"]?)(?:\^|\\s\*|[#$|()]|\\\|)++\1(?= |$)"
 )
 COMMANDS = re.compile(
     r"(?:pvecm (?:status|nodes)|corosync-\w+tool|pcs (?:quorum|cluster|status|config)"
-    rf"|crm corosync)\b|{SHOWS_FILE}(?:/|\S*corosync\.conf)"
+    rf"|crm corosync)\b|{SHOWS_FILE}(?:/|\S*corosync\.conf)|{SHOWS_ADDRESSES.pattern}"
+    r"|(?:sed -i|echo|rm|cp|mv|e?grep|head|tail) .*/etc/(?:pve|corosync)/"
 )
 """Those that are taken for commands even after a bare #."""
 
 
 def files_in(folder: Path) -> list[Path]:
-    """corosync.conf, and the saved status of nodes."""
+    """corosync.conf, and the saved status of nodes; or else the pasted texts."""
+    if not (folder / "corosync.conf").exists() and (texts := texts_in(folder)):
+        return texts
     try:
         files = sorted(folder.iterdir())
     except OSError as error:
         raise InputError(
             "this folder may not be read; check its permissions", shown(folder)
         ) from error
-    return [folder / "corosync.conf", *(file for file in files if is_status(head_of(file)))]
+    statuses = (file for file in files if is_status(with_rest(file, head_of(file))))
+    return [folder / "corosync.conf", *statuses]
 
 
 def groups_in(paths: Sequence[Path]) -> Iterator[list[Path]]:
@@ -94,6 +111,23 @@ def named(command: str) -> str:
     return written(words[0]) if words else "a command"
 
 
+def _unread(command: str) -> str:
+    if not command:
+        return "the text"
+    return f"the command {named(command)}" if is_one_program(command) else "the joined commands"
+
+
+def is_one_program(command: str) -> bool:
+    """Its output may be filtered, but nothing else runs, and no file is written."""
+    return bool(_ONE_PROGRAM.fullmatch(_QUOTED.sub("", _ERRORS_ELSEWHERE.sub("", command))))
+
+
+def _shows_all(command: str) -> bool:
+    """No filter has left out more than comments and empty lines."""
+    command = _DROPS_COMMENTS.sub("cat", command)
+    return is_one_program(command) and not re.search(rf"(?:^|[ |'\"]){_FILTER}(?: |$)", command)
+
+
 @dataclass
 class Texts:
     """Collects what files and pasted terminals say about corosync. `names` are those of the nodes
@@ -104,6 +138,7 @@ class Texts:
     names: dict[int, str] = field(default_factory=dict)
     unread: list[tuple[Place, str]] = field(default_factory=list)
     skipped: list[tuple[Place, str]] = field(default_factory=list)
+    addresses: Addresses = field(default_factory=Addresses)
 
     def add_file(self, path: Path) -> None:
         """A text without a command is corosync.conf, unless it is a status."""
@@ -125,16 +160,25 @@ class Texts:
         place = Place(source, output.line - bool(command))
         if _CONF.fullmatch(command) or (is_conf(Path(), content) and not is_status(content)):
             self.confs.append((output, source))
+            if not _shows_all(command):
+                self.unread.append((place, "what is filtered out or done by the command"))
         elif _MEMBERS.fullmatch(command):
             self.names |= {node.id: node.name for node in members_in(output.text)}
         elif is_status(content):
             self.statuses.append(read_status(output.in_place, source))
             if line := strange_line(output.text):
                 self.unread.append((Place(source, output.line + line - 1), "the text"))
-        elif _WITHOUT_BEARING.match(command):
+            elif not is_one_program(command):
+                self.unread.append((place, "what is filtered out or done by the command"))
+        elif SHOWS_ADDRESSES.match(command) and is_one_program(command):
+            if "/etc/hosts" in command:
+                self.addresses.add_hosts(output.text)
+            else:
+                self.addresses.add_interfaces(output.text, output.host)
+        elif _WITHOUT_BEARING.match(command) and is_one_program(command):
             self.skip(output, source)
         elif command or output.text.strip():
-            self.unread.append((place, f"the command {named(command)}" if command else "the text"))
+            self.unread.append((place, _unread(command)))
 
     def skip(self, output: Output, source: str) -> None:
         """For the output of a command that only shows something that no claim is about."""
@@ -158,6 +202,13 @@ class Texts:
             raise InputError(reason, shown(first))
         for status in compared:
             notes += differences(status, cluster)
+        device = cluster.device
+        node = device and not device.on_node and self.addresses.node_at(device.host, cluster)
+        if device and node:
+            cluster = replace(cluster, device=replace(device, on_node=node))
+            what = f"the host of the QDevice is the node {written(node)}"
+            text = f"{what}, so one crash takes both votes"
+            notes.append(Note(NoteKind.WARNING, cluster.places["quorum.device.net.host"], text))
         cluster = replace(cluster, now=now_of(self.statuses, cluster))
         cluster, more = self.with_unread(cluster)
         notes += more

@@ -56,6 +56,32 @@ class Step:
     after: Situation
 
 
+class Past(str):
+    """A step that leads to what a status shows. It is not one of the user's, and has no number."""
+
+    __slots__ = ()
+
+
+def count_past(texts: Sequence[str]) -> int:
+    return sum(isinstance(text, Past) for text in texts)
+
+
+def titles_of(texts: Sequence[str], healthy: str) -> list[str]:
+    """Of the start, and of each of the user's steps."""
+    past = count_past(texts)
+    start = (
+        f"As the status shows, after {written(' and '.join(texts[:past]))}." if past else healthy
+    )
+    return [start, *(f"{written(text.strip())}." for text in texts[past:])]
+
+
+def located(error: StepError, texts: Sequence[str], index: int) -> StepError:
+    """The error with the number and text of its step."""
+    number = index + 1 - count_past(texts)
+    step = f"step {number}" if number > 0 else "the step to the status"
+    return StepError(f"{step}, {written(texts[index][:200])!r}: {error}", index)
+
+
 def steps_until_now(cluster: Cluster) -> list[str]:
     """The steps from a healthy cluster to what its status shows."""
     now, steps = cluster.now or Now(), []
@@ -63,7 +89,7 @@ def steps_until_now(cluster: Cluster) -> list[str]:
         steps.append(f"crash {','.join(now.down)}")
     if now.device_is_down and cluster.device and cluster.device.on_node not in now.down:
         steps.append("lose-witness")
-    return steps
+    return [*map(Past, steps)]
 
 
 def read_steps(texts: Sequence[str], cluster: Cluster) -> tuple[Step, ...]:
@@ -76,7 +102,7 @@ def read_steps(texts: Sequence[str], cluster: Cluster) -> tuple[Step, ...]:
         try:
             steps.append(read_step(text.strip(), cluster, before))
         except StepError as error:
-            raise StepError(f"step {index + 1}, {written(text[:200])!r}: {error}", index) from None
+            raise located(error, texts, index) from None
         before = steps[-1].after
     return tuple(steps)
 

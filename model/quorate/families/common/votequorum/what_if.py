@@ -23,9 +23,11 @@ from quorate.families.common.votequorum.model import Simulation, TooManyStates, 
 from quorate.families.common.votequorum.steps import (
     Situation,
     Step,
+    count_past,
     events_between,
     read_steps,
     steps_until_now,
+    titles_of,
     why_open,
 )
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
@@ -64,11 +66,20 @@ def starting(
     if cluster.now and cluster.now.doubt:
         return WhatIf(loaded, texts, reason=cluster.now.doubt)
     result = answer([*first, *texts])
-    if not first or result.reason:
+    if not first:
+        return result
+    result = replace(result, steps=result.steps[len(first) :])
+    if result.reason:
         return result
     steps = enumerated([f'"{written(step)}"' for step in first])
     assumed = f"what the status lacks is down, and not just cut off, as after {steps}"
     return replace(result, assumptions=[assumed, *result.assumptions])
+
+
+def course_of(titles: Sequence[str], effects: Sequence[str]) -> list[str]:
+    """A line for the start, and for each of the user's steps."""
+    labels = ["Start:", *(f"{number}." for number in range(1, len(titles)))]
+    return [" ".join(parts) for parts in zip(labels, titles, effects, strict=True)]
 
 
 def _from_healthy(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str]) -> WhatIf:
@@ -83,24 +94,25 @@ def _from_healthy(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str]) -
     if not cluster.has_provider and any(step.kind == "force" for step in steps):
         raise InputError("without a quorum provider there is nothing to force; leave the step out")
     try:
-        return _answer(loaded, cluster, steps)
+        return _answer(loaded, cluster, steps, texts)
     except TooManyStates:
         return WhatIf(loaded, texts, reason="the order of messages leaves too many states open")
 
 
-def _answer(loaded: Loaded[Any], cluster: Cluster, steps: Sequence[Step]) -> WhatIf:
+def _answer(
+    loaded: Loaded[Any], cluster: Cluster, steps: Sequence[Step], texts: Sequence[str]
+) -> WhatIf:
     simulation = Simulation.of(cluster)
     # A step without an action marks where each of the user's steps ends.
     runs: list[tuple[SpecStep, ...]] = [(simulation.at(simulation.initial()),)]
-    titles = ["All nodes run in one ring.", *(f"{written(step.text)}." for step in steps)]
-    course = [
-        f"Start: {titles[0]} {counted(cluster, standings(simulation.instance, runs[0][0].state))}"
-    ]
-    for number, step in enumerate(steps, 1):
+    effects = [counted(cluster, standings(simulation.instance, runs[0][0].state))]
+    for step in steps:
         runs = [(*run, simulation.at(run[-1].state)) for run in simulation.runs(runs, step.events)]
         counts = {counted(cluster, standings(simulation.instance, run[-1].state)) for run in runs}
         after = (counts.pop() or "No node runs.") if len(counts) == 1 else "The counts may differ."
-        course.append(f"{number}. {titles[number]} {after}")
+        effects.append(after)
+    titles, past = titles_of(texts, "All nodes run in one ring."), count_past(texts)
+    course = course_of(titles, effects[past:])
     outcomes: dict[str, WhatIfOutcome] = {}
     for run in runs:
         views = [standings(simulation.instance, step.state) for step in run if not step.action]
@@ -109,7 +121,9 @@ def _answer(loaded: Loaded[Any], cluster: Cluster, steps: Sequence[Step]) -> Wha
         summary = (
             f"split brain, {summary}" if rings[1:] else summary if rings else "no node is quorate"
         )
-        moments = [Moment(title, "", view) for title, view in zip(titles, views, strict=True)]
+        moments = [
+            Moment(title, "", view) for title, view in zip(titles, views[past:], strict=True)
+        ]
         outcome = WhatIfOutcome(
             rings,
             summary,

@@ -5,12 +5,12 @@ import re
 from pathlib import Path
 
 from quorate.checker.family import head_of
-from quorate.families.common.votequorum import with_rest
+from quorate.families.common.votequorum import texts_in, with_rest
 
 HA_FILES = ("resources.cfg", "groups.cfg", "rules.cfg", "manager_status")
 _OWN_FILES = ("storage.cfg", "replication.cfg", "datacenter.cfg")
 _CEPH_FILES = ("ceph-pools.txt", "ceph-osds.txt", "ceph-rules.txt", "ceph-monitors.txt")
-FILES = (*HA_FILES, *_OWN_FILES, "ceph.conf", *_CEPH_FILES)
+FILES = (*HA_FILES, *_OWN_FILES, ".members", "ceph.conf", *_CEPH_FILES)
 GUEST_FOLDERS = {"qemu-server": "vm", "lxc": "ct"}
 GUEST_FILE = re.compile(r"[1-9][0-9]{0,8}\.conf")
 KEY_OR_SETTINGS = {".cfg", ".conf", ".key", ".pem", ".pub", ".old", ".cron"}
@@ -31,6 +31,13 @@ def pasted_text(path: Path) -> bytes:
         return b""
     text = with_rest(path, head_of(path)).replace(b"\0", b"")
     return text if re.search(_PASTED, text) else b""
+
+
+def holds_pastes(path: Path) -> bool:
+    """A folder with pasted texts that is no copy of /etc/pve or of a part of it."""
+    texts = texts_in(path)
+    is_other = bool(texts) and not is_cluster_folder(path) and owner_of(path) is None
+    return is_other and path.name != "priv" and any(map(pasted_text, texts))
 
 
 def absolute(path: Path) -> Path:

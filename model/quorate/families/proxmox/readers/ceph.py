@@ -16,6 +16,7 @@ from quorate.families.proxmox.readers.machines import Machines, hosts_in
 from quorate.families.proxmox.readers.syntax import File, Report, why_unknown
 
 _MOST_MONITORS, _DEEPEST_TREE = 64, 16
+_STRETCHED = re.compile(r"(?m)^[ \t]*+stretch_mode_enabled (?:1|true)")
 _Ini: TypeAlias = dict[str, dict[str, tuple[str, Place]]]
 
 
@@ -52,6 +53,7 @@ class CephFiles:
     """`addresses` are those of the monitors. `pools` has each listed pool with the id or name of
     its rule, which is empty if it is erasure-coded. `doubt` is why no guest on this Ceph can be
     checked, if so. With `has_metadata_servers`, every majority of the monitors has a node with one.
+    A `caveat` is why none can be proved to come back, although the pools are known.
     `is_stretched` is None if nothing says. `locations` has the buckets of each node's monitor."""
 
     machines: Machines
@@ -62,7 +64,7 @@ class CephFiles:
     osds: list[_Osd] = field(default_factory=list)
     rules: dict[str, tuple[_Take, ...]] = field(default_factory=dict)
     doubt: NotModelled | None = None
-    unknown_key: tuple[str, Place] | None = None
+    caveat: tuple[str, Place] | None = None
     has_metadata_servers: bool = False
     is_stretched: bool | None = None
     locations: dict[str, set[str]] = field(default_factory=dict)
@@ -148,12 +150,22 @@ def read_ceph(files: Mapping[str, File], machines: Machines, report: Report) -> 
     result.default = _default_pool(common)
     result.pools = dict(_pools(files.get("ceph-pools.txt", File())))
     result.rules = dict(_rules(files.get("ceph-rules.txt", File())))
-    result.osds = [*_osds(files.get("ceph-osds.txt", File()))]
-    if monitors := [*_dumped_monitors(dump)]:
-        result.is_stretched = bool(re.search(r"(?m)^stretch_mode_enabled (1|true)", dump.text))
+    _read_tree(files.get("ceph-osds.txt", File()), result)
+    monitors = [*_dumped_monitors(dump, settings)]
+    for name, read in {"pools": result.pools, "osds": result.osds, "monitors": monitors}.items():
+        if (file := files.get(f"ceph-{name}.txt")) and file.text.strip() and not read:
+            reason = "quorate finds nothing that it can use in this output of Ceph; save it again"
+            result.doubt = NotModelled(reason, Place(file.source, file.first))
+    if monitors:
+        if "mon_host" in common and 2 * len(hosts_in(common["mon_host"][0])) < len(monitors):
+            reason = "mon_host has fewer than half of the monitors, and a guest may find none"
+            result.caveat = f"{reason}; list them all", common["mon_host"][1]
+        result.is_stretched = bool(_STRETCHED.search(dump.text))
         report.places["ceph"] = Place(dump.source, dump.first)
     else:
         monitors = _configured_monitors(settings, common, result)
+        if _STRETCHED.search(files.get("ceph-pools.txt", File()).text):
+            result.doubt = NotModelled("Ceph is in stretch mode; add the output of ceph mon dump")
         report.places["ceph"] = common.get("mon_host", ("", Place(conf.source)))[1]
     if len(monitors) > _MOST_MONITORS:
         reason = f"quorate checks {_MOST_MONITORS} monitors; list no more"
@@ -172,7 +184,7 @@ def read_ceph(files: Mapping[str, File], machines: Machines, report: Report) -> 
     for values in settings.values():
         for key, (value, place) in values.items():
             if known.CEPH.entry(key) is None:
-                result.unknown_key = why_unknown(known.CEPH, key), place
+                result.caveat = why_unknown(known.CEPH, key), place
             elif known.CEPH.touched(key, value):
                 result.doubt = NotModelled(why_unknown(known.CEPH, key), place)
             elif "crush_location" in key and not result.osds:
@@ -210,11 +222,13 @@ def _configured_monitors(
     return monitors
 
 
-def _dumped_monitors(file: File) -> Iterator[_Monitor]:
+def _dumped_monitors(file: File, settings: _Ini) -> Iterator[_Monitor]:
+    """A monitor need not be named after its host, which only ceph.conf then has."""
     for _, line in file.lines():
-        if match := re.match(r"[0-9]+: (\S+) mon\.([^\s;]+)(?:; crush_location \{(.*)\})?", line):
+        if match := re.match(r" *[0-9]+: (\S+) mon\.([^\s;]+)(?:; crush_location \{(.*)\})?", line):
             location = frozenset(re.findall(r"=([^,\s]+)", match[3] or ""))
-            yield _Monitor((match[2], *hosts_in(match[1])), location)
+            host, *_ = settings.get(f"mon.{match[2]}", {}).get("host", [match[2]])
+            yield _Monitor((str(host), *hosts_in(match[1])), location)
 
 
 def _place_monitors(monitors: Sequence[_Monitor], result: CephFiles, report: Report) -> None:
@@ -283,9 +297,9 @@ def _pools(file: File) -> Iterator[tuple[str, tuple[Pool, str]]]:
     head: list[str] = []
     for place, line in file.lines():
         cells = [cell.strip() for cell in re.split(r"[│|]", line)]
-        if line.startswith("pool "):
+        if line.lstrip().startswith("pool "):
             match = re.match(
-                r"pool \d+ '([^']*)' (\w+) (?:profile \S+ )?size (\d+) min_size (\d+) "
+                r"\s*pool \d+ '([^']*)' (\w+) (?:profile \S+ )?size (\d+) min_size (\d+) "
                 r"crush_rule (\d+)",
                 line,
             )
@@ -307,25 +321,34 @@ def _pools(file: File) -> Iterator[tuple[str, tuple[Pool, str]]]:
         yield name, (Pool(int(size), int(least)), rule)
 
 
-def _osds(file: File) -> Iterator[_Osd]:
+def _read_tree(file: File, result: CephFiles) -> None:
     """From the output of `ceph osd tree` or `ceph osd df tree`. Only the indentation of a bucket
-    shows what it is in."""
-    above = list[tuple[int, str, str]]()
+    shows what it is in, and only its weight whether all of it is there."""
+    above, unlisted, weights = list[tuple[int, str, str]](), 0.0, list[float]()
     for place, line in file.lines():
         words = line.split()
         if len(words) < 4 or not re.fullmatch(r"-?[0-9]+", words[0]):
             continue
+        numbers = (float(word) for word in words[1:] if re.fullmatch(r"[0-9]+(?:\.[0-9]*)?", word))
+        weight, reweight, *_ = *numbers, 0.0, 0.0
         if words[0].startswith("-"):
             column = line.rindex(words[-2], 0, line.rindex(words[-1]))
             above = [bucket for bucket in above if bucket[0] < column]
             if "  " not in line or len(above) > _DEEPEST_TREE:
                 reason = "the columns of this tree are lost; save the output of ceph osd tree again"
                 raise InputError(reason, place)
+            unlisted += 0 if above else weight
             above.append((column, words[-2], words[-1]))
-        elif "up" in words:
-            weight, reweight, *_ = *(w for w in words[1:] if re.fullmatch(r"[0-9.]+", w)), "", ""
-            if weight.strip("0.") and reweight.strip("0."):
-                yield _Osd(words[1], {kind: name for _, kind, name in above})
+        elif weight:
+            weights.append(weight)
+            if reweight and "up" in words:
+                result.osds.append(_Osd(words[1], {kind: name for _, kind, name in above}))
+            elif reweight:
+                reason = "an OSD is down but not out, so some data lacks a copy now"
+                result.caveat = f"{reason}; check again when Ceph has recovered", place
+    if weights and unlisted - sum(weights) > min(weights) / 2:
+        reason = "the weights show that this tree lacks OSDs; save all that ceph osd tree prints"
+        result.doubt = NotModelled(reason, Place(file.source, file.first))
 
 
 def _rules(file: File) -> Iterator[tuple[str, tuple[_Take, ...]]]:

@@ -22,8 +22,8 @@ from quorate.families.proxmox.readers.storage import (
     replications,
 )
 from quorate.families.proxmox.readers.syntax import File, Report, Section
-from quorate.families.proxmox.rules import with_dropped
-from quorate.text import written
+from quorate.families.proxmox.rules import members, with_dropped
+from quorate.text import enumerated, written
 
 _WATCHDOG_LEAVES_MS = 50_000
 """Of its 60 s, up to 10 may have passed since the agent last fed it (rule W9)."""
@@ -51,8 +51,8 @@ def config_of(sources: Sources, table: Table | None, report: Report) -> tuple[Co
         reason = "the text does not name the members; add the output of cat /etc/pve/corosync.conf"
         report.unknown(root, reason)
     cluster, notes = given.corosync.cluster(sources.first, table)
-    machines = Machines(cluster, root.source)
-    machines.add_hosts(sources.file("hosts"))
+    given.corosync.addresses.add_members(sources.file(".members").text)
+    machines = Machines(cluster, root.source, given.corosync.addresses)
     resources = _resources(sources, report)
     groups = ha.read_groups(sources.file("groups.cfg"), report)
     policy, rebalances = ha.read_datacenter(sources.file("datacenter.cfg"), report)
@@ -63,9 +63,16 @@ def config_of(sources: Sources, table: Table | None, report: Report) -> tuple[Co
     files = [GuestFile(managed(bare), file) for bare, file in _placed(sources, cluster, report)]
     machines.guests = [(host, file.guest) for file in files for host in file.hosts()]
     ceph = read_ceph(given.files, machines, report)
+    if given.ceph_status and not (ceph.osds and ceph.pools):
+        reason = "quorate does not read pools and OSDs from this status of Ceph; add the output of"
+        ceph.caveat = f"{reason} ceph osd tree; ceph osd pool ls detail", given.ceph_status
     is_list = "storage.cfg" not in given.files and "storage-list" in given.files
     storage_file = sources.file("storage-list" if is_list else "storage.cfg")
     storages, remarks = read_storages(storage_file, ceph, report, is_list=is_list)
+    for name, place in given.inactive.items():
+        if name in storages and storages[name].shared:
+            reason = f"the storage {name} is not active on a node; check again when it is"
+            remarks[name] = Remark(NoteKind.UNSUPPORTED, reason, place)
     guests = {}
     for file in files:
         if guest := file.read(storages, report):
@@ -102,6 +109,8 @@ def config_of(sources: Sources, table: Table | None, report: Report) -> tuple[Co
     config = with_dropped(config)
     ha.report_rules(config, report)
     _report_token(cluster, report)
+    _report_listed_rules(sources, config, report)
+    _report_agents(given, root, report)
     if not sources.is_whole:
         _report_not_shown(sources, config, resources, report)
     elif "resources.cfg" not in given.files and given.services is None:
@@ -213,6 +222,31 @@ def _report_token(cluster: Cluster, report: Report) -> None:
         )
         place = next(cluster.places[key] for key in keys if key in cluster.places)
         report.unknown(place, reason, scope="faults")
+    if cluster.device and cluster.device.timeout_ms >= _WATCHDOG_LEAVES_MS:
+        reason = (
+            f"a new ring may wait {cluster.device.timeout_ms // 1000} s for the QDevice, in which "
+            "every armed watchdog may run out (rule W9); lower timeout and sync_timeout"
+        )
+        report.unknown(cluster.places["quorum.device"], reason, scope="faults")
+
+
+def _report_listed_rules(sources: Sources, config: Config, report: Report) -> None:
+    """The table of ha-manager rules config has neither the nodes nor the affinity of a rule."""
+    read = {guest for rule in config.rules for guest in members(rule)}
+    reason = "the list of rules does not show what they say; add the output of cat"
+    reason += " /etc/pve/ha/rules.cfg"
+    for guest, place in (sources.given.ruled or {}).items():
+        if guest == UNLISTED and "rules.cfg" not in sources.given.files:
+            report.unknown(place, reason, scope="start", may_help="placement")
+        elif guest in config.guest and guest not in read:
+            report.unknown(place, reason, guest, scope="start", may_help="placement")
+
+
+def _report_agents(given: Shown, root: Place, report: Report) -> None:
+    """Without pvecm status, nothing else says that a node is missing."""
+    silent = [name for name, state in given.agents.items() if "dead?" in state]
+    if silent and not given.corosync.statuses:
+        report.note(NoteKind.NOW, root, f"the HA agent of {enumerated(silent[:8])} does not answer")
 
 
 def _report_storages(
@@ -237,10 +271,15 @@ def _report_not_shown(
     started = [guest for guest in config.guests if guest.state == "started"]
     if not started:
         return
+    if not given.corosync.confs:
+        text = (
+            "token and consensus are taken to have their defaults, which corosync.conf would show"
+        )
+        report.note(NoteKind.ASSUMED, root, text)
     needed = {"resources.cfg": "ha-manager config"}
     if any("group" in resource.values for resource in resources.values()):
         needed["groups.cfg"] = "cat /etc/pve/ha/groups.cfg"
-    if not given.has_no_rules:
+    if not given.has_no_rules and given.ruled is None:
         needed["rules.cfg"] = "cat /etc/pve/ha/rules.cfg"
     used = [config.storage[name] for guest in started for name in guest.storages]
     is_anywhere = all(storage.shared and storage.nodes is None for storage in used)

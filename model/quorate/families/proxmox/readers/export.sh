@@ -38,7 +38,8 @@ copy_sections() {
         !inside && /^[^ \t:]+:[ \t]*[^ \t]+[ \t]*$/ { inside = 1; print; next }
         $0 == "0" { inside = 0; print; next }
         !inside || /^[^ \t]/ { print "?"; next }
-        $1 ~ '"$2"' { sub(/[^ \t\/]*@/, ""); print; next }
+        $1 ~ /^(server2?|portal|monhost)$/ && /@/ { key = $1; sub(/.*@/, ""); $0 = "\t" key " " $0 }
+        $1 ~ '"$2"' { print; next }
         NF == 1 { print "\t" ($1 ~ '"$3"' ? $1 : "?"); next }
         { print "\t" named($1) " left out" }'
 }
@@ -50,6 +51,7 @@ copy_sections ha/rules.cfg '/READ_RULE/' '/HARMLESS_RULE/'
 copy_sections replication.cfg '/READ_JOB/' '/HARMLESS_JOB/'
 copy_sections storage.cfg '/READ_STORAGE_KEYS/' '/HARMLESS_STORAGE_KEYS/'
 copy ha/manager_status '{ print }'
+copy .members '{ print }'
 copy datacenter.cfg '
     !/^[ \t]*[^ \t:]+:/ { print "?"; next }
     { key = $1; sub(/:.*/, "", key); value = $0; sub(/^[^:]*:[ \t]*/, "", value); sub(/[ \t]+$/, "", value) }
@@ -85,7 +87,15 @@ for path in "$pve"/nodes/*/qemu-server/*.conf "$pve"/nodes/*/lxc/*.conf; do
             key = $0; sub(/[ \t]*[:=].*/, "", key)
             value = $0; sub(/^[^:=]*[:=][ \t]*/, "", value); sub(/[ \t]+$/, "", value)
             is_read = key ~ /READ_GUEST/ || tolower(key "=" value) ~ /VALUES_GUEST/
-            sub(/:\/\/[^,]*/, "://", value)
+            sub(/:\/\/.*/, "://", value)
+        }
+        key ~ /^(ide|sata|scsi|virtio|efidisk|tpmstate|mp|unused)[0-9]+$|^(rootfs|vmstate|cdrom)$/ {
+            count = split(value, options, /[ \t]*,[ \t]*/); value = ""
+            for (n = 1; n <= count; n++) {
+                option = options[n]; sub(/=.*/, "", option)
+                is_kept = option ~ /READ_DISK_OPTION/ || option == options[n]
+                value = value (n > 1 ? "," : "") (is_kept ? options[n] : named(option) "=left out")
+            }
         }
         key == "lxc.mount.entry" { sub(/ .*/, "", value); is_read = value ~ /^\/dev\// }
         { print key ": " (is_read ? value : "left out") }'

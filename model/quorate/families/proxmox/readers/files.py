@@ -17,6 +17,7 @@ from quorate.families.proxmox.readers import (
     SUBFOLDERS,
     absolute,
     head_of_conf,
+    holds_pastes,
     is_cluster_folder,
     is_guest_file,
     owner_of,
@@ -51,7 +52,7 @@ class ProxmoxFiles(Family["Config"]):
         if path.name in FILES or is_guest_file(path) or is_cluster_folder(path):
             return True
         is_owned = not is_conf(path, head) and owner_of(path) is not None
-        return is_owned or bool(pasted_text(path))
+        return is_owned or bool(pasted_text(path)) or holds_pastes(path)
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
         """Files belong to the corosync.conf of their folder, or else to the only one that is
@@ -74,6 +75,7 @@ class ProxmoxFiles(Family["Config"]):
         return [group for group in (*joined, *rest) if group[1:]]
 
     def _by_folder(self, paths: Sequence[Path]) -> list[list[Path]]:
+        paths = [path for path in paths if not holds_pastes(path)]
         own = [path for path in paths if self.recognises(path, head_of_conf(path))]
         if not own:
             return []

@@ -2,7 +2,7 @@
 saved outputs of commands."""
 
 import os
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -11,7 +11,7 @@ from quorate.checker.family import head_of
 from quorate.checker.files import shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.votequorum import is_conf, is_status
+from quorate.families.common.votequorum import is_conf, is_status, shows_votes, texts_in
 from quorate.families.common.votequorum.supplement import Table
 from quorate.families.proxmox.config import MOST_GUESTS, Config
 from quorate.families.proxmox.readers import (
@@ -22,6 +22,7 @@ from quorate.families.proxmox.readers import (
     KEY_OR_SETTINGS,
     absolute,
     head_of_conf,
+    holds_pastes,
     is_cluster_folder,
     is_guest_file,
     owner_of,
@@ -31,6 +32,7 @@ from quorate.families.proxmox.readers import (
 from quorate.families.proxmox.readers.config import Sources, config_of
 from quorate.families.proxmox.readers.pasted import Shown
 from quorate.families.proxmox.readers.syntax import File, Report
+from quorate.text import written
 
 
 @dataclass
@@ -101,7 +103,9 @@ class _Paths:
 
 def _entries(folder: Path) -> list[Path]:
     try:
-        return [folder / name for name in sorted(os.listdir(folder)) if name[0] != "."]
+        return [
+            folder / name for name in sorted(os.listdir(folder)) if name[0] != "." or name in FILES
+        ]
     except (FileNotFoundError, NotADirectoryError):
         return []
     except OSError as error:
@@ -112,6 +116,8 @@ def _entries(folder: Path) -> list[Path]:
 def _find(named: Sequence[Path], report: Report) -> _Paths:
     """A file that is named stands for its whole folder, since an answer without the others, such
     as the rules, would be about another cluster."""
+    if holds_pastes(named[0]):
+        named = [*_pastes_in(named[0], report), *named[1:]]
     pasted = [path for path in named if pasted_text(path)]
     others = [path for path in named if path not in pasted]
     if pasted and not any(is_cluster_folder(path) or _is_in_cluster(path) for path in others):
@@ -143,6 +149,15 @@ def _find(named: Sequence[Path], report: Report) -> _Paths:
     return paths
 
 
+def _pastes_in(folder: Path, report: Report) -> Iterator[Path]:
+    for path in texts_in(folder):
+        if path.name in FILES or pasted_text(path) or shows_votes(path):
+            yield path
+        else:
+            reason = f"quorate did not read {written(path.name)}; take it out of the folder"
+            report.unknown(Place.of(path), reason, may_help="placement")
+
+
 def _is_in_cluster(path: Path) -> bool:
     return os.path.isdir(root_of(path) / "nodes") and os.path.exists(
         root_of(path) / "corosync.conf"
@@ -167,9 +182,22 @@ def read_config(named: Sequence[Path], supplement: Path | None) -> tuple[Config,
         given.corosync.add_file(conf)
     for path in paths.statuses.values():
         given.add_file(path)
-    given.files |= {name: File.read(path) for name, path in paths.files.items()}
+    pasted_by_name = {shown(path) for path in named if pasted_text(path)}
+
+    def counting(path: Path, pasted: File | None) -> File:
+        """As any file that is named, a pasted text counts in place of the folder's own."""
+        if pasted and pasted.source in pasted_by_name and path not in named:
+            return pasted
+        if pasted:
+            text = f"{shown(path)} counts in place of this output"
+            report.note(NoteKind.WARNING, Place(pasted.source, pasted.first), text)
+        return File.read(path)
+
+    for name, path in paths.files.items():
+        given.files[name] = counting(path, given.files.get(name))
     for number, (path, real) in paths.guests.items():
         name = f"{GUEST_FOLDERS[real.parent.name]}:{number}"
-        given.guests[name] = real.parent.parent.name, File.read(path)
+        pasted = given.guests[name][1] if name in given.guests else None
+        given.guests[name] = real.parent.parent.name, counting(path, pasted)
     sources = Sources(given, paths.root, conf or paths.root, paths.is_whole)
     return config_of(sources, Table.read(supplement) if supplement else None, report)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
 from quorate.families.proxmox.config import Guest, Storage
-from quorate.families.proxmox.readers.known import GUEST
+from quorate.families.proxmox.readers.known import DISK_OPTION, GUEST
 from quorate.families.proxmox.readers.storage import storage_at
 from quorate.families.proxmox.readers.syntax import (
     STORAGE,
@@ -29,7 +29,8 @@ _ON_EVERY_NODE = {"/dev/net", "/dev/net/tun", "/dev/fuse", "/dev/kmsg", "/dev/nu
 @dataclass
 class _Needs:
     """`unknown` has the reasons why nothing can be said about the guest's start. `local_files` are
-    the settings that need a local storage for something other than a disk."""
+    the settings that need a local storage for something other than a disk. Those in
+    `stops_replication` matter if the guest is `on_zfs`."""
 
     number: str
     known: Mapping[str, Storage]
@@ -40,6 +41,8 @@ class _Needs:
     unknown: list[tuple[Place, str]] = field(default_factory=list)
     local_files: list[tuple[Place, str]] = field(default_factory=list)
     cloud_init: list[tuple[Place, str]] = field(default_factory=list)
+    on_zfs: bool = False
+    stops_replication: list[tuple[Place, str]] = field(default_factory=list)
 
     def add(self, key: str, value: str, place: Place) -> None:
         if _DISK.fullmatch(key):
@@ -56,6 +59,10 @@ class _Needs:
                 self.usb.append(replace(place, key=key))
             else:
                 self.tied_by.append(key)
+        elif re.fullmatch(r"unused[0-9]{1,3}", key):
+            storage = self.known.get(value.partition(":")[0])
+            if storage and not storage.shared and storage.type != "zfspool":
+                self.stops_replication.append((place, f"{key} is on {storage.name}; remove it"))
         elif key == "ivshmem":
             self.held_by.append(key)
         elif key in {"hookscript", "cicustom"}:
@@ -72,21 +79,39 @@ class _Needs:
 
     def _disk(self, key: str, options: Mapping[str, str], place: Place) -> None:
         volume = options.get("") or options.get("file") or options.get("volume", "")
+        for option in filter(None, options):
+            if DISK_OPTION.touched(option, ""):
+                self.unknown.append((place, why_unknown(DISK_OPTION, option)))
+        is_left_out = not is_true(options.get("replicate", "1")) or options.get("media") == "cdrom"
         if volume == "none":
             return
         if volume == "cdrom" or volume.startswith("/"):
             self._path(key, volume, place, is_shared=is_true(options.get("shared", "")))
+            if not is_left_out:
+                self.stops_replication.append((place, f"{key} is a path; add replicate=0"))
         elif re.search(r"[:/]vm-[0-9]+-cloudinit(\.\w+)?$", volume):
             self.cloud_init.append((place, volume))
         elif storage := self._storage(volume, place):
             if options.get("media") == "cdrom" and not storage.shared:
                 self.local_files.append((place, f"the ISO image of {key} on {storage.name}"))
-            is_left_out = not is_true(options.get("replicate", "1"))
-            if is_left_out and storage.type == "zfspool":
-                self.tied_by.append(f"{key} (replicate=0)")
-            owner = re.search(r"[:/](?:vm|base|subvol|basevol)-([0-9]+)-[^/]*$", volume)
-            if owner and owner[1] != self.number and storage.type == "zfspool":
-                self.tied_by.append(f"{key} (not replicated, since guest {owner[1]} owns it)")
+            content = "iso" if volume.partition(":")[2].startswith("iso/") else "images"
+            is_of_vm = not key.startswith(("rootfs", "mp"))
+            if is_of_vm and storage.content and content not in storage.content:
+                reason = f"a start needs {content} in the content of {storage.name}; add it"
+                self.unknown.append((place, reason))
+            if storage.type == "zfspool":
+                self._zfs_disk(key, volume, place, is_left_out=is_left_out)
+
+    def _zfs_disk(self, key: str, volume: str, place: Place, *, is_left_out: bool) -> None:
+        """S4"""
+        self.on_zfs = True
+        if is_left_out:
+            self.tied_by.append(f"{key} (replicate=0)")
+        owner = re.search(r"[:/](?:vm|base|subvol|basevol)-([0-9]+)-[^/]*$", volume)
+        if owner and owner[1] != self.number:
+            self.tied_by.append(f"{key} (not replicated, since guest {owner[1]} owns it)")
+        elif "/" in volume:
+            self.stops_replication.append((place, f"{key} is a linked clone; make a full one"))
 
     def _path(self, key: str, path: str, place: Place, *, is_shared: bool) -> None:
         """S5: only a migration asks for shared=1."""
@@ -159,6 +184,9 @@ class GuestFile:
             if key in {"name", "hostname"} and re.fullmatch(r"[\w.-]{1,255}", value, re.ASCII):
                 name = value
         needs.add_cloud_init()
+        if needs.on_zfs and not needs.tied_by:
+            for place, why in needs.stops_replication:
+                needs.unknown.append((place, f"replication can fail, because {why}"))
         if not self._settings:
             needs.unknown.append(
                 (Place(file.source), "the file of a guest is empty; copy it again")
@@ -195,8 +223,8 @@ class GuestFile:
         )
 
     def _of_next_start(self) -> Iterator[tuple[str, str, Place]]:
-        """The settings of the next start, at which pending changes are applied. Snapshots and
-        unused disks play no part in it."""
+        """The settings of the next start, at which pending changes are applied. Snapshots
+        play no part in it."""
         settings, section = dict[str, tuple[str, Place]](), ""
         for place, written in self._file.lines():
             line = written.rstrip()

@@ -39,7 +39,8 @@ GUEST: Table = SettingsTable(
         ),
         Entry("description tags meta protection parent snaptime digest", _TEXT),
         Entry("onboot startup autostart", Harmless("HA starts its guests without them")),
-        Entry(f"vmstatestorage {_numbered('unused')}", Harmless("a start does not use it")),
+        Entry(_numbered("unused"), Modelled("S4")),
+        Entry("vmstatestorage", Harmless("a start does not use it")),
         Entry(
             "affinity allow-ksm amd-sev arch balloon cores cpu cpulimit cpuunits hugepages "
             "intel-tdx keephugepages kvm machine memory numa rng0 shares smp sockets swap vcpus "
@@ -64,6 +65,32 @@ GUEST: Table = SettingsTable(
     ),
 )
 
+DISK_OPTION: Table = SettingsTable(
+    "option of a disk",
+    "start",
+    (
+        Entry("file volume media", Modelled("S3")),
+        Entry("replicate", Modelled("S4")),
+        Entry("shared", Modelled("S5")),
+        Entry(
+            "aio cache cyls detect_zeroes discard efitype format heads iothread model ms-cert "
+            "pre-enrolled-keys product queues rerror ro scsiblock secs serial size snapshot ssd "
+            "trans vendor version werror wwn acl idmap keepattrs mountoptions mp quota",
+            _INSIDE,
+        ),
+        Entry(
+            " ".join(
+                f"{unit}{way}{limit}"
+                for unit in ("bps", "mbps", "iops")
+                for way in ("", "_rd", "_wr")
+                for limit in ("", "_max", "_length", "_max_length")
+            ),
+            Harmless("the model has no clock"),
+        ),
+        Entry("backup", Harmless("a start does not use it")),
+    ),
+)
+
 STORAGE_TYPES: Table = SettingsTable(
     "type of storage",
     "start",
@@ -81,6 +108,7 @@ STORAGE_KEYS: Table = SettingsTable(
     "start",
     (
         Entry("nodes shared disable base vgname is_mountpoint", Modelled("S1")),
+        Entry("content", Modelled("S3")),
         Entry("path mountpoint", Modelled("S5")),
         Entry("server server2 portal monhost", Modelled("S6")),
         Entry("pool data-pool fs-name", Modelled("C2")),
@@ -92,7 +120,7 @@ STORAGE_KEYS: Table = SettingsTable(
             Harmless("every node that has the storage reaches it in the same way"),
         ),
         Entry(
-            "content content-dirs create-base-path create-subdirs mkdir format preallocation nocow "
+            "content-dirs create-base-path create-subdirs mkdir format preallocation nocow "
             "blocksize sparse nowritecache saferemove saferemove-stepsize saferemove_throughput "
             "snapshot-as-volume-chain tagged_only bwlimit prune-backups max-protected-backups "
             "maxfiles",

@@ -6,9 +6,10 @@ from dataclasses import dataclass, field, replace
 
 from quorate.errors import InputError, Place
 from quorate.families.common.machines import same_machine
+from quorate.families.common.votequorum.addresses import Addresses
 from quorate.families.common.votequorum.cluster import Cluster
 from quorate.families.proxmox.config import Guest
-from quorate.families.proxmox.readers.syntax import File, items
+from quorate.families.proxmox.readers.syntax import items
 
 _MOST_HOSTS, _MOST_NAMES = 500, 16
 
@@ -28,10 +29,11 @@ def hosts_in(text: str) -> list[str]:
 
 @dataclass
 class Machines:
-    """The nodes of `cluster` also have the addresses that other files than corosync.conf show."""
+    """The nodes of `cluster` also have the addresses of their monitors."""
 
     cluster: Cluster
     source: str
+    addresses: Addresses
     guests: list[tuple[str, Guest]] = field(default_factory=list)
     _asked: set[str] = field(default_factory=set)
     _nodes: dict[str, str | None] = field(default_factory=dict)
@@ -46,18 +48,13 @@ class Machines:
         self.cluster = replace(self.cluster, nodes=nodes)
         self._nodes.clear()
 
-    def add_hosts(self, file: File) -> None:
-        """From /etc/hosts."""
-        for _, line in [*file.lines()][:_MOST_HOSTS]:
-            names = line.partition("#")[0].split()[:_MOST_NAMES]
-            if node := next(filter(None, map(self.cluster.node_at, names)), None):
-                self.add_node(node, names)
-
     def node_at(self, *hosts: str) -> str | None:
         for host in self._counted(hosts):
             if host not in self._nodes:
                 self._nodes[host] = self.cluster.node_at(host)
-        return next(filter(None, map(self._nodes.get, hosts)), None)
+            if node := self._nodes[host]:
+                return node
+        return None
 
     def guest_at(self, *hosts: str) -> Guest | None:
         for host in self._counted(hosts):
@@ -67,6 +64,8 @@ class Machines:
         return None
 
     def _counted(self, hosts: tuple[str, ...]) -> tuple[str, ...]:
+        """With their aliases."""
+        hosts = tuple(alias for host in hosts for alias in self.addresses.aliases(host))
         self._asked.update(hosts)
         if len(self._asked) > _MOST_HOSTS:
             reason = f"quorate compares {_MOST_HOSTS} names and addresses of servers; use fewer"

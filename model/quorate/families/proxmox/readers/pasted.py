@@ -1,6 +1,8 @@
 """Reads pasted terminals and pvereport: each output stands for a file of /etc/pve."""
 
+import json
 import re
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -8,9 +10,16 @@ from quorate.checker.files import read_text, shown
 from quorate.errors import Place
 from quorate.families.common.terminal import Output
 from quorate.families.common.votequorum import reading
-from quorate.families.common.votequorum.reading import SHOWS_FILE, Texts, outputs_of
-from quorate.families.proxmox.readers import FILES, GUEST_FOLDERS
-from quorate.families.proxmox.readers.syntax import NODE, File, Section
+from quorate.families.common.votequorum.reading import (
+    SHOWS_ADDRESSES,
+    SHOWS_FILE,
+    Texts,
+    is_one_program,
+    outputs_of,
+)
+from quorate.families.proxmox.config import UNLISTED
+from quorate.families.proxmox.readers import FILES, GUEST_FOLDERS, HA_FILES
+from quorate.families.proxmox.readers.syntax import NODE, File, Section, items
 
 _FILE_OF = {
     "ha-manager config": "resources.cfg",
@@ -24,13 +33,21 @@ _FILE_OF = {
     "pveceph lspools": "ceph-pools.txt",
     "ceph osd crush rule dump": "ceph-rules.txt",
     "ceph mon dump": "ceph-monitors.txt",
-    "cat /etc/hosts": "hosts",
 }
 _NUMBER = r"(?P<number>[1-9][0-9]{0,8})"
 _GUEST = re.compile(
-    rf"(?P<tool>qm|pct) config {_NUMBER}(?: --current(?: [01])?)?|{SHOWS_FILE}(?:\S*?nodes/"
-    rf"(?P<node>{NODE})/|\S*/)?(?P<folder>qemu-server|lxc)/(?P<name>[1-9][0-9]{{0,8}})\.conf"
+    rf"(?P<tool>qm|pct) config {_NUMBER}(?: --current(?: [01])?)?|{SHOWS_FILE}(?:/etc/pve/|\./)?"
+    rf"(?:nodes/(?P<node>{NODE})/|local/)?(?P<folder>qemu-server|lxc)/(?P<name>[1-9][0-9]{{0,8}})\.conf"
 )
+_PATHS = {
+    **{f"{folder}{name}": name for name in FILES for folder in ("", "./")},
+    **{f"/etc/pve/{name}": name for name in FILES if name not in HA_FILES},
+    **{f"{folder}ha/{name}": name for name in HA_FILES for folder in ("", "./", "/etc/pve/")},
+    "/etc/ceph/ceph.conf": "ceph.conf",
+}
+_RULES = re.compile(r"ha-manager rules (?:list|config)(?: --output-format[ =](?:text|json\S*))?")
+_OF_CEPH = re.compile(r"ceph (?!versions)|pveceph ")
+_LEFT_OUT = re.compile(r"(?i)[\[(<]? ?(?:\.{3,}|…|snip(?:ped)?) ?[\])>]?|--More--.*|\^C")
 _OTHER_FILE = re.compile(
     rf"{SHOWS_FILE}/(?:proc/|etc/(?:apt|network|multipath|fstab)"
     r"|etc/pve/(?:firewall|sdn|mapping|priv|jobs\.cfg|user\.cfg|vzdump|local/host\.fw))\S*"
@@ -39,27 +56,39 @@ _WITHOUT_BEARING = re.compile(
     r"(?:hostname|lscpu|pvs|lvs|vgs|z?arcstat|pvesubscription get|apt-mark showhold|qm list"
     r"|pct list|ethtool \S+|proxmox-boot-tool status|zpool status|zfs list|pveceph status"
     r"|ceph (?:-s|status|df|versions|health|health detail|device ls|config dump|osd status|osd df)"
-    r"|ha-manager rules (?:list|config)|pveversion|pvereport)$"
+    r"|iptables-save|lsblk|pveversion|pvereport)$"
     r"|(?:date|top|df|findmnt|ip|lsblk|lspci|ls|iptables-save|dmidecode|pveversion|zpool list) -"
-    r"|iscsiadm -m \w+$|multipath -ll|head /proc/|apt-cache policy|pvesh get /"
+    r"|iscsiadm -m \w+$|multipath -(?:ll|v3)|head /proc/|apt-cache policy"
+    r"|pvesh get /(?:cluster/resources|version)\b"
 )
 _COMMANDS = re.compile(
     rf"{reading.COMMANDS.pattern}|{_WITHOUT_BEARING.pattern}"
     r"|(?:ha-manager|qm|pct|pvecm|pvesm|pvesr|pveceph) [a-z-]+(?: |$)|ceph (?:osd|mon) "
+    r"|pvesh (?:get|ls|set|create|delete) /|cat [\w./-]+\.(?:cfg|conf)$"
 )
 _OF_REPORT = re.compile(r"(?m)^[ \t]*+(?:==== .*====|# output '.*file\(s\)|Process .*OK)[ \t]*$")
 _STATUS_LINE = re.compile(r"(?m)^(?:quorum (?:OK|No)|(?:master|lrm|service) \S+ \(|fencing \w).*")
 _NO_FILE = re.compile(
     r"\w+: /etc/pve/(?:ha/\w+\.cfg|(?:replication|datacenter)\.cfg|ceph\.conf|ha/manager_status): "
-    r"No such file or directory"
+    r"No such file or directory|cannot index groups: ha groups have been migrated to rules"
 )
+
+
+def _as_section(rule: dict[str, object]) -> str:
+    derived = {"type", "rule", "digest", "order", "errors", "comment"}
+    lines = [f"{rule['type']}: {rule['rule']}"]
+    lines += (f"\t{key} {value}" for key, value in rule.items() if key not in derived)
+    return "\n".join(lines) + "\n\n"
 
 
 @dataclass
 class Shown:
     """What the texts show. `files` are by their names. `guests` has the file of each, and its node
     if the command names it. `services` has the node and state of each guest of ha-manager status,
-    and is None without that. `jobs_of` are the nodes whose `jobs` are listed; "" stands for all."""
+    and is None without that. `jobs_of` are the nodes whose `jobs` are listed; "" stands for all.
+    `ruled` has the guests of the rules that ha-manager lists as enabled, and is None without such a
+    list. `ceph_status` is the place of an output about Ceph that was skipped, and `inactive` has
+    the storages that a node lacks now."""
 
     corosync: Texts = field(default_factory=Texts)
     files: dict[str, File] = field(default_factory=dict)
@@ -71,6 +100,9 @@ class Shown:
     jobs_of: set[str] = field(default_factory=set)
     failing_jobs: list[Section] = field(default_factory=list)
     has_no_rules: bool = False
+    ruled: dict[str, Place] | None = None
+    ceph_status: Place | None = None
+    inactive: dict[str, Place] = field(default_factory=dict)
 
     def add_file(self, path: Path) -> None:
         source, host = shown(path), ""
@@ -89,11 +121,11 @@ class Shown:
         command = re.sub(r" 2> ?(?:/dev/null|&1)$", "", output.command)
         text = "" if _NO_FILE.fullmatch(output.text.strip()) else output.text
         file = File(source, text, output.line, is_pasted=True)
-        path = re.fullmatch(rf"{SHOWS_FILE}(?:\S*/)?([\w.-]+)", command)
-        if command in _FILE_OF:
-            self.files[_FILE_OF[command]] = file
-        elif path and path[1] in FILES:
-            self.files[path[1]] = file
+        path = re.fullmatch(rf"{SHOWS_FILE}(\S+)", command)
+        if name := _FILE_OF.get(command) or (path and _PATHS.get(path[1])):
+            self._add_whole(name, file)
+        elif _RULES.fullmatch(command):
+            self._add_rules(file)
         elif guest := _GUEST.fullmatch(command):
             kind = GUEST_FOLDERS.get(guest["folder"]) or ("vm" if guest["tool"] == "qm" else "ct")
             if text.strip() and not text.lstrip().startswith("Configuration file"):
@@ -105,13 +137,50 @@ class Shown:
         elif command in {"ha-manager status", ""} and _STATUS_LINE.search(text):
             self._add_status(file)
             self.corosync.add(replace(output, command="", text=_STATUS_LINE.sub("", text)), source)
+        elif SHOWS_ADDRESSES.match(command) or not is_one_program(command):
+            self.corosync.add(output, source)
         elif _OTHER_FILE.fullmatch(command) or _WITHOUT_BEARING.match(command):
             if command.startswith("pveversion"):
                 self.has_no_rules = bool(re.search(r"(?m)^pve-manager(?:/|: )[5-8]\.", text))
+            if _OF_CEPH.match(command):
+                self.ceph_status = Place(source, output.line)
             if command != "hostname":
                 self.corosync.skip(output, source)
         else:
             self.corosync.add(output, source)
+
+    def _add_whole(self, name: str, file: File) -> None:
+        self.files[name] = file
+        for place, line in file.lines():
+            if _LEFT_OUT.fullmatch(line.strip()):
+                self.corosync.unread.append((place, "what is left out"))
+            elif name == "storage-list" and line.split()[2:3] == ["inactive"]:
+                self.inactive[line.split()[0]] = place
+
+    def _add_rules(self, file: File) -> None:
+        """As JSON, the list has all of rules.cfg. The table of config has the guests of each rule,
+        and that of list only names. What cannot be read here leaves rules.cfg missing."""
+        with suppress(ValueError, KeyError, TypeError, AttributeError, RecursionError):
+            text = "".join(map(_as_section, json.loads(file.text)))
+            self.files["rules.cfg"] = replace(file, text=text)
+            return
+        head, ruled = list[str](), dict[str, Place]()
+        for place, line in file.lines():
+            cells = [cell.strip() for cell in re.split(r"[│|]", line)]
+            if not re.search(r"\w", line):
+                continue
+            if not head and {"enabled", "resources"} <= {*cells}:
+                head = cells
+                continue
+            row = dict(zip(head, cells, strict=True)) if len(head) == len(cells) else {}
+            guests = items(row.get("resources", "?"))
+            is_whole = all(re.fullmatch(r"(?:vm|ct):[0-9]+", guest) for guest in guests)
+            if not is_whole or (guests and row["enabled"] not in {"0", "1"}):
+                self.ruled = {UNLISTED: place}
+                return
+            if row["enabled"] == "1":
+                ruled |= dict.fromkeys(guests, place)
+        self.ruled = ruled
 
     def _add_status(self, file: File) -> None:
         services = {}
@@ -127,11 +196,9 @@ class Shown:
     def _add_jobs(self, file: File) -> None:
         for place, line in file.lines():
             match line.split():
-                case [name, "Yes" | "No" as enabled, target, last_sync, *_]:
-                    values, has_failed = (
-                        {},
-                        last_sync == "-" or not line.endswith(("OK", "SYNCING")),
-                    )
+                case [name, "Yes" | "No" as enabled, target, last_sync, *rest]:
+                    is_fine = rest[2:] in (["0", "OK"], ["0", "SYNCING"])
+                    values, has_failed = dict[str, str](), last_sync == "-" or not is_fine
                 case [name, target, *schedule, _, "yes" | "no" as enabled]:
                     values, has_failed = {"schedule": " ".join(schedule)}, False
                 case _:

@@ -38,7 +38,7 @@ _KEYS = {
     "shared": SWITCH,
     "disable": SWITCH,
     **dict.fromkeys((*_SERVERS, "pool", "data-pool", "base", "fs-name"), Key()),
-    **dict.fromkeys(("path", "mountpoint", "is_mountpoint", "vgname"), Key()),
+    **dict.fromkeys(("path", "mountpoint", "is_mountpoint", "vgname", "content"), Key()),
 }
 _NODE = matching(NODE, "write the name of one node")
 _JOB = {
@@ -104,10 +104,11 @@ def read_storages(
             if _is_on_own_ceph(base, ceph):
                 pool, assumed = _pool_of(base, ceph, len(file_systems))
                 storages[storage.name] = replace(storage, pool=pool)
-                if ceph.unknown_key:
-                    raise NotModelled(*ceph.unknown_key)
+                if ceph.caveat:
+                    raise NotModelled(*ceph.caveat)
             elif storage.shared and storage.type in {"dir", "btrfs"}:
                 assumed = ["every node is taken to mount the same files, as shared says"]
+            _check_shared(section, read, own)
             _check(section, ceph)
             _check(base, ceph)
             if assumed:
@@ -133,7 +134,8 @@ def _storage(section: Section, machines: Machines, report: Report) -> Storage:
     path = values.get("path") or values.get("mountpoint", "")
     if not path and kind in _MOUNTED:
         path = f"/mnt/pve/{name}"
-    return Storage(name, kind, shared, nodes, path=path and posixpath.normpath(path))
+    content = tuple(items(values.get("content", "")))
+    return Storage(name, kind, shared, nodes, None, path and posixpath.normpath(path), content)
 
 
 def _base_of(section: Section, storages: Mapping[str, Storage]) -> str:
@@ -161,22 +163,49 @@ def _is_on_own_ceph(section: Section, ceph: CephFiles) -> bool:
     return not servers or is_monitor or ceph.machines.node_at(*servers) in monitors
 
 
+def _check_shared(
+    section: Section, sections: Mapping[str, Section], storages: Mapping[str, Storage]
+) -> None:
+    """Raises `NotModelled` if a storage that is called shared is a part of a local one."""
+    own, group = storages[section.name], section.values.get("vgname")
+    if not own.shared or own.type in _SHARED:
+        return
+    local = [storage for storage in storages.values() if not storage.shared]
+    thin = {one.values.get("vgname") for one in sections.values() if one.type == "lvmthin"}
+    is_local = own.type == "lvm" and group is not None and group in {"pve", *thin}
+    is_mounted = section.values.get("is_mountpoint", "no").lower() not in {
+        "0",
+        "no",
+        "off",
+        "false",
+    }
+    if own.type in {"dir", "btrfs"} and not is_mounted:
+        # Another dir may be on the same shared mount, and just not say so.
+        disks = [s for s in local if s.type == "zfspool" or s.name == "local"]
+        is_local = (
+            own.name == "local" or own.path == "/var/lib/vz" or bool(storage_at(own.path, disks))
+        )
+    if is_local:
+        raise NotModelled(f"{section.name} is called shared, but is on each node's own disk")
+
+
 def _check(section: Section, ceph: CephFiles) -> None:
     """Raises `NotModelled` for what is unknown, or contradicts what the model assumes (S6)."""
-    values, servers = section.values, _servers(section)
+    servers, machines = _servers(section), ceph.machines
     if known.STORAGE_TYPES.touched(section.type, ""):
         raise NotModelled(why_unknown(known.STORAGE_TYPES, section.type))
     for key, place in section.strange:
         raise NotModelled(why_unknown(known.STORAGE_KEYS, key), place)
-    is_system_folder = values.get("path") == "/var/lib/vz" and "is_mountpoint" not in values
-    is_system_group = values.get("vgname") == "pve" and section.type == "lvm"
-    if section.is_on("shared") and (is_system_folder or is_system_group):
-        raise NotModelled(f"{section.name} is called shared, but is on each node's system disk")
-    if not servers or _is_on_own_ceph(section, ceph):
+    if not servers:
         return
-    if ceph.machines.node_at(*servers) or {"localhost", "127.0.0.1", "::1"} & {*servers}:
+    if _is_on_own_ceph(section, ceph):
+        # Half of them are enough, since every majority has one of these.
+        if ceph.ceph and 2 * len(servers) < len(ceph.ceph.monitors) + ceph.ceph.other_monitors:
+            raise NotModelled("monhost has fewer than half of the monitors; remove that line")
+        return
+    if machines.node_at(*servers) or any(map(machines.cluster.is_own_address, servers)):
         raise NotModelled("quorate does not model a storage that a node serves")
-    if guest := ceph.machines.guest_at(*servers):
+    if guest := machines.guest_at(*servers):
         raise NotModelled(f"quorate does not model a storage that the guest {guest.id} serves")
 
 
@@ -213,6 +242,10 @@ def _pool_of(section: Section, files: CephFiles, file_systems: int) -> tuple[Poo
     pool, *others = {files.placed(*one) for one in listed}
     if others:
         raise NotModelled("quorate does not model a storage on pools with different settings")
+    if not files.osds:
+        assumed.append("every node is taken to have OSDs, which ceph osd tree would show")
+    if not files.rules:
+        assumed.append("the default CRUSH rule is taken to be unchanged")
     if len(pool.zones) == 2 and files.is_stretched is None:
         assumed.append("Ceph is taken not to be in stretch mode, which ceph mon dump would show")
     return pool, assumed
