@@ -182,6 +182,7 @@ ON_CEPH = {
     "qm config 200": "scsi0: vms:vm-200-disk-0\n",
 }
 CONF = "cat /etc/pve/corosync.conf"
+BY_NAME = {"cat /etc/pve/storage.cfg": STORAGE.replace("192.0.2.200", "files.example.org")}
 TWINS = {
     "joined commands": ({"ls; qm set 200 --scsi1 thin:8": ""}, {"ls -l | head": "a\n"}, "joined"),
     "a command on another node": ({"ssh pine qm set 200": ""}, {"ssh pine": "Hi\n"}, "ssh pine"),
@@ -224,6 +225,11 @@ TWINS = {
         {"cat /etc/hosts": "192.0.2.200 files erp.example.org\n"},
         {"cat /etc/hosts": "192.0.2.200 files\n192.0.2.1 oak\n"},
         "the guest vm:200 serves",
+    ),
+    "a server in the list of guests": (
+        {"qm list": "VMID NAME STATUS\n 400 files running\n", **BY_NAME},
+        {"qm list": "VMID NAME STATUS\n 400 mail running\n", **BY_NAME},
+        "the guest vm:400 serves",
     ),
     "an inactive storage": (
         {"pvesm status": STORAGE_LIST.replace("nfs     active", "nfs inactive")},

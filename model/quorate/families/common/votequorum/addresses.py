@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from ipaddress import ip_interface
+from ipaddress import IPv6Address
 
 from quorate.families.common.votequorum.cluster import Cluster
 
@@ -56,7 +56,9 @@ class Addresses:
 
 
 def _canonical(address: str) -> str:
+    """Without a prefix length. Only IPv6 has several spellings."""
+    address = address.partition("/")[0]
     try:
-        return str(ip_interface(address).ip)
+        return str(IPv6Address(address)) if ":" in address else address
     except ValueError:
         return address

@@ -62,6 +62,8 @@ def config_of(sources: Sources, table: Table | None, report: Report) -> tuple[Co
 
     files = [GuestFile(managed(bare), file) for bare, file in _placed(sources, cluster, report)]
     machines.guests = [(host, file.guest) for file in files for host in file.hosts()]
+    unshown = (guest for guest in given.listed.values() if guest.id not in given.guests)
+    machines.guests += ((guest.name, guest) for guest in unshown if guest.node in cluster.names)
     ceph = read_ceph(given.files, machines, report)
     if given.ceph_status and not (ceph.osds and ceph.pools):
         reason = "quorate does not read pools and OSDs from this status of Ceph; add the output of"

@@ -17,7 +17,7 @@ from quorate.families.common.votequorum.reading import (
     is_one_program,
     outputs_of,
 )
-from quorate.families.proxmox.config import UNLISTED
+from quorate.families.proxmox.config import MOST_GUESTS, UNLISTED, Guest
 from quorate.families.proxmox.readers import FILES, GUEST_FOLDERS, HA_FILES
 from quorate.families.proxmox.readers.syntax import NODE, File, Section, items
 
@@ -88,7 +88,7 @@ class Shown:
     and is None without that. `jobs_of` are the nodes whose `jobs` are listed; "" stands for all.
     `ruled` has the guests of the rules that ha-manager lists as enabled, and is None without such a
     list. `ceph_status` is the place of an output about Ceph that was skipped, and `inactive` has
-    the storages that a node lacks now."""
+    the storages that a node lacks now. `listed` has the guests of qm list and pct list."""
 
     corosync: Texts = field(default_factory=Texts)
     files: dict[str, File] = field(default_factory=dict)
@@ -103,6 +103,7 @@ class Shown:
     ruled: dict[str, Place] | None = None
     ceph_status: Place | None = None
     inactive: dict[str, Place] = field(default_factory=dict)
+    listed: dict[str, Guest] = field(default_factory=dict)
 
     def add_file(self, path: Path) -> None:
         source, host = shown(path), ""
@@ -124,6 +125,8 @@ class Shown:
         path = re.fullmatch(rf"{SHOWS_FILE}(\S+)", command)
         if name := _FILE_OF.get(command) or (path and _PATHS.get(path[1])):
             self._add_whole(name, file)
+        elif command in {"qm list", "pct list"}:
+            self._add_list(file, output.host, "vm" if command == "qm list" else "ct")
         elif _RULES.fullmatch(command):
             self._add_rules(file)
         elif guest := _GUEST.fullmatch(command):
@@ -156,6 +159,14 @@ class Shown:
                 self.corosync.unread.append((place, "what is left out"))
             elif name == "storage-list" and line.split()[2:3] == ["inactive"]:
                 self.inactive[line.split()[0]] = place
+
+    def _add_list(self, file: File, node: str, kind: str) -> None:
+        """Only for the names, which may be those of servers."""
+        for _, line in file.lines():
+            words = line.split()
+            if words[1:] and re.fullmatch(_NUMBER, words[0]) and len(self.listed) < MOST_GUESTS:
+                guest = f"{kind}:{words[0]}"
+                self.listed[guest] = Guest(guest, node, words[1 if kind == "vm" else -1])
 
     def _add_rules(self, file: File) -> None:
         """As JSON, the list has all of rules.cfg. The table of config has the guests of each rule,
