@@ -294,3 +294,76 @@ def test_the_password_of_a_share_is_not_kept(load):
     for share in ("//me:made/up@nas/data", "me:madeup@nas:/data"):
         config = load(f"{CRM}primitive files Filesystem params device={share}\n").config
         assert "made" not in repr(config)
+
+
+@pytest.mark.parametrize(
+    ("parameters", "is_known"),
+    [
+        ('ip=pdu pcmk_host_map="oak:1;elm:2;ash:3"', True),
+        ('ip=pdu pcmk_host_map="oak: 1; elm: 2; ash: 3"', False),
+        ('ip=pdu pcmk_host_map="oak:1;elm:2;ash:3" plug=""', False),
+        ('ip=localhost pcmk_host_map="oak:1;elm:2;ash:3"', False),
+    ],
+)
+def test_a_device_that_gets_no_plug_or_calls_its_own_node(load, parameters, is_known):
+    loaded = load(f"{NODES}primitive power stonith:fence_virsh params {parameters}\n")
+    assert bool(why_not_proved(loaded)) != is_known
+
+
+@pytest.mark.parametrize(("device", "is_known"), [("/dev/watchdog1", True), ("/dev/zero", False)])
+def test_a_watchdog_that_is_none(load, device, is_known):
+    loaded = load(WAITING, f"SBD_WATCHDOG_DEV={device}\n")
+    assert bool(why_not_proved(loaded, "no-dual-activity")) != is_known
+
+
+@pytest.mark.parametrize(
+    ("lines", "condition"),
+    [
+        ("\nclone pings ping", ""),
+        (" params name=pingd\nclone pings ping\nlocation own pings -inf: ash", ""),
+        ("\nclone pings ping\nlocation own pings -inf: elm", "pingd gets set on elm"),
+        ("\nclone pings ping meta clone-max=1", "pingd gets set on elm"),
+        ("", "pingd gets set on elm"),
+        (" params name=gateway\nclone pings ping", "something other than a ping resource"),
+    ],
+)
+def test_a_rule_on_pingd_needs_ping_on_each_node(load, lines, condition):
+    rule = "location online vip rule -inf: not_defined pingd"
+    loaded = load(f"{CRM}{rule}\nprimitive ping ocf:pacemaker:ping{lines}\n")
+    claims = loaded.family.claims(loaded.config)
+    claim = next(claim for claim in claims if claim.sentence.endswith("vip runs again"))
+    assert claim.provided.what.startswith(condition) if condition else not claim.provided
+
+
+@pytest.mark.parametrize(("value", "is_banned"), [(0, True), (1, False)])
+def test_a_node_that_is_offline_keeps_its_permanent_attributes(load, value, is_banned):
+    text = CRM.replace("2: elm", f"2: elm attributes fit={value}")
+    status = STATUS.replace("[ oak elm ash ]", "[ oak ash ]\n* OFFLINE: [ elm ]")
+    status += "Node Attributes:\n  * Node: oak:\n    * fit : 1\n"
+    config = load(f"{text}location unfit vip rule -inf: fit eq 0\n", status).config
+    assert any(c.node == "elm" and c.applies for c in config.locations) == is_banned
+
+
+@pytest.mark.parametrize(
+    "status",
+    [
+        STATUS.replace("Online: [ oak elm ash ]", "Node ash:\nstandby\n* Online: [ oak elm ]"),
+        STATUS + COUNTS.replace(" fail-count", "\nfail-count"),
+        STATUS + COUNTS.replace("Migration Summary:\n", ""),
+    ],
+)
+def test_a_status_whose_lines_are_broken_or_lack_their_heading(load, status):
+    assert "cannot read a line" in why_not_proved(load(CRM, status))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        terminal(("crm configure show", CRM)) * 101,
+        CRM + terminal(("; ".join(f"ls {n}" for n in range(200)), "")) * 101,
+    ],
+    ids=["configurations", "commands"],
+)
+def test_too_many_are_refused(load, text):
+    with pytest.raises(InputError, match=r"quorate reads \d+"):
+        load(text)

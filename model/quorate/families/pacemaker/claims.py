@@ -1,7 +1,8 @@
 """The claims about a Pacemaker cluster: those about quorum, and those that fencing, placement and
 order add or change."""
 
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from itertools import chain
@@ -12,7 +13,7 @@ from quorate.checker.specs import SpecMutant
 from quorate.errors import Place
 from quorate.families.common.votequorum import claims as quorum
 from quorate.families.pacemaker import spec
-from quorate.families.pacemaker.config import Config, Resource, Unmodelled
+from quorate.families.pacemaker.config import Config, Location, Resource, Unmodelled
 from quorate.families.pacemaker.failures import is_asked
 from quorate.families.pacemaker.fencing.claims import (
     no_dual_activity,
@@ -124,10 +125,29 @@ def _conditions(config: Config, cone: Sequence[Key]) -> Iterator[str]:
                 yield f"{what} in a takeover"
             elif "not_defined pingd" in rule.condition and not has_ping and not rule.now:
                 yield "something other than a ping resource sets pingd"
+            elif rule.condition and not rule.now and rule.node not in units[key].bans:
+                yield from _lacking_ping(config, rule)
         member = config.primitive[key.primitive]
         if key.is_promoted and (scored := dict(member.promotion_scores)):
             for node in (node for node in member.running_on if node not in scored):
                 yield f"{written(member.name)} gets a promotion score on {written(node)}"
+
+
+def _lacking_ping(config: Config, rule: Location) -> Iterator[str]:
+    for name in re.findall(r"not_defined ([^\s()]+)", rule.condition):
+        if rule.node not in _pinged(config).get(name, config.names):
+            yield f"{written(name)} gets set on {written(rule.node)}, where ping may not run"
+
+
+@lru_cache(maxsize=4)
+def _pinged(config: Config) -> Mapping[str, set[str]]:
+    """By the attribute of each ping resource, the nodes on which one is sure to run and set it."""
+    scheduler, nodes = scheduler_of(config), dict[str, set[str]]()
+    for member in (member for member in config.primitive.values() if member.ping_attribute):
+        possible = scheduler.possible(key := Key(member.name))
+        has_enough = len(possible) <= scheduler.units[key].instances
+        nodes.setdefault(member.ping_attribute, set()).update(possible if has_enough else ())
+    return nodes
 
 
 def _provided(conditions: Iterator[str]) -> SideCondition | None:

@@ -20,14 +20,16 @@ INFINITY = 1_000_000
 MOST_NODES = 32
 """Pacemaker's own limit for full cluster nodes."""
 
+PING_AGENTS = ("ping", "pingd")
 PARAMETERS = frozenset(
     {
         *("device", "directory", "fstype", "datadir", "pgdata", "nfs_shared_infodir"),
         *("drbd_resource", "volgrpname", "vgname", "activation_mode", "exclusive"),
         *("SID", "InstanceNumber", "AUTOMATED_REGISTER", "PREFER_SITE_TAKEOVER"),
+        "name",
     }
 )
-"""They tell what a resource needs of another."""
+"""They tell what a resource needs of another. `name` is kept only for a ping resource."""
 
 
 Action: TypeAlias = Literal["start", "stop", "promote", "demote"]
@@ -104,10 +106,15 @@ class Primitive:
     def uses_locks(self) -> bool:
         """Those of a lock manager, by which several nodes share a disk."""
         return (
-            self.type in {"controld", "lvmlockd", "clvm", "clvmd", "cmirrord", "o2cb"}
+            self.type in {"controld", "lvmlockd", "clvm", "clvmd", "cmirrord", "o2cb", "dlm"}
             or (self.type == "Filesystem" and self.parameter("fstype") in {"gfs2", "ocfs2"})
             or (self.type == "LVM-activate" and self.parameter("activation_mode") == "shared")
         )
+
+    @property
+    def ping_attribute(self) -> str:
+        """The node attribute that it sets, if it is a ping resource."""
+        return (self.parameter("name") or "pingd") if self.type in PING_AGENTS else ""
 
     def parameter(self, name: str) -> str:
         return dict(self.parameters).get(name, "")

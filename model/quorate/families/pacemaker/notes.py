@@ -22,7 +22,7 @@ def notes_on(config: Config, source: str) -> Iterator[Note]:
 
 
 def sets_pingd(member: Primitive) -> bool:
-    return member.type in {"ping", "pingd"} and member.target_role != "Stopped"
+    return member.ping_attribute == "pingd" and member.target_role != "Stopped"
 
 
 def _resources(config: Config) -> Iterator[Remark]:

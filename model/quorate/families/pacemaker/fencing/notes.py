@@ -31,7 +31,8 @@ def on_votes(config: Config) -> Iterator[Remark]:
 def on_fencing(config: Config) -> Iterator[Remark]:
     fencing, option = fencing_of(config), config.places.get
     if not config.stonith_enabled:
-        text = "with stonith-enabled=false nothing stops a lost node, and no vendor supports that"
+        name = config.option_name("stonith-enabled")
+        text = f"with {name}=false nothing stops a lost node, and no vendor supports that"
         yield NoteKind.WARNING, option("stonith-enabled"), text
     if fencing.why_nothing_starts:
         yield NoteKind.WARNING, option("stonith-enabled"), fencing.why_nothing_starts

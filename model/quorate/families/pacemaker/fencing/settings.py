@@ -76,13 +76,14 @@ AGENTS: Mapping[str, Agent] = {
         "apc apc_snmp bladecenter cdu cisco_ucs cyberpower_ssh docker eaton_snmp eaton_ssh emerson "
         "eps epsr2 hds_cb hpblade ibmblade ibmz ilo_moonshot intelmodular ipdu ldom lindypdu lpar "
         "netio nutanix_ahv ovm powerman pve raritan raritan_px3 rhevm shelly_gen2 skalar "
-        "tripplite_snmp vbox virsh vmware vmware_rest vmware_soap vmware_vcloud wti xenapi zvmip",
+        "tripplite_snmp vbox virsh vmware vmware_rest vmware_soap vmware_vcloud wti zvmip",
         Agent(Kind.SWITCH, _PLUG),
     ),
     **_agents(
         "aliyun aws azure_arm ecloud gce hetzner_cloud ibm_powervs ibm_vpc ironic kubevirt ovh",
         Agent(Kind.SWITCH, _PLUG, has_address=False),
     ),
+    **_agents("xenapi", Agent(Kind.SWITCH, ("uuid", *_PLUG))),
     **_agents("openstack", Agent(Kind.SWITCH, (*_PLUG, "uuid"), has_address=False)),
     **_agents("virt xvm", Agent(Kind.SWITCH, (*_PLUG, "domain"), has_address=False)),
     **_agents("brocade cisco_mds ifmib sanbox2", Agent(Kind.FABRIC, _PLUG)),

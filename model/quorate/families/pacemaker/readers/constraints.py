@@ -169,12 +169,11 @@ class ConstraintReader:
             # 2.1.5 ignores such a rule for most resources; 2.1.9 applies it to all roles.
             self._leave_out("role=Started in a rule of the constraint", element, names)
         if cib.holds(rule, Context()) is False and self._has_ended(rule):
-            name, key = (written(shlex.quote(text)) for text in (names[0], element.id))
-            is_move = element.id.startswith("cli-")
-            how = f"pcs resource clear {name}" if is_move else f"pcs constraint remove {key}"
+            key = written(shlex.quote(element.id))
             text = f"the rule of {written(element.id)} has expired and does nothing"
             if len(element.all("rule")) == 1:
-                text += f"; to clear the constraint: {how} (or crm configure delete {key})"
+                text += f"; to clear the constraint: pcs constraint remove {key}"
+                text += f" (or crm configure delete {key})"
             cib.note(NoteKind.DOUBTFUL, element, text)
             return
         for node, context in self.nodes.items():

@@ -165,6 +165,9 @@ class _Device:
         cycles = options.text("method").lower() == "cycle" and self.type not in _RESETTING
         disks = re.findall(r"[^\s,;]+", self._first(("devices", "sbd_device")))
         plug, plugs = self._plugs(targets)
+        if same_machine(self._first(ADDRESSES), "localhost"):
+            reason = f"the address of {self.name} is localhost, and so differs from node to node"
+            self.doubts.append(Doubt(reason, RECOVERY, place=self.cib.place(self.element)))
         # The rules compare each plug for each target with those for all other nodes.
         commas = plug.count(",") * len(targets) + sum(text.count(",") for _, text in plugs)
         self.cib.spend((len(targets) + commas) * len(self.nodes) * 10)
@@ -251,6 +254,10 @@ class _Device:
             return fixed.replace(separator, ","), ()
         self._check_argument(selectors, is_dynamic=bool(fixed))
         mapped = {self._spelt(name): plug for name, plug in _host_map(options).items()}
+        is_blank = any(name in options.settings for name in selectors) and not fixed
+        if is_blank or any(mapped.get(node) == "" for node in targets):
+            reason = f"the agent of {self.name} may get an empty plug"
+            self.doubts.append(Doubt(reason, RECOVERY, place=self.cib.place(self.element)))
         if takes_address:
             mapped = {node: mapped.get(node, node) for node in targets}
             for node in (node for node in targets if same_machine(mapped[node], node)):

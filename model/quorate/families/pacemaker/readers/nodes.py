@@ -120,7 +120,7 @@ def _number(text: str) -> int:
 
 def contexts(cib: Cib, nodes: list[CibNode], cluster_name: str) -> dict[str, Context]:
     """An attribute counts as fixed if the configuration gives it to a node and the status to none.
-    Agents may set any other."""
+    Agents may set any other. A node that is offline comes back with those of the configuration."""
     fixed = {name for node in nodes for name in node.permanent}
     fixed -= {name for node in nodes for name in node.transient}
     fixed -= {name for node in nodes for name, setting in node.permanent.items() if setting.doubt}
@@ -128,7 +128,9 @@ def contexts(cib: Cib, nodes: list[CibNode], cluster_name: str) -> dict[str, Con
     result = {}
     for node in nodes:
         values = dict.fromkeys(fixed) | {
-            name: setting.value for name, setting in node.permanent.items() if name in fixed
+            name: setting.value
+            for name, setting in node.permanent.items()
+            if name in fixed or (node.is_offline and not setting.doubt)
         }
         values |= {"#uname": node.name, "#kind": node.kind}
         values |= {"#id": node.element.id} if node.element.id else {}

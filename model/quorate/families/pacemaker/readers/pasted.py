@@ -4,6 +4,7 @@ several commands."""
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from itertools import islice
 
 from quorate.checker.family import HEAD
 from quorate.errors import InputError, Place
@@ -13,6 +14,7 @@ from quorate.families.pacemaker.readers.crm import KEYWORDS
 from quorate.families.pacemaker.readers.forms import CIB_FORMS, Form, form_of_text
 from quorate.families.pacemaker.readers.pcs import HEADING
 
+_MOST_CIBS = 100
 _CONFIGURE = r"crm(?: -\S++(?: [a-z]++(?= (?:-|conf)))?+)*+ conf(?:ig(?:ure)?)?\b"
 _COMMANDS = re.compile(
     r"pcs (?:-|(?:config|status|cluster|resource|stonith|constraint|property|node|quorum|tag)\b)"
@@ -124,13 +126,18 @@ class Parts:
     votes: reading.Texts = field(default_factory=reading.Texts)
     changes: dict[Place, str] = field(default_factory=dict)
     cuts: list[Place] = field(default_factory=list)
+    cib_count: int = 0
 
     def add(self, text: str, source: str, form: Form | None = None) -> None:
         """`form` is that of the text if its content does not tell."""
         outputs = [*reading.outputs_of(text, source, _COMMANDS)]
         if form in {"crm", "sbd", "corosync"} and _has_only_comments(outputs, form):
             outputs = [Output("", "", 1, text)]
-        outputs = [one for output in outputs for one in _separated(output)]
+        separated = (one for output in outputs for one in _separated(output))
+        outputs = [*islice(separated, reading.MOST_OUTPUTS + 1)]
+        if outputs[reading.MOST_OUTPUTS :]:
+            reason = f"quorate reads {reading.MOST_OUTPUTS} commands; leave some out"
+            raise InputError(reason, Place(source, outputs[-1].line))
         for output in outputs:
             if not output.command and not re.search(r"(?m)^\s*+[^#\s]", output.text):
                 # A file for SBD may have only comments, and then means the defaults.
@@ -182,6 +189,10 @@ class Parts:
 
     def _add_cib(self, part: Part) -> None:
         """A configuration shows what the commands above it have done."""
+        self.cib_count += 1
+        if self.cib_count > _MOST_CIBS:
+            reason = f"quorate reads {_MOST_CIBS} outputs of the configuration; keep the last"
+            raise InputError(reason, part.place)
         if part.is_whole:
             done = {
                 place

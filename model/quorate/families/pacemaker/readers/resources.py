@@ -10,6 +10,7 @@ from quorate.checker.notes import NoteKind
 from quorate.families.pacemaker.config import (
     INFINITY,
     PARAMETERS,
+    PING_AGENTS,
     Clone,
     OnFail,
     Primitive,
@@ -189,6 +190,9 @@ class ResourceReader:
             self._check_history(
                 name, dict(on_fail), is_cloned=any(p.tag != "group" for p in parents)
             )
+        kept = PARAMETERS & settings.keys()
+        if kind[2] not in PING_AGENTS or parameters.text("name") == "pingd":
+            kept -= {"name"}
         self.has_priorities |= meta.score("priority", 0) > 0
         role: Any = meta.choice("target-role", _TARGET_ROLES, "Started")
         threshold = meta.score("migration-threshold", INFINITY)
@@ -199,7 +203,7 @@ class ResourceReader:
             agent,
             tuple(
                 (key, _without_password(parameters.text(key))[:1000])
-                for key in sorted(PARAMETERS & settings.keys())
+                for key in sorted(kept)
                 if not is_device
             ),
             target_role="Started" if role == "Unpromoted" and not promotable else role,

@@ -115,7 +115,11 @@ def _converted(
         doubts.append(Doubt(reason, place=variables.place("SBD_OPTS")))
     action = last.get("-r") or variables.text("SBD_TIMEOUT_ACTION", "reboot")
     doubts += _refused_by_sbd(variables, action, len(paths), watches_pacemaker=watches_pacemaker)
-    has_device = last.get("-w", variables.text("SBD_WATCHDOG_DEV")) != "/dev/null"
+    device = last.get("-w", variables.text("SBD_WATCHDOG_DEV", "/dev/watchdog"))
+    has_device = device != "/dev/null"
+    if has_device and not re.fullmatch(r"/dev/.*(?:watchdog|wd).*", device):
+        place = variables.place("SBD_OPTS" if "-w" in last else "SBD_WATCHDOG_DEV")
+        doubts.append(Doubt(f"quorate does not know the watchdog {written(device)}", place=place))
     has_time = bool(paths) or timeout >= 1000
     return Sbd(
         len(paths) or int(not variables.values and bool(headers["msgwait"])),

@@ -53,6 +53,9 @@ _TICKET = re.compile(r"([^\s:]++):?\s++(granted|revoked)( \[standby\])?.*")
 _FAILED_FENCING = re.compile(
     r"\w++(?: off)? of (\S++) (?:by \S++ )?(?:for \S++ )?failed(?!.*later attempt succeeded)"
 )
+_ABOUT_NODES = re.compile(
+    r"(?:Online|OFFLINE|Node)\b|(?:standby|maintenance|UNCLEAN)(?: |$)|.*fail-count="
+)
 _MARK = re.compile(r"[(, ](unmanaged|maintenance|blocked|disabled)[,)]")
 _NOT_CONFIGURED = 6
 """The gravest result, which also stands for one that is not known."""
@@ -176,7 +179,7 @@ def _read_summary(status: Status, lines: list[tuple[int, str]]) -> None:
             _read_role(status, child, line, "", number)
         elif re.match(r"\w+Node ", line):
             node = ""
-        elif re.match(r"(?:Online|OFFLINE|Node)\b", line):
+        elif _ABOUT_NODES.match(line) or _FAILURES[0].match(line):
             status.unread.append(Place(status.source, number))
         status.is_unmanaged |= "Resource management is DISABLED" in line
 
@@ -207,6 +210,8 @@ def _read_attribute(status: Status, section: str, node: str, line: str, number: 
     elif count := re.search(r"fail-count=(\w+)", rest):
         # Each instance of a clone is listed with the count of all.
         status.set_attribute(node, f"fail-count-{name.partition(':')[0]}", count[1], number)
+    elif "migration-threshold=" not in rest or "last-failure=" not in rest:
+        status.unread.append(Place(status.source, number))
 
 
 def _read_primitive(status: Status, match: re.Match[str], node: str, line: int) -> None:
