@@ -69,7 +69,7 @@ def test_clusters_at_the_limits_of_the_model_give_no_difference(seed):
     assert not comparison.differences
 
 
-@pytest.mark.parametrize("seed", [42, 167, 275, 673])
+@pytest.mark.parametrize("seed", [42, 167, 275, 673, 1210, 1626])
 def test_clusters_with_rare_features_give_no_difference(seed):
     comparison = scheduler.compare_seed(seed)
     assert comparison.counts["clusters"] == 1

@@ -437,7 +437,7 @@ class Scheduler:
         top = self.config.resource
         resource = top[key.primitive]
         if not self.crowding(key):
-            return ""
+            return self._why_small_nodes_matter(resource)
         if resource.clone and (resource.group or resource.clone.node_max > 1):
             return (
                 f"nodes may lack room for the clone {written(resource.name)}, which is not modelled"
@@ -453,6 +453,22 @@ class Scheduler:
                     f"the constraint {written(c.id)} narrows the nodes of {written(resource.name)}"
                 )
                 return f"{what}, which may lack room; that is not modelled"
+        return ""
+
+    def _why_small_nodes_matter(self, resource: Resource) -> str:
+        """What follows a resource can narrow its nodes to those that are too small for it."""
+        first = Key(resource.members[0].name)
+        primaries = (self.config.resource[c.primary] for c in self._partners[resource.name])
+        is_followed = len(resource.members) > 1 or resource in primaries
+        if not is_followed or not self.allowed(first) or self.suiting(first, every=True):
+            return ""
+        needs = [need for member in resource.members for need in member.utilization]
+        for node in self.config.nodes:
+            if any(dict(node.capacity).get(kind, 0) < amount for kind, amount in needs):
+                return (
+                    f"what follows {written(first.primitive)} may leave it only "
+                    f"{written(node.name)}, which is too small; that is not modelled"
+                )
         return ""
 
     def fewest(self, key: Key) -> int:
