@@ -165,7 +165,8 @@ class _Device:
         cycles = options.text("method").lower() == "cycle" and self.type not in _RESETTING
         disks = re.findall(r"[^\s,;]+", self._first(("devices", "sbd_device")))
         plug, plugs = self._plugs(targets)
-        if same_machine(self._first(ADDRESSES), "localhost"):
+        is_tunnel = options.text("ipport") not in {"", *_USUAL_PORTS}
+        if same_machine(self._first(ADDRESSES), "localhost") and not is_tunnel:
             reason = f"the address of {self.name} is localhost, and so differs from node to node"
             self.doubts.append(Doubt(reason, RECOVERY, place=self.cib.place(self.element)))
         # The rules compare each plug for each target with those for all other nodes.
