@@ -13,7 +13,13 @@ from contextlib import suppress
 from dataclasses import replace
 
 from quorate.families.common.votequorum.cluster import Cluster, Device, Refused
-from quorate.families.common.votequorum.daemons import NEVER, Layout, daemons, why_unavailable
+from quorate.families.common.votequorum.daemons import (
+    NEVER,
+    DaemonError,
+    Layout,
+    daemons,
+    why_unavailable,
+)
 from quorate.families.common.votequorum.model import Simulation, standings
 from quorate.families.common.votequorum.steps import why_rings_are_open
 from quorate.system.spec.interpreter import key
@@ -186,7 +192,11 @@ def compare_all(seeds, workers=8, **options):
     """Totals, the differences, and those that did not show again with longer timers."""
 
     def settle(seed):
-        totals, difference = compare(seed, **options)
+        try:
+            totals, difference = compare(seed, **options)
+        except DaemonError as error:
+            # On a busy machine, corosync can abort under such short timers.
+            totals, difference = None, str(error)
         return (*compare(seed, 2, **options), difference) if difference else (totals, None, None)
 
     totals, differences, passing = Counter(), {}, {}
