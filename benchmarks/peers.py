@@ -39,7 +39,8 @@ from quorate.system.spec.interpreter import Interpreter
 from quorate.system.spec.language import Role
 
 SPECS = ROOT / "proofs" / "specs"
-EXAMPLES = [path for path in sorted(SPECS.glob("*.py")) if path.stem != "windows_2008"]
+NOT_EXPORTED = {"windows_2008", "bakery", "outbox", "raft_log"}
+EXAMPLES = [path for path in sorted(SPECS.glob("*.py")) if path.stem not in NOT_EXPORTED]
 """The ten protocols."""
 
 _START_SECONDS = 3.0

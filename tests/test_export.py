@@ -19,7 +19,8 @@ needs_tlc = pytest.mark.skipif(
     not os.environ.get("QUORATE_TLC"), reason="QUORATE_TLC does not name a tla2tools.jar"
 )
 # The spec of Windows has too many states to count them in CPython.
-PROTOCOLS = [path for path in sorted(FOLDER.glob("*.py")) if path.stem != "windows_2008"]
+NOT_EXPORTED = {"windows_2008", "bakery", "outbox", "raft_log"}
+PROTOCOLS = [path for path in sorted(FOLDER.glob("*.py")) if path.stem not in NOT_EXPORTED]
 EXAMPLES = [spec for path in PROTOCOLS for spec in load_specs(path)]
 Small = Annotated[int, q.Range(-2, 2)]
 

@@ -36,14 +36,18 @@ if TYPE_CHECKING:
         always,
         each,
         each_step,
+        end,
         fault,
         init,
         leads_to,
         lemma,
         majority,
+        process,
         require,
         sometimes,
     )
+    from quorate.system.spec.processes import at
+    from quorate.system.spec.relations import enabled, refines
 
 from quorate import _compat
 
@@ -63,12 +67,15 @@ __all__ = [
     "action",
     "advise",
     "always",
+    "at",
     "audit",
     "availability",
     "check",
     "compare",
     "each",
     "each_step",
+    "enabled",
+    "end",
     "export",
     "fault",
     "init",
@@ -77,7 +84,9 @@ __all__ = [
     "load",
     "majority",
     "play",
+    "process",
     "recheck",
+    "refines",
     "replay",
     "reproduce",
     "reproduces",
@@ -94,6 +103,8 @@ __all__ = [
 _MODULES = (
     "quorate.errors",
     "quorate.system.spec.language",
+    "quorate.system.spec.processes",
+    "quorate.system.spec.relations",
     "quorate.analysis.check",
     "quorate.analysis.audit",
     "quorate.analysis.review",

@@ -286,7 +286,7 @@ class ClaimItem(pytest.Item):
         if self.subject and not results:
             pytest.skip("it is refuted for a smaller size")
         if any(not r.is_promised and r.verdict == "never reached" for r in results if r.is_claim):
-            pytest.skip("the action can never happen")
+            pytest.skip("this can never happen")
         outcomes = {result.outcome for result in results}
         if outcomes & {quorate.Outcome.NOT_AS_EXPECTED, quorate.Outcome.UNDECIDED}:
             raise ClaimFailed("\n\n".join(map(_explanation, results)))

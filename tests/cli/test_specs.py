@@ -107,9 +107,12 @@ def test_a_finite_proof_names_its_sizes_and_a_broken_variant_passes(run):
         "Lock (limit = 1)",
         "one-holder PROVED for 2 and 3 Node; other sizes were not checked",
         "is-held REACHED for 2 and 3 Node",
+        "Warning: deadlock for 2 Node: no action is possible after take(node=node1). If a run may "
+        "end there, say so with @q.end.",
         "Greedy (limit = 1), broken on purpose",
         "one-holder REFUTED in 2 steps for 2 Node, as intended",
-        "PASS: 3 properties: 1 proved for some sizes, 1 reached, 1 violated as intended.",
+        "PASS: 3 properties: 1 proved for some sizes, 1 reached, 1 violated as intended "
+        "(1 warning).",
     ]
     assert result.returncode == 0
 
@@ -239,7 +242,7 @@ def test_sarif_has_the_line_of_the_property(run, tmp_path):
         (LOCK, ("--const", "holders=1"), "there is no constant 'holders'"),
         (LOCK, ("--const", "limit=many"), "'many' is not of the declared type"),
         (LOCK + GREEDY.replace('"one_', '"no_'), (), "there is no property 'no-holder'"),
-        (LOCK + "    seen: set[int] = set()", (), "q.Range"),
+        (LOCK + "    seen: set[int]", (), "q.Range"),
         (
             LOCK + "    big: set[tuple[Node, Node, Node]]",
             ("--size", "Node=99"),
@@ -266,7 +269,7 @@ def test_pytest_has_a_test_for_each_property_and_size(pytester):
     pytester.makepyfile(lock=HEAD + LOCK.replace("= 1", "= 2"))
     result = pytester.runpytest_subprocess(*PLUGIN, "lock.py")
     result.stdout.fnmatch_lines(["*one-holder[[]Lock, 2 Node[]]*"])
-    result.assert_outcomes(failed=1, passed=3, skipped=1)
+    result.assert_outcomes(failed=1, passed=4, skipped=1)
 
 
 VOTING = """\

@@ -214,6 +214,7 @@ def compare(before: AnyPath, after: AnyPath, *, limits: Limits | None = None) ->
     """Decides every claim about two clusters. Raises `InputError` if the input cannot be used."""
     both = _read_all(partial(load, path) for path in (before, after))
     results = [solve(Selection(side.family, side.config), limits or Limits()) for side in both]
+    results = [[result for result in own if not result.claim.is_warning] for own in results]
     old, new = both
     return Comparison(
         by_title(results[0], beside=results[1]),

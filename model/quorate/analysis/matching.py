@@ -22,8 +22,10 @@ from quorate.checker.claim import Claim, Expectation
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded, families
 from quorate.checker.model import Model, Scenario
+from quorate.checker.python_model import PythonModel
 from quorate.checker.query import COVER, Query, QueryKind, queries_about
-from quorate.checker.spec_files import Settings
+from quorate.checker.spec_files import Settings, SpecScenario
+from quorate.checker.specs import PropertyOf, SpecModel
 from quorate.checker.symmetry import are_one
 from quorate.checker.trace_lines import SCENARIO_VERSION, Families
 from quorate.errors import InputError
@@ -239,6 +241,24 @@ class Claims:
         alike = [other for other in others if any(_is_alike(query, other) for query in own)]
         nearest = min(comparisons, key=lambda comparison: len(comparison.objections))
         return Match(nearest, frozenset(map(self._key, (*own, *alike))))
+
+    def searched(self, statement: Statement) -> tuple[Key, PythonModel, str] | str:
+        """The query that an explicit search has answered, with its spec and its method; or why
+        there is none."""
+        then = json_text(statement.scenario)
+        for query in self._queries.get(statement.claim, ()):
+            scenario, asked = query.claim.scenario, query.claim.make_property
+            if _is_of(then, query.claim) and isinstance(scenario, SpecScenario):
+                model = scenario.model()
+                python = model.python if isinstance(model, SpecModel) else model
+                is_exact = isinstance(python, PythonModel) and not (
+                    python.is_compiled and python.tried
+                )
+                if isinstance(python, PythonModel) and is_exact and isinstance(asked, PropertyOf):
+                    if query.assumptions != statement.assumptions:
+                        return "the claim assumes something else today; prove it again"
+                    return self._key(query), python, asked.method
+        return self._why_unmatched(statement)
 
     def uncertified(
         self, covered: Container[Key], objected: Container[tuple[str, str]]

@@ -14,6 +14,7 @@ from quorate.analysis.check import AnyPath, optional_path
 from quorate.analysis.matching import Claims, Gap, Key, Match, RuleComparison, compare
 from quorate.checker.parallel.pool import NoResult, map_unordered
 from quorate.checker.parallel.run import Limits
+from quorate.checker.python_model import PythonModel
 from quorate.checker.query import COVER
 from quorate.checker.spec_files import Settings, Sizes
 from quorate.errors import (
@@ -25,8 +26,9 @@ from quorate.errors import (
     InputError,
 )
 from quorate.evidence.contents import Wrong, audit
-from quorate.evidence.manifest import Listed
+from quorate.evidence.manifest import SEARCH, Listed, Manifest
 from quorate.evidence.obligation import SAT, UNSAT
+from quorate.evidence.plain_search import PlainSearch
 from quorate.evidence.rebuild import Folder
 from quorate.evidence.recheck import recheck as ask_solver
 from quorate.evidence.recheck import solvers
@@ -142,7 +144,8 @@ class Confirmation:
             what = f"{self.claim.removesuffix(COVER)}{others} NEVER HAPPENS"
         texts = [self.heading, what, str(self.folder)]
         if self.solver:
-            texts += [f"{self.obligations} obligations", self.solver]
+            texts += [f"{self.obligations} obligations"] if self.obligations else []
+            texts.append(self.solver)
         if self.version is not None:
             texts.append(f"made by quorate {self.version}")
         yield "  ".join(texts)
@@ -235,9 +238,17 @@ def _confirmations(directory: Path, against: Against, limits: Limits) -> list[Co
     ]
     return [
         *misplaced,
-        *(_result(certificate, solver, answers) for certificate in checked for solver in solvers()),
+        *(
+            _result(certificate, solver, answers)
+            for certificate in checked
+            for solver in _solvers(certificate)
+        ),
         *(_uncertified(directory, checked, against) if against.complete else ()),
     ]
+
+
+def _solvers(certificate: "_Checked") -> Sequence[str]:
+    return solvers() if certificate.search is None else ["CPython"]
 
 
 def code(results: Sequence[Confirmation]) -> int:
@@ -266,6 +277,7 @@ class _FolderTask:
     folder: Path
     names: tuple[str, ...]
     against: Against
+    seconds: float
 
 
 @dataclass(frozen=True)
@@ -291,6 +303,8 @@ class _Checked:
     """As in `RuleComparison`."""
     is_of_this_build: bool = False
     has_system: bool = True
+    search: Mapping[str, str] | None = None
+    """For the certificate of an explicit search, why it could not be repeated, by its file."""
 
 
 def _unused(listed: Sequence[Path], checked: Sequence[_Checked]) -> Iterator[Wrong]:
@@ -332,7 +346,10 @@ def _checked(manifests: Sequence[Path], against: Against, limits: Limits) -> lis
     folders: dict[Path, list[str]] = {}
     for path in manifests:
         folders.setdefault(path.parent, []).append(path.name)
-    tasks = [_FolderTask(folder, tuple(names), against) for folder, names in folders.items()]
+    tasks = [
+        _FolderTask(folder, tuple(names), against, limits.seconds)
+        for folder, names in folders.items()
+    ]
     results: dict[int, Sequence[_Checked]] = {}
     for place, result in map_unordered(_rebuild_folder, tasks, limits.processes):
         match result:
@@ -347,14 +364,16 @@ def _checked(manifests: Sequence[Path], against: Against, limits: Limits) -> lis
 def _rebuild_folder(task: _FolderTask) -> list[_Checked]:
     """Runs in another process."""
     folder = Folder(task.folder)
-    return [_rebuild(folder, name, task.against) for name in task.names]
+    return [_rebuild(folder, name, task.against, task.seconds) for name in task.names]
 
 
-def _rebuild(folder: Folder, name: str, against: Against) -> _Checked:
+def _rebuild(folder: Folder, name: str, against: Against, seconds: float) -> _Checked:
     try:
         manifest = folder.manifest(name)
     except EvidenceError as error:
         return _Checked(folder.path, "", name, (), (str(error),))
+    if SEARCH in manifest.claim:
+        return _repeated(folder, name, manifest, against, seconds)
     statement, unfit = manifest.statement, folder.objections(manifest)
     try:
         stored = folder.system(manifest)
@@ -383,6 +402,40 @@ def _rebuild(folder: Folder, name: str, against: Against) -> _Checked:
         differences=match.comparison.differences,
         is_of_this_build=manifest.is_of_this_build,
     )
+
+
+def _repeated(
+    folder: Folder, name: str, manifest: Manifest, against: Against, seconds: float
+) -> _Checked:
+    """An explicit search is confirmed by another one, of the spec as it is today."""
+    statement = manifest.statement
+    files = frozenset((folder.path / name, folder.path / manifest.system))
+    about = _Checked(folder.path, statement.name, statement.claim, (), (), files=files, search={})
+    about = replace(about, version=manifest.version, differences="", is_of_this_build=True)
+    if not against.files:
+        why = f"{UNKNOWN}, since an explicit search is repeated; name its spec with --against"
+        return replace(about, search={name: why})
+    match = _claims(against).searched(statement)
+    if isinstance(match, str):
+        return replace(about, objections=(match,))
+    key, python, method = match
+    about = replace(about, covered=frozenset({key}))
+    search = _plain_search(python)
+    try:
+        search.check(method, seconds)
+    except EvidenceError as error:
+        return replace(about, objections=(str(error),))
+    except TimeoutError:
+        return replace(about, search={name: f"{UNKNOWN}, the time was up; raise --seconds"})
+    return replace(
+        about, qualifications=(f"{search.states:,} states were searched by plain calls",)
+    )
+
+
+@lru_cache(maxsize=1)
+def _plain_search(python: PythonModel) -> PlainSearch:
+    """The certificates about one spec share its states."""
+    return PlainSearch(python.instance, keeps_order=not python.is_compiled)
 
 
 def _of_first_format(path: Path, against: Against) -> _Checked:
@@ -455,7 +508,7 @@ def _solve(query: _Query) -> str:
 
 
 def _result(checked: _Checked, solver: str, answers: _Answers) -> Confirmation:
-    bad = {}
+    bad = dict(checked.search or {})
     for listed in checked.obligations if checked.is_rebuilt else ():
         answer = answers.get((listed.sha256, solver), "not asked")
         if answer != listed.expected:

@@ -7,15 +7,18 @@ from typing import Any
 
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
 from quorate.checker.drawing.state_graph import state_graph_picture
+from quorate.checker.python_model import PythonModel
 from quorate.checker.spec_explanation import SpecExplanation, explain_run, subject_of
+from quorate.engines.python.search import EVERY_STATE, Search
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, InputError
 from quorate.system.spec.debugger import Debugger, Violation
-from quorate.system.spec.instance import MISSING, SpecInstance, place_of
-from quorate.system.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep, key
-from quorate.system.spec.sampling import Sampler, count
+from quorate.system.spec.instance import SpecInstance, place_of
+from quorate.system.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep
+from quorate.system.spec.language import Role
+from quorate.system.spec.sampling import Sampler
 from quorate.text import number_of
 
-MOST_COUNTED, MOST_DRAWN, MOST_CHOICES = 100_000, 300, 100_000
+MOST_COUNTED, MOST_DRAWN = 100_000, 300
 
 
 @dataclass(frozen=True)
@@ -146,45 +149,38 @@ def state_graph(
 ) -> StateGraph:
     """Every reachable state. Raises `InputError` if there are more than `most`."""
     instance = instance_of(spec, name, sizes, constants)
-    choices = {m.name: dict(m.parameters).values() for m in instance.methods}
-    starts = [a.type for a in instance.attributes if a.start is MISSING]
-    for what, types in (*choices.items(), ("the start", starts)):
-        if count(types, instance.members) > MOST_CHOICES:
-            reason = (
-                f"{what} has more than {MOST_CHOICES:,} choices; "
-                "bound each int with q.Range, or use smaller types or sizes"
-            )
-            raise InputError(reason, place_of(instance.spec))
+    model = PythonModel(instance)
+    for text in model.tried:
+        raise InputError(f"{text} only; bound each int with q.Range", place_of(instance.spec))
+    model.refuse_unlisted()
     try:
-        return _explored(Debugger(instance), most)
+        return _explored(model.instance, most)
     except SpecError as error:
         reason = f"{error}; quorate check shows the run that leads there"
         raise InputError(reason, place_of(instance.spec)) from None
 
 
-def _explored(debugger: Debugger, most: int) -> StateGraph:
-    states: list[SpecState] = []
-    numbers: dict[Any, int] = {}
-
-    def number(state: SpecState) -> int:
-        index = numbers.setdefault(key(state), len(states))
-        if index == most:
-            raise _too_many(debugger.instance, most, "drawn" if most == MOST_DRAWN else "counted")
-        if index == len(states):
-            states.append(state)
-        return index
-
-    starts = len(set(map(number, debugger.initial_states())))
+def _explored(instance: SpecInstance, most: int) -> StateGraph:
+    search, debugger = Search(instance, [EVERY_STATE]), Debugger(instance)
+    search.run(lambda: len(search.states) <= most)
+    if len(search.states) > most:
+        raise _too_many(instance, most, "drawn" if most == MOST_DRAWN else "counted")
+    states = tuple(map(search.calls.decoded, search.states))
+    invariants = [c for method in instance.with_role(Role.ALWAYS) for c in search.calls_of(method)]
     edges: dict[tuple[int, int], list[SpecStep]] = {}
     unsafe = {}
-    for source, state in enumerate(states):
-        if violation := debugger.unsafe([state]):
+    for source, state in enumerate(search.states):
+        steps, raises = search.steps(state)
+        if raises:
+            list(debugger.steps(states[source]))  # A plain call raises the error, with its text.
+        is_safe = all(search.calls.leaf(call, state) is True for call in invariants)
+        if not is_safe and (violation := debugger.unsafe([states[source]])):
             unsafe[source] = violation.name
-        for step in debugger.steps(state):
-            if (target := number(step.state)) != source:
-                shared = SpecStep(step.action, step.arguments, states[target])
-                edges.setdefault((source, target), []).append(shared)
-    return StateGraph(debugger.instance, tuple(states), starts, edges, unsafe)
+        for call, after in steps:
+            if (target := search.numbers[after]) != source:
+                step = SpecStep(call.method.name, call.arguments, states[target])
+                edges.setdefault((source, target), []).append(step)
+    return StateGraph(instance, states, search.starts, edges, unsafe)
 
 
 def _too_many(instance: SpecInstance, most: int, verb: str) -> InputError:

@@ -3,16 +3,19 @@
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import assert_never
 
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.certify import Certifier, any_size_files, manifest_path, statement
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
+from quorate.checker.explicit_batch import ExplicitBatch, with_small_sizes
 from quorate.checker.failures import what_and_where
 from quorate.checker.inferred import sources
 from quorate.checker.model import Model
 from quorate.checker.portfolio import ChoosesEngines, Engines
+from quorate.checker.python_model import PythonModel
 from quorate.checker.query import ProofFound, Query, QueryKind, answer
 from quorate.checker.results import MODEL, Result
 from quorate.checker.specs import SpecModel
@@ -23,6 +26,7 @@ from quorate.evidence.obligation import Discharged
 from quorate.evidence.replay import replay_refutation
 from quorate.system import Always, EachStep, Property, Proved, Refuted, Sometimes, Unknown, Verdict
 from quorate.system.first_order import Invariant, StepInvariant
+from quorate.system.spec.compiler import NotCompiled
 
 
 @dataclass
@@ -55,7 +59,8 @@ def decide_batch(
 
     All queries must have the same scenario and the same broken rule, if any. Each may take
     `seconds`. With `certify`, proofs come with their certificates. `built` is called when the
-    system is complete. Obligations in `met` are not checked again, and new ones are added to it.
+    system is complete, and again whenever the time begins anew. Obligations in `met` are not
+    checked again, and new ones are added to it.
 
     Exceptions do not end the work. If building the model or making a claim fails, the answer is
     unknown, with the reason. Only `TruthValueError` is passed on.
@@ -66,42 +71,62 @@ def decide_batch(
         engines = engines or Engines()
         if isinstance(model, ChoosesEngines):
             engines = model.engines(engines)
-        checker: Checker | AnySizeProver
+        checker: Checker | AnySizeProver | None = None
         if isinstance(model, AnySizeModel):
             checker = AnySizeProver(model, clock.remaining)
-        else:
+        elif not isinstance(model, PythonModel):
             checker = Checker(model.system, clock.remaining, engines, met or Discharged())
     except (Exception, SystemExit) as error:
         refused = _unknown("there is no such system", error)
         yield from (Result(query, refused, clock.elapsed(), {}) for query in queries)
         return
     built()
+    explicit = ExplicitBatch.of(model, queries, seconds, built, certify=certify)
     for query in queries:
         clock.restart()
         if isinstance(checker, AnySizeProver):
-            yield _for_any_size(checker, query, clock, certify=certify)
-            continue
-        files: dict[str, str] = {}
-        asked: Property | Sometimes | None = None
+            result = _for_any_size(checker, query, clock, certify=certify)
+            yield with_small_sizes(result, model, seconds, built)
+        elif checker is None:
+            assert explicit is not None
+            yield explicit.decide(query, None)
+        else:
+            symbolic = partial(_within, checker, model, query, clock, certify=certify)
+            yield explicit.decide(query, symbolic) if explicit else symbolic(seconds)
+
+
+def _within(
+    checker: Checker, model: Model, query: Query, clock: Clock, seconds: float, *, certify: bool
+) -> Result:
+    clock.seconds = seconds
+    clock.restart()
+    return _symbolic(checker, model, query, clock, certify=certify)
+
+
+def _symbolic(
+    checker: Checker, model: Model, query: Query, clock: Clock, *, certify: bool
+) -> Result:
+    files: dict[str, str] = {}
+    asked: Property | Sometimes | None = None
+    try:
+        asked = _asked(model, query)
+        if isinstance(model, SpecModel) and not isinstance(asked, Sometimes):
+            verdict = _spec_verdict(checker, model, query, asked)
+        else:
+            verdict = _verdict(checker, query, asked)
+    except (Exception, SystemExit) as error:
+        verdict = _unknown("this cannot be asked", error)
+    is_certified = certify and query.kind is not QueryKind.MUTANT
+    if is_certified and isinstance(verdict, Proved) and asked is not None:
         try:
-            asked = _asked(model, query)
-            if isinstance(model, SpecModel) and not isinstance(asked, Sometimes):
-                verdict = _spec_verdict(checker, model, query, asked)
-            else:
-                verdict = _verdict(checker, query, asked)
+            files = _certificate(checker.bound, query, asked, verdict)
         except (Exception, SystemExit) as error:
-            verdict = _unknown("this cannot be asked", error)
-        is_certified = certify and query.kind is not QueryKind.MUTANT
-        if is_certified and isinstance(verdict, Proved) and asked is not None:
-            try:
-                files = _certificate(checker.bound, query, asked, verdict)
-            except (Exception, SystemExit) as error:
-                verdict = _unknown("proved, but its certificate cannot be written", error)
-        is_settled = isinstance(verdict, Proved | Refuted)
-        cover = asked if is_settled and isinstance(asked, Sometimes) else None
-        plain_answer = answer(verdict, cover)
-        situation = "" if cover is None else cover.name
-        yield Result(query, plain_answer, clock.elapsed(), files, situation=situation)
+            verdict = _unknown("proved, but its certificate cannot be written", error)
+    is_settled = isinstance(verdict, Proved | Refuted)
+    cover = asked if is_settled and isinstance(asked, Sometimes) else None
+    plain_answer = answer(verdict, cover)
+    situation = "" if cover is None else cover.name
+    return Result(query, plain_answer, clock.elapsed(), files, situation=situation)
 
 
 def _for_any_size(prover: AnySizeProver, query: Query, clock: Clock, *, certify: bool) -> Result:
@@ -127,6 +152,8 @@ def _for_any_size(prover: AnySizeProver, query: Query, clock: Clock, *, certify:
 def _unknown(what: str, error: BaseException) -> Unknown:
     if isinstance(error, TruthValueError):
         raise error
+    if isinstance(error, NotCompiled):
+        return Unknown(f"{error.place.relative()}: {error.reason}", MODEL)
     return Unknown(f"{what}: {what_and_where(error)}", MODEL)
 
 

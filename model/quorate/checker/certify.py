@@ -12,10 +12,10 @@ from quorate.evidence.binding import Bound
 from quorate.evidence.contents import SYSTEM_SUFFIX
 from quorate.evidence.first_order import AnySizeProof, Question, questions
 from quorate.evidence.first_order_data import FirstOrderBound, claim_data, hints_data
-from quorate.evidence.manifest import Listed, Manifest, Statement
+from quorate.evidence.manifest import SEARCH, Listed, Manifest, Statement
 from quorate.evidence.obligation import Obligation
 from quorate.evidence.rebuild import Proof
-from quorate.evidence.texts import sha256
+from quorate.evidence.texts import json_text, sha256
 from quorate.system import Property, Proved
 from quorate.system.first_order import Invariant, StepInvariant
 from quorate.system.serialization import lemmas_data, property_data
@@ -76,6 +76,13 @@ def any_size_files(
     manifest = Manifest(statement(query), "", "", claimed, lemmas, False, (), (), hints=hints)
     obligations = questions(bound.system, bound.fixed, claim, proof)
     return _files(manifest, bound.text, obligations, manifest_path(query))
+
+
+def search_files(query: Query, states: int) -> dict[str, str]:
+    """As `Certifier.files`, for an explicit search. It has no obligations: it is repeated."""
+    manifest = Manifest(statement(query), "", "", {SEARCH: states}, (), False, (), ())
+    system = json_text({"format": "quorate search 1", "system": "the Python of its spec"})
+    return _files(manifest, system, (), manifest_path(query))
 
 
 def _files(

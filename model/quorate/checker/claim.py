@@ -110,6 +110,8 @@ class Claim:
     doubt: str = field(default="", compare=False)
     """Why a proof would not count, if the model takes some setting at its best. The claim is then
     REFUTED, or UNKNOWN for this reason. One that follows from it needs the same doubt."""
+    is_warning: bool = field(default=False, compare=False)
+    """It is searched only briefly, and nothing but its refutation is worth telling."""
     topic: str = field(default="", compare=False)
     is_generic: bool = field(default=False, compare=False)
     topic_rank: int = field(default=0, compare=False)

@@ -60,7 +60,12 @@ def unneeded_guards(
     first: dict[type, SpecSubject] = {}
     for result in results:
         scenario = result.claim.scenario
-        if isinstance(scenario, SpecScenario) and not scenario.instance.spec.__violates__:
+        is_compiled = isinstance(scenario, SpecScenario) and not scenario.not_compiled
+        if (
+            isinstance(scenario, SpecScenario)
+            and is_compiled
+            and not scenario.instance.spec.__violates__
+        ):
             first.setdefault(scenario.instance.spec, scenario.subject)
     failing = {r.claim.subject for r in results if r.is_promised and not r.as_expected}
     subjects = tuple(subject.name for subject in first.values() if subject not in failing)

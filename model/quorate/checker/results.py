@@ -197,7 +197,7 @@ class Result:
                 claimed = self.claim.expectation
                 return True if claimed in {Expectation.NEVER_HAPPENS, Expectation.OPEN} else None
             case HoldsTo() | Unknown():
-                return None
+                return self.claim.is_warning or None
             case _:
                 assert_never(self.answer)
 
@@ -507,6 +507,13 @@ JSON_KEYS = (
         lambda r: list(getattr(r.answer, "inferred", ())),
         "The lemmas that were inferred for a spec, as methods to paste into it.",
         lambda r: bool(getattr(r.answer, "inferred", ())),
+    ),
+    JsonKey(
+        "states",
+        {"type": "integer", "minimum": 1},
+        lambda r: getattr(r.answer, "states", None),
+        "The states that an explicit search has seen; under symmetry, their classes.",
+        lambda r: getattr(r.answer, "states", None) is not None,
     ),
     JsonKey("seconds", {"type": "number", "minimum": 0}, lambda r: round(r.seconds, 3)),
     JsonKey(

@@ -1,6 +1,7 @@
 """Explains a run of a spec in the names of its Python source."""
 
 import contextlib
+import inspect
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -25,6 +26,16 @@ from quorate.system.spec.language import Role
 from quorate.system.spec.types import UnsupportedType
 from quorate.system.spec.values import call, changes, named_json, shown, to_itf
 from quorate.text import capital, enumerated, escaped, number_of
+
+
+@dataclass(frozen=True)
+class ShownMethod:
+    """`Claim.shown`: the property that a run of a spec is explained by, and what the claim is
+    `assuming`. Its side condition matters only to proofs."""
+
+    spec: str
+    method: str
+    assuming: str = ""
 
 
 def explain(
@@ -109,6 +120,12 @@ class SpecExplanation:
         elif violation.method.role is Role.LEADS_TO:
             when = f"after step {violation.since}" if violation.since else "at the start"
             yield f"The trigger of {called} holds {when}, and its goal never follows."
+        elif violation.method.is_refinement:
+            mapping = replace(violation.method, function=inspect.unwrap(violation.method.function))
+            last = states_of(self.run)[-2:]
+            before, after = (Debugger(self.instance).evaluate(mapping, {}, s) for s in last)
+            changed = "; ".join(change.text for change in changes(before, after))
+            yield f"No step of the other spec does what step {len(self.run.steps)} does: {changed}."
         elif violation.method.role is Role.EACH_STEP:
             yield f"{called} is false for step {len(self.run.steps)}."
         else:

@@ -10,14 +10,15 @@ from typing import Any, TypeAlias
 
 import z3
 
-from quorate.checker.any_size import AnySizeModel
 from quorate.checker.claim import Claim, Expectation, SideCondition
 from quorate.checker.model import Model
 from quorate.checker.naming import digest
+from quorate.checker.other_sizes import AnySizeSpecModel
+from quorate.checker.python_model import PythonModel
+from quorate.checker.spec_explanation import ShownMethod
 from quorate.checker.specs import (
     NO_ERRORS,
     PROPERTIES,
-    ShownMethod,
     SpecModel,
     claim_name,
     compiled,
@@ -26,7 +27,8 @@ from quorate.checker.specs import (
 from quorate.errors import InputError, Place
 from quorate.system import expanded
 from quorate.system.first_order import TRUE, Invariant, StepInvariant
-from quorate.system.spec.compiler import CompiledSpec, Requirement
+from quorate.system.spec.compiler import NotCompiled, Requirement
+from quorate.system.spec.debugger import NO_DEADLOCK, TRIGGER
 from quorate.system.spec.instance import MISSING, SpecInstance, place_of
 from quorate.system.spec.language import ANY, Each, Role, Size, Sort, Spec
 from quorate.system.spec.slips import refuse_slips
@@ -241,6 +243,7 @@ class SpecScenario:
     def sentences(self) -> Iterator[str]:
         yield from [f"there are {sizes_in_words(self.sizes)}"] if self.sizes else []
         yield from (f"{name} is {value}" for name, value in self.constants.items())
+        yield from self._python.tried if self.not_compiled else ()
         yield from (f"{requirement.text} is not required" for requirement in self.without)
 
     def stored(self) -> Mapping[str, Any]:
@@ -251,10 +254,27 @@ class SpecScenario:
             "constants": [f"{n}={_spelt(value)}" for n, value in self.instance.constants.items()],
         }
 
-    def model(self) -> Model:
-        return self._any_size_model() if self.is_for_any_size else self._model
+    @cached_property
+    def not_compiled(self) -> NotCompiled | None:
+        """What the compiler does not take of a spec of one size, which CPython then runs. Raises
+        `InputError` for a mistake in the spec."""
+        try:
+            if not self.is_for_any_size:
+                compiled(self.instance, self.without)
+        except NotCompiled as refusal:
+            return refusal
+        return None
 
-    def _any_size_model(self) -> AnySizeModel:
+    def model(self) -> Model:
+        if self.is_for_any_size:
+            return self._any_size_model()
+        return self._python if self.not_compiled else self._model
+
+    @cached_property
+    def _python(self) -> PythonModel:
+        return PythonModel(self.instance)
+
+    def _any_size_model(self) -> AnySizeSpecModel:
         spec = compiled(self.instance, self.without)
         system = spec.system
         safety = {
@@ -268,7 +288,7 @@ class SpecScenario:
             for name, size in self.sizes.items()
             if size is not ANY
         }
-        return AnySizeModel(system, safety, fixed, spec)
+        return AnySizeSpecModel(system, safety, fixed, spec)
 
     @cached_property
     def _model(self) -> SpecModel:
@@ -286,6 +306,8 @@ def _spelt(value: Any) -> str:
             return f"{{{', '.join(f'{_spelt(k)}: {_spelt(v)}' for k, v in value.items())}}}"
         case Each():
             return f"each({_spelt(value.value)})"
+        case list():
+            return f"[{', '.join(map(_spelt, value))}]"
     return repr(value)
 
 
@@ -300,13 +322,13 @@ def spec_claims(spec: type[Spec], settings: Settings) -> list[Claim]:
     if not claims:
         reason = f"{spec.__name__} has no property; mark a method with @q.always"
         raise InputError(reason, place_of(spec))
-    claims += _actions_can_happen(claims[0].scenario, first)
+    claims += _warnings(claims[0].scenario, first)
     earlier = {claim.name: claim for claim in claims if not claim.is_sometimes}
     later = [claim for instance in others for claim in claims_of(instance)]
     if _large_sorts(first):
         earlier = {}
     last = [first, *others][-1]
-    if large := _large_sorts(last):
+    if (large := _large_sorts(last)) and not SpecScenario(first).not_compiled:
         general = replace(last, sizes={**last.sizes, **dict.fromkeys(large, ANY)})
         later += (replace(claim, expectation=Expectation.OPEN) for claim in claims_of(general))
     claims += (replace(claim, unless_refuted=earlier.get(claim.name)) for claim in later)
@@ -331,11 +353,17 @@ def _more_general(claim: Claim, claims: Iterable[Claim]) -> Claim | None:
     return None
 
 
-def _actions_can_happen(known: object, instance: SpecInstance) -> Iterator[Claim]:
-    """An action may be meant for other sizes or constants, so these fail nothing."""
+def _warnings(known: object, instance: SpecInstance) -> Iterator[Claim]:
+    """An action or a trigger may be meant for other sizes or constants, and a spec that does not
+    say where it may end can mean its deadlocks, so these fail nothing."""
     scenario = SpecScenario(instance)
     scenario = known if isinstance(known, SpecScenario) and known == scenario else scenario
-    return (spec_claim(scenario, a.name, expectation=Expectation.OPEN) for a in instance.actions)
+    names = [action.name for action in instance.actions]
+    names += (TRIGGER + method.name for method in instance.with_role(Role.LEADS_TO))
+    yield from (spec_claim(scenario, name, expectation=Expectation.OPEN) for name in names)
+    has_own = any(claim_name(method.name) == NO_DEADLOCK for method in instance.methods)
+    if not (has_own or instance.with_role(Role.END)):
+        yield spec_claim(scenario, NO_DEADLOCK, expectation=Expectation.OPEN, is_warning=True)
 
 
 def claims_of(instance: SpecInstance) -> list[Claim]:
@@ -349,9 +377,15 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
             may_fail = compiled(instance, ()).errors is not None
     else:
         methods = instance.with_role(*PROPERTIES)
-        may_fail = _refuse_unusable(scenario._model).errors is not None
+        _refuse_unusable(scenario)
+        if scenario.not_compiled:
+            # One search decides all claims.
+            with_errors, may_fail = scenario, True
+        else:
+            may_fail = scenario._model.compiled.errors is not None
+    ends = [] if scenario.is_for_any_size else [spec_claim(scenario, NO_DEADLOCK)]
     if violated := [*map(claim_name, instance.spec.__violates__)]:
-        claims = [spec_claim(scenario, method.name) for method in methods]
+        claims = [*ends, *(spec_claim(scenario, method.name) for method in methods)]
         known = {claim.name: claim for claim in (*claims, spec_claim(with_errors, NO_ERRORS))}
         for name in (name for name in violated if name not in known):
             reason = f"there is no property {name!r}; use {enumerated([*known], 'or')}"
@@ -364,34 +398,47 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
             spec_claim(scenario, m.name, provided=None if m.role is Role.SOMETIMES else condition)
             for m in methods
         ),
+        *(ends if instance.with_role(Role.END) else []),
         *([spec_claim(with_errors, NO_ERRORS)] if may_fail else []),
     ]
 
 
-def _refuse_unusable(model: SpecModel) -> CompiledSpec:
-    instance = model.instance
+def _refuse_unusable(scenario: SpecScenario) -> None:
+    instance = scenario.instance
     if not instance.actions:
         reason = f"{instance.spec.__name__} has no action; mark a method with @q.action"
         raise InputError(reason, place_of(instance.spec))
+    built_in = {NO_ERRORS, NO_DEADLOCK} if instance.with_role(Role.END) else {NO_ERRORS}
     for method in instance.with_role(*PROPERTIES):
-        if claim_name(method.name) == NO_ERRORS:
-            reason = "no-errors is the name of a built-in property; choose another"
+        if (name := claim_name(method.name)) in built_in:
+            reason = f"{name} is the name of a built-in property; choose another"
             raise InputError(reason, place_of(method.function))
+    if scenario.not_compiled:
+        scenario._python.refuse_unlisted()
+        has_start = scenario._python.has_start()
+    else:
+        has_start = _may_start(scenario._model)
+    if not has_start:
+        inits = [method.function for method in instance.with_role(Role.INIT)]
+        raise InputError(
+            f"no run of {scenario.subject.name} can start, because no state meets the "
+            "requirements of init; weaken them, or change sizes or constants",
+            place_of(inits[0] if inits else instance.spec),
+        )
+
+
+def _may_start(model: SpecModel) -> bool:
+    """Raises `InputError` for a system that is too large."""
     system = model.system
-    for start in instance.with_role(Role.INIT)[:1]:
-        # An exception in init is no start either, but no-errors shows it.
-        if model.compiled.errors is not None:
-            system = replace(model, errors=True).system
-        solver = z3.Solver()
-        solver.set("rlimit", 10_000_000)
-        solver.add(*(expanded(system.definitions, formula) for formula in system.full_initial))
-        if solver.check() == z3.unsat:
-            raise InputError(
-                f"no run of {SpecScenario(instance).subject.name} can start, because no state "
-                "meets the requirements of init; weaken them, or change sizes or constants",
-                place_of(start.function),
-            )
-    return model.compiled
+    if not model.instance.with_role(Role.INIT):
+        return True
+    # An exception in init is no start either, but no-errors shows it.
+    if model.compiled.errors is not None:
+        system = replace(model, errors=True).system
+    solver = z3.Solver()
+    solver.set("rlimit", 10_000_000)
+    solver.add(*(expanded(system.definitions, formula) for formula in system.full_initial))
+    return bool(solver.check() != z3.unsat)
 
 
 def place_of_claim(claim: Claim) -> Place | None:

@@ -14,6 +14,7 @@ from quorate.errors import InputError, Place
 from quorate.system.spec.instance import Method, SpecInstance
 from quorate.system.spec.interpreter import Arguments, SpecRun
 from quorate.system.spec.language import Each, Sort
+from quorate.system.spec.processes import LOCALS
 from quorate.system.spec.types import DictType, SortType, Type
 from quorate.system.spec.values import (
     ACTION,
@@ -205,6 +206,8 @@ def _entry(
     for key, data in observed.items():
         attribute, _, index = key.removesuffix("]").partition("[")
         type_ = known(attribute, attributes, "attribute", "state")
+        if attribute.endswith(LOCALS):
+            continue  # They have no types by which to read them.
         if not index:
             state[(attribute,)] = value(data, type_, key)
         elif isinstance(type_, DictType):

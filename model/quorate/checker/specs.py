@@ -18,7 +18,8 @@ from quorate.checker.claim import Claim, Expectation
 from quorate.checker.inferred import LemmaFinder, OneSize, Safety
 from quorate.checker.model import Context, Explanation, Scenario
 from quorate.checker.portfolio import Engines
-from quorate.checker.spec_explanation import explain
+from quorate.checker.python_model import PythonModel, is_python_trace
+from quorate.checker.spec_explanation import ShownMethod, explain
 from quorate.errors import EvidenceError, InputError, Place
 from quorate.evidence import spec_replay
 from quorate.evidence.replay import first_state
@@ -43,14 +44,13 @@ from quorate.system.spec.compiler import (
     Response,
     compile_spec,
 )
+from quorate.system.spec.debugger import NO_DEADLOCK, TRIGGER
+from quorate.system.spec.debugger import NO_ERRORS as NO_ERRORS  # noqa: PLC0414 - a public name
 from quorate.system.spec.instance import Method, SpecInstance, place_of
 from quorate.system.spec.interpreter import Interpreter, SpecRun, SpecStep
 from quorate.system.spec.language import Role, Spec
 from quorate.system.spec.types import SortType
 from quorate.text import agreeing, enumerated
-
-NO_ERRORS = "no-errors"
-"""The built-in property. It is asked of a `SpecModel` with `errors`."""
 
 PROPERTIES = (Role.ALWAYS, Role.EACH_STEP, Role.SOMETIMES, Role.LEADS_TO, Role.LEMMA)
 
@@ -129,8 +129,16 @@ class SpecModel:
         """One of the initial states."""
         return first_state(self.system, {})
 
+    @cached_property
+    def python(self) -> PythonModel:
+        """The same spec for the explicit search, which cannot leave out requirements."""
+        is_symmetric = not self.compiled.names_members
+        return PythonModel(self.instance, is_compiled=True, is_symmetric=is_symmetric)
+
     def run(self, trace: Trace) -> SpecRun:
         """The trace in the values of the spec."""
+        if is_python_trace(trace.initial):
+            return self.python.run(trace)
         spec, decode = self.compiled, self.grounding.decode
         parameters = {action.name: action.parameters for action in self.grounding.source.actions}
         initial, *states = (spec.decode(decode(s, spec.system.variables)) for s in trace.states)
@@ -146,6 +154,8 @@ class SpecModel:
 
     def explanation(self, trace: Trace, context: Context) -> Explanation:
         """A run that refutes no-errors is shown up to the state in which the error is possible."""
+        if is_python_trace(trace.initial):
+            return self.python.explanation(trace, context)
         run, shown = self.run(trace), context.shown
         if self._has_failed(trace):
             run = replace(run, steps=run.steps[:-1])
@@ -187,7 +197,9 @@ class SpecModel:
             return Always(name, formula(spec.errors.invariant.formula if spec.errors else fo.TRUE))
         if name in self.system.action:
             return EachStep(name, {name: z3.BoolVal(False)})
-        match spec.properties[name]:
+        match spec.properties[name.removeprefix(TRIGGER)]:
+            case Response() as response if name.startswith(TRIGGER):
+                return Always(name, z3.Not(formula(fo.and_(response.admissible, response.trigger))))
             case fo.Invariant(formula=term):
                 return Always(name, formula(term))
             case Reachable():
@@ -322,16 +334,6 @@ class PropertyOf:
 
 
 @dataclass(frozen=True)
-class ShownMethod:
-    """`Claim.shown`: the property that a run of a spec is explained by, and what the claim is
-    `assuming`. Its side condition matters only to proofs."""
-
-    spec: str
-    method: str
-    assuming: str = ""
-
-
-@dataclass(frozen=True)
 class _CoverOf:
     method: str
 
@@ -356,6 +358,19 @@ def spec_claim(scenario: OfSpec, method: str, /, cover: str = "", **parts: Any) 
             "name": NO_ERRORS,
             "sentence": "no method raises an exception, or gives a value outside its type",
             "violation": "a method raises an exception, or gives a value outside its type",
+        }
+    elif method == NO_DEADLOCK:
+        defaults = {
+            "name": NO_DEADLOCK,
+            "sentence": "some action other than a fault is always possible, unless the run may end",
+            "violation": "no action but a fault is possible",
+        }
+    elif method.startswith(TRIGGER):
+        defaults = {
+            "name": f"{claim_name(method.removeprefix(TRIGGER))}-is-triggered",
+            "sentence": f"{method} can hold",
+            "violation": f"{method} holds",
+            **_SOMETIMES,
         }
     else:
         defaults = _parts(scenario.instance, {m.name: m for m in scenario.instance.methods}[method])
@@ -399,6 +414,10 @@ _SOMETIMES: Mapping[str, Any] = {"is_sometimes": True, "expectation": Expectatio
 def _fair_action(action: Method) -> str:
     """Only members have fairness of their own, which surprises those who number processes."""
     others = [name for name, type_ in action.parameters if not isinstance(type_, SortType)]
+    if action.is_process:
+        return f"each process {action.name}"
+    if others and action.is_fair_to_each:
+        return f"{action.name} (for each {enumerated(others)})"
     return f"{action.name} (for some {enumerated(others)}, not for each)" if others else action.name
 
 

@@ -18,8 +18,11 @@ from quorate.checker.claim import Claim
 from quorate.checker.explanation import explanation_of
 from quorate.checker.family import default_family, family_named, family_of
 from quorate.checker.model import Causes, Context, Explanation, Mutant, Scenario
+from quorate.checker.other_sizes import AnySizeSpecModel, sizes_of
+from quorate.checker.python_model import PythonModel, is_python_trace
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.spec_files import SpecScenario
+from quorate.checker.specs import PropertyOf, SpecModel
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.replay import (
     Choice,
@@ -29,7 +32,7 @@ from quorate.evidence.replay import (
     replay,
     replay_refutation,
 )
-from quorate.system import System, Trace
+from quorate.system import Step, System, Trace
 from quorate.system.interpreter import Interpreter
 from quorate.system.traces import from_line, to_line
 
@@ -178,6 +181,9 @@ class Replayed:
         # The lines of the releases do not say who wrote them, so each is first taken as it is.
         with suppress(*((InputError, EvidenceError, *_MALFORMED) if older else ())):
             self._read(data, archive)
+            if is_python_trace(self._initial):
+                self._replay_in_python()
+                return
             try:
                 self._check(rebuilt(self.system, self._initial, self.choices))
                 return
@@ -203,8 +209,26 @@ class Replayed:
                 raise ValueError("one of its values is not a number")
         self.scenario, self.mutant = archive.read(data)
         model = self.scenario.model()
+        if isinstance(model, PythonModel) and not is_python_trace(self._initial):
+            raise EvidenceError("the spec has changed since this run; check the spec again")
         self.model = model if self.mutant is None else protocol_method(self.mutant, "mutate")(model)
         self._known = next(filter(self._is_named, archive.claims(self.scenario)), None)
+
+    def _replay_in_python(self) -> None:
+        """Such a line has only the places of its choices, which mean nothing in a changed spec."""
+        model = self.model.python if isinstance(self.model, SpecModel) else self.model
+        if isinstance(model, AnySizeSpecModel):
+            model = model.at(sizes_of(Trace(self._initial)))
+        asked = self._known and self._known.make_property
+        if not (isinstance(model, PythonModel) and isinstance(asked, PropertyOf)):
+            raise ValueError("its claim is not one of a spec")
+        steps = tuple(Step(name, inputs, {}) for name, inputs in self.choices)
+        self.trace, self.judged = Trace(self._initial, steps, self.stored_loop_start), True
+        try:
+            model.confirm(self.trace, asked.method)
+        except EvidenceError as error:
+            reason = f"the spec no longer has this run ({error}); check the spec again"
+            raise EvidenceError(reason) from None
 
     def _replay_as_far_as_possible(self) -> None:
         initial = first_state(self.system, self._initial)

@@ -20,6 +20,8 @@ from quorate.evidence.texts import file_sha256, json_object, json_text, sha256
 from quorate.version import __version__
 
 FORMAT = "quorate certificate 3"
+SEARCH = "states of an explicit search"
+"""The key of such a proof in `Manifest.claim`."""
 
 
 @cache

@@ -2,13 +2,14 @@
 
 import contextlib
 import itertools
-from collections.abc import Iterator
+from collections.abc import Hashable, Iterator
 
 from quorate.errors import EvidenceError
+from quorate.system.spec.debugger import states_of
 from quorate.system.spec.instance import MISSING, Method
 from quorate.system.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState
 from quorate.system.spec.language import Role
-from quorate.system.spec.types import SortType, UnsupportedType, values_of
+from quorate.system.spec.types import UnsupportedType, values_of
 
 _MOST_STARTS = 2000
 """A run does not say how `init` was called. If there are more ways, its start is not checked."""
@@ -76,7 +77,7 @@ def confirm_error(python: Interpreter, run: SpecRun, *, has_failed: bool) -> Non
                 pass
         else:
             for method in instance.with_role(
-                Role.ALWAYS, Role.LEMMA, Role.SOMETIMES, Role.LEADS_TO
+                Role.ALWAYS, Role.LEMMA, Role.SOMETIMES, Role.LEADS_TO, Role.END
             ):
                 for arguments in python.choices(method):
                     python.evaluate(method, arguments, states[-1])
@@ -88,6 +89,58 @@ def confirm_error(python: Interpreter, run: SpecRun, *, has_failed: bool) -> Non
     except (SpecError, UnsupportedType):
         return
     raise EvidenceError("nothing raises an exception at its end")
+
+
+def has_error_ahead(python: Interpreter, state: SpecState) -> bool:
+    """Whether a property raises an error in this state, or a step from it does."""
+    instance = python.instance
+    try:
+        afters = [step.state for step in python.steps(state)]
+        for method in instance.with_role(*{*Role} - {Role.INIT, Role.ACTION, Role.FAULT}):
+            is_of_steps = method.role is Role.EACH_STEP
+            for states in [(state, after) for after in afters] if is_of_steps else [(state,)]:
+                for arguments in python.choices(method):
+                    python.evaluate(method, arguments, *states)
+    except SpecError:
+        return True
+    return False
+
+
+def confirm_error_ahead(python: Interpreter, run: SpecRun) -> None:
+    """Raises `EvidenceError` unless an error is possible at the end of the run."""
+    if not has_error_ahead(python, states_of(run)[-1]):
+        raise EvidenceError("nothing raises an exception at its end")
+
+
+def confirm_trigger(python: Interpreter, run: SpecRun, method: Method) -> None:
+    """Raises `EvidenceError` unless the trigger of the `leads_to` holds at the end of the run."""
+    for arguments in python.choices(method):
+        with contextlib.suppress(SpecError):
+            if python.evaluate(method, arguments, states_of(run)[-1])[0]:
+                return
+    raise EvidenceError("the trigger does not hold at its end")
+
+
+def is_deadlock(python: Interpreter, state: SpecState) -> bool:
+    """Only faults are possible, and no `end` of the spec holds."""
+    instance = python.instance
+    try:
+        if any(any(python.steps_of(action, state)) for action in instance.with_role(Role.ACTION)):
+            return False
+    except SpecError:
+        return False
+    for method in instance.ends:
+        for arguments in python.choices(method):
+            with contextlib.suppress(SpecError):
+                if python.evaluate(method, arguments, state):
+                    return False
+    return True
+
+
+def confirm_deadlock(python: Interpreter, run: SpecRun) -> None:
+    """Raises `EvidenceError` unless the run ends in a deadlock."""
+    if not is_deadlock(python, states_of(run)[-1]):
+        raise EvidenceError("it can go on, or may end there")
 
 
 def _next_steps(python: Interpreter, state: SpecState) -> Iterator[tuple[SpecState, SpecState]]:
@@ -137,7 +190,9 @@ def _may_start(python: Interpreter, state: SpecState) -> bool:
 def _check_fairness(python: Interpreter, run: SpecRun, states: list[SpecState]) -> None:
     loop, states = run.steps[run.loop_start :], states[run.loop_start :]
     for action in python.instance.actions:
-        taken = {_members(action, step.arguments) for step in loop if step.action == action.name}
+        taken = {
+            action.fairness_class(step.arguments) for step in loop if step.action == action.name
+        }
         if action.role is Role.FAULT and taken:
             raise EvidenceError(f"the fault {action.name} happens for ever")
         if action.fair:
@@ -146,14 +201,8 @@ def _check_fairness(python: Interpreter, run: SpecRun, states: list[SpecState]) 
                 raise EvidenceError(f"its loop is not fair to {action.name}")
 
 
-def _enabled(python: Interpreter, action: Method, state: SpecState) -> Iterator[tuple[object, ...]]:
-    for arguments in python.choices(action):
+def _enabled(python: Interpreter, action: Method, state: SpecState) -> Iterator[Hashable]:
+    for arguments in python.choices(action, state):
         with contextlib.suppress(SpecError):
             if python.step(action, state, arguments) is not None:
-                yield _members(action, arguments)
-
-
-def _members(action: Method, arguments: Arguments) -> tuple[object, ...]:
-    return tuple(
-        arguments[name] for name, type_ in action.parameters if isinstance(type_, SortType)
-    )
+                yield action.fairness_class(arguments)

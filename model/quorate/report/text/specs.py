@@ -5,15 +5,22 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TypeVar
 
 from quorate.checker.notes import Note
+from quorate.checker.other_sizes import AnySizeSpecModel, sizes_of
+from quorate.checker.python_model import PythonModel
 from quorate.checker.query import ProofFound
 from quorate.checker.results import Outcome, Result
 from quorate.checker.spec_files import SpecScenario, sizes_in_words
-from quorate.checker.specs import summary
+from quorate.checker.specs import SpecModel, summary
 from quorate.report.text.table import flowing
+from quorate.system.spec.instance import SpecInstance
 from quorate.system.spec.language import Role
+from quorate.system.spec.types import IntType
+from quorate.system.spec.values import call
 from quorate.text import enumerated, escaped, number_of
 
 _Key = TypeVar("_Key")
+_MOST_STEPS = 8
+"""Of a run in the line of a warning."""
 
 
 def are_of_specs(results: Sequence[Result]) -> bool:
@@ -70,6 +77,8 @@ def lines(
     for sizes in _properties(results):
         for result in [r for r in sizes if r.run and (every_run or not r.as_expected)][:1]:
             yield from _run(result, with_line=every_run)
+    for result in filter(_is_deadlock, results if every_run else ()):
+        yield from _run(result, with_line=True)
     if notes and not quiet:
         yield from (flowing(escaped(f"Note: {note.where}: {note.text}.")) for note in notes)
         yield ""
@@ -102,7 +111,9 @@ def _run(result: Result, *, with_line: bool) -> Iterator[str]:
 
 def _sizes(results: Sequence[Result]) -> str:
     """ " for 3 and 7 Node", or nothing if the spec has no sort."""
-    every = [_scenario(result).sizes for result in results]
+    every = [
+        {**_scenario(r).sizes, **({} if r.trace is None else sizes_of(r.trace))} for r in results
+    ]
     if not every[0]:
         return ""
     if len(every[0]) > 1 or any(_scenario(result).is_for_any_size for result in results):
@@ -153,24 +164,96 @@ def _answer(results: Sequence[Result]) -> str:
     return text if first.as_expected or not text.startswith("not") else f"NOT DECIDED{text[11:]}"
 
 
-def _is_unseen_action(result: Result) -> bool:
+def _is_unseen(result: Result) -> bool:
+    """Of an action, or of the trigger of a `leads_to`."""
     return not result.is_promised and result.claim.is_sometimes and result.trace is None
+
+
+def _is_deadlock(result: Result) -> bool:
+    return result.claim.is_warning and result.run is not None
+
+
+def _coverage(results: Sequence[Result]) -> Iterator[str]:
+    """What the proofs are about."""
+    searched = {
+        (_sizes([result]), result.answer.states, result.answer.symmetry): None
+        for result in results
+        if isinstance(result.answer, ProofFound) and result.answer.states and result.is_promised
+    }
+    for sizes, states, symmetry in searched:
+        alike = ", counting those once that differ only in names" if symmetry else ""
+        yield f"Searched all {states:,} states{sizes}{alike}."
+    scenario = _scenario(results[0])
+    if any(result.is_promised and isinstance(result.answer, ProofFound) for result in results):
+        yield from _ranges(scenario.instance)
+    if (refusal := scenario.not_compiled) and not scenario.instance.spec.__violates__:
+        yield from (f"Assumed: {text}." for text in PythonModel(scenario.instance).tried)
+        why = f"{refusal.place.relative()}: {refusal.reason}"
+        if scenario.sizes and not any(_scenario(result).is_for_any_size for result in results):
+            yield f"Run as plain Python. A proof for any size needs a change: {why}."
+        elif not scenario.sizes and any(r.is_promised and r.is_undecided for r in results):
+            yield f"Run as plain Python. A proof by invariants needs a change: {why}."
+
+
+def _ranges(instance: SpecInstance) -> Iterator[str]:
+    """A bound of a parameter ends runs silently, where that of an attribute gives an error."""
+    names: dict[IntType, dict[str, None]] = {}
+    for name, type_ in (
+        parameter for action in instance.actions for parameter in action.parameters
+    ):
+        if isinstance(type_, IntType) and type_.low is not None:
+            names.setdefault(type_, {})[name] = None
+    if names:
+        each = (f"{enumerated([*own])} from {t.low} to {t.high}" for t, own in names.items())
+        yield f"Actions take {'; '.join(each)}."
+
+
+def _without_start(results: Sequence[Result]) -> list[str]:
+    general = (r for r in results if _scenario(r).is_for_any_size and r.verdict == "proved")
+    first = next(general, None)
+    if first is None or not _scenario(first).instance.with_role(Role.INIT):
+        return []
+    model = first.query.model()
+    assert isinstance(model, AnySizeSpecModel)
+    return [
+        f"Warning: no run can start with {enumerated([*map(str, sizes)], 'or')} {sort}, so a proof "
+        "says nothing about them."
+        for sort, sizes in model.sizes_without_start
+    ]
+
+
+def _deadlock(result: Result) -> str:
+    model = result.query.model()
+    assert isinstance(model, SpecModel | PythonModel)
+    assert result.trace is not None
+    steps = [call(step.action, step.arguments) for step in model.run(result.trace).steps]
+    if len(steps) > _MOST_STEPS:
+        steps[_MOST_STEPS // 2 : -_MOST_STEPS // 2] = ["..."]
+    when = f"after {', '.join(steps)}" if steps else "at the start"
+    return (
+        f"Warning: deadlock{_sizes([result])}: no action is possible {when}. If a run may end "
+        "there, say so with @q.end."
+    )
 
 
 def _remarks(results: Sequence[Result]) -> Iterator[str]:
     instance = _scenario(results[0]).instance
+    yield from _coverage(results)
+    yield from map(_deadlock, filter(_is_deadlock, results))
+    if all(result.claim.is_warning and result.is_undecided for result in results):
+        yield "A brief search found no deadlock. With a @q.end, all states are searched."
     for assumed in dict.fromkeys(filter(None, (result.claim.assuming for result in results))):
         yield f"Assumed for leads_to: {assumed}."
-    for result in results:
-        if _is_unseen_action(result):
-            action = result.claim.sentence.removesuffix(" can happen")
-            how = "was not seen to happen" if result.is_undecided else "can never happen"
-            yield f"Warning: the action {action} {how}{_sizes([result])}."
+    for result in filter(_is_unseen, results):
+        what, _, verb = result.claim.sentence.rpartition(" can ")
+        how = "was not seen to" if result.is_undecided else "can never"
+        yield f"Warning: {'the action ' * (verb == 'happen')}{what} {how} {verb}{_sizes([result])}."
+    yield from _without_start(results)
     undecided = (result for result in results if result.is_promised and result.is_undecided)
     for reason, same in _grouped(undecided, lambda result: result.reason).items():
         names = enumerated([f"{result.claim.name}{_sizes([result])}" for result in same])
         yield f"Not decided: {names}: {reason}."
-    if not instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEADS_TO, Role.SOMETIMES):
+    if not instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEADS_TO, Role.SOMETIMES, Role.END):
         yield "Warning: there is no property; mark a method with @q.always."
 
 
@@ -199,7 +282,9 @@ def verdict_line(results: Sequence[Result]) -> str:
     counts = Counter(map(_passed, properties))
     parts = [f"{counts[how]} {how}" for how in sorted(counts)]
     total = "1 property" if len(properties) == 1 else f"{len(properties)} properties"
-    dead = sum(map(_is_unseen_action, results))
+    dead = sum(_is_unseen(result) or _is_deadlock(result) for result in results)
+    by_spec = _grouped(results, lambda result: _scenario(result).instance.spec).values()
+    dead += sum(len(_without_start(own)) for own in by_spec)
     warnings = f" ({number_of(dead, 'warning')})" if dead else ""
     conditions = "".join({f", if {r.condition}": None for r in results if r.condition})
     return f"PASS: {total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}."

@@ -15,7 +15,9 @@ from quorate.system.spec.language import Disabled, Role
 from quorate.system.spec.types import UnsupportedType, copied
 from quorate.system.spec.values import ordered, place, shown
 
-NO_ERRORS = "no-errors"
+NO_ERRORS, NO_DEADLOCK = "no-errors", "no-deadlock"
+TRIGGER = "the trigger of "
+"""Before the name of a `leads_to`, this stands for the claim that its trigger can hold."""
 SAFETY = (Role.ALWAYS, Role.EACH_STEP)
 
 
@@ -39,7 +41,7 @@ class Debugger(Interpreter):
     def refusal(self, method: Method, state: SpecState, arguments: Arguments) -> Place | None:
         """The `require` that fails, with its source as the key."""
         try:
-            with self._running(method):
+            with self._running(method.name):
                 method.function(self._object(state), **copied(dict(arguments)))
         except Disabled as disabled:
             frame = traceback.extract_tb(disabled.__traceback__)[-2]
@@ -81,7 +83,7 @@ class Debugger(Interpreter):
             if method.role is Role.INIT or len(states) < count:
                 continue
             with contextlib.suppress(UnsupportedType):
-                for arguments in self.choices(method):
+                for arguments in self.choices(method, states[-1]):
                     try:
                         if method in self.instance.actions:
                             self.step(method, states[-1], arguments)
@@ -128,7 +130,7 @@ class Debugger(Interpreter):
 
         spec = self._object(state)
         spec.__class__ = type("Watching", (type(spec),), {"__getattribute__": get})
-        with contextlib.suppress(SpecError, Disabled), self._running(method):
+        with contextlib.suppress(SpecError, Disabled), self._running(method.name):
             method.function(spec, **copied(dict(arguments)))
         read: dict[tuple[Any, ...], Any] = {}
         for name in (name for name in state if name in keys):

@@ -5,9 +5,12 @@ imported here.
 """
 
 import enum
+import inspect
+import sys
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
+from types import FrameType, GeneratorType, MethodType
 from typing import Annotated, Any, ClassVar, Literal, Self, TypeAlias, TypeVar, overload
 
 _T = TypeVar("_T")
@@ -28,8 +31,20 @@ MEMBERS: ContextVar[Mapping[type, tuple[Any, ...]]] = ContextVar("members")
 """The members of each sort, while a spec runs."""
 
 
+LATE = "__needs_members__"
+"""In a class, the numbers of its lines that have looped over a sort."""
+
+
+def _is_class_body(frame: FrameType) -> bool:
+    return not frame.f_code.co_flags & inspect.CO_OPTIMIZED and "__qualname__" in frame.f_locals
+
+
 class _SortType(type):
     def __iter__(cls: type[_T]) -> Iterator[_T]:
+        if MEMBERS.get(None) is None and _is_class_body(caller := sys._getframe(1)):
+            # The start of an attribute is evaluated again when the members are known.
+            caller.f_locals.setdefault(LATE, []).append(caller.f_lineno)
+            return iter(())
         return iter(_members(cls))
 
     def __len__(cls) -> int:
@@ -52,6 +67,7 @@ class Sort(metaclass=_SortType):
     to check."""
 
     sizes: ClassVar[tuple[int | Size, ...]] = (3,)
+    _hash_mask: ClassVar[int] = 0
 
     index: int
     name: str
@@ -61,10 +77,20 @@ class Sort(metaclass=_SortType):
         cls.sizes = tuple(given) if isinstance(given, tuple | list | range) else (given,)
 
     def __hash__(self) -> int:
-        return self.index
+        return self.index ^ self._hash_mask
 
     def __repr__(self) -> str:
         return self.name
+
+    def __deepcopy__(self, memo: object) -> Self:
+        return self
+
+
+def mirrored(member: Sort) -> Sort:
+    """An equal member with another hash, so that sets of such members have the reverse order."""
+    other = type(member)(member.index, member.name)
+    object.__setattr__(other, "_hash_mask", 1023)
+    return other
 
 
 class OrderedSort(Sort):
@@ -118,6 +144,8 @@ def require(condition: object) -> None:
     """The action is possible only if the condition holds here."""
     if not condition:
         raise Disabled
+    if condition is not True and isinstance(condition, GeneratorType | MethodType):
+        raise TypeError("a generator or a method is always true; write all(...), or call it")
 
 
 def majority(members: Collection[_T], weights: Mapping[_T, int] | None = None) -> bool:
@@ -136,6 +164,7 @@ class Role(enum.Enum):
     EACH_STEP = "each_step"
     LEADS_TO = "leads_to"
     LEMMA = "lemma"
+    END = "end"
 
 
 Fairness: TypeAlias = Literal["weak", "strong"] | None
@@ -145,29 +174,49 @@ Fairness: TypeAlias = Literal["weak", "strong"] | None
 class Mark:
     role: Role
     fair: Fairness = None
+    each: bool = False
+    is_process: bool = False
+    at_start: Callable[[Any], bool] | None = None
+    """The invariant that a refinement has besides its property of steps."""
 
 
-def _marked(method: _Method, role: Role, fair: Fairness = None) -> _Method:
+def _marked(method: _Method, role: Role, **options: Any) -> _Method:
     earlier = getattr(method, "__quorate__", Mark(role)).role
     if earlier is not role:
         raise TypeError(f"a method cannot be both @q.{role.value} and @q.{earlier.value}")
-    method.__quorate__ = Mark(role, fair)  # type: ignore[attr-defined]
+    method.__quorate__ = Mark(role, **options)  # type: ignore[attr-defined]
     return method
+
+
+def _action(method: Any, fair: Fairness, **options: bool) -> Any:
+    if fair not in (None, "weak", "strong"):
+        raise ValueError(f'fair is "weak" or "strong", not {fair!r}')
+    if method is None:
+        return lambda method: _marked(method, Role.ACTION, fair=fair, **options)
+    return _marked(method, Role.ACTION, fair=fair, **options)
 
 
 @overload
 def action(method: _Action, /) -> _Action: ...
 @overload
-def action(*, fair: Fairness) -> Callable[[_Action], _Action]: ...
-def action(method: Any = None, /, *, fair: Fairness = None) -> Any:
+def action(*, fair: Fairness, each: bool = False) -> Callable[[_Action], _Action]: ...
+def action(method: Any = None, /, *, fair: Fairness = None, each: bool = False) -> Any:
     """One atomic step, for any values of the parameters. A fair action is taken in the end, for
     each choice of its members, if it stays possible ("weak") or is so again and again
-    ("strong")."""
-    if fair not in (None, "weak", "strong"):
-        raise ValueError(f'fair is "weak" or "strong", not {fair!r}')
-    if method is None:
-        return lambda method: _marked(method, Role.ACTION, fair)
-    return _marked(method, Role.ACTION, fair)
+    ("strong"). With `each`, that holds for each choice of all its parameters."""
+    if each and not fair:
+        raise ValueError('each is about fairness; add fair="weak" or "strong"')
+    return _action(method, fair, each=each)
+
+
+@overload
+def process(method: _Method, /) -> _Method: ...
+@overload
+def process(*, fair: Fairness) -> Callable[[_Method], _Method]: ...
+def process(method: Any = None, /, *, fair: Fairness = None) -> Any:
+    """A generator in which each `yield` ends an atomic step. There is one process for each choice
+    of the parameters, with its own local variables and its own fairness."""
+    return _action(method, fair, each=True, is_process=True)
 
 
 def fault(method: _Action) -> _Action:
@@ -199,6 +248,12 @@ def leads_to(method: _Pair) -> _Pair:
     """Returns a trigger and a goal. On every fair run, the goal holds at or after each state with
     the trigger, for all values of the parameters."""
     return _marked(method, Role.LEADS_TO)
+
+
+def end(method: _Predicate) -> _Predicate:
+    """Holds, for some values of the parameters, where a run may end. If a spec has such a method,
+    a deadlock in any other state fails it."""
+    return _marked(method, Role.END)
 
 
 def lemma(method: _Predicate) -> _Predicate:

@@ -1,6 +1,7 @@
 """Takes random steps of a spec, without listing the values of large types."""
 
 import math
+from collections import deque
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from random import Random
@@ -18,6 +19,7 @@ from quorate.system.spec.types import (
     IntType,
     Members,
     NoneType,
+    OtherType,
     RecordType,
     SetType,
     SortType,
@@ -46,7 +48,9 @@ def _count(type_: Type, members: Members) -> float:
     match type_:
         case IntType(low, high):
             return math.inf if low is None or high is None else float(min(high - low + 1, 10**99))
-        case RecordType(fields=named):
+        case OtherType(fields=()):
+            return math.inf
+        case RecordType(fields=named) | OtherType(fields=named):
             return count(dict(named).values(), members)
         case TupleType(items):
             return count(items, members)
@@ -76,7 +80,7 @@ class Sampler(Debugger):
     def is_listed(self, method: Method) -> bool:
         return count(dict(method.parameters).values(), self.instance.members) <= MOST_LISTED
 
-    def choices(self, method: Method) -> Iterator[Arguments]:
+    def choices(self, method: Method, state: SpecState | None = None) -> Iterator[Arguments]:
         if method.name not in self._listed and self.is_listed(method):
             self._listed[method.name] = list(super().choices(method))
         if (listed := self._listed.get(method.name)) is not None:
@@ -113,7 +117,11 @@ class Sampler(Debugger):
                 if low is None or high is None:
                     return random.randint(-reach // 4, reach)
                 return random.randint(low, random.choice((high, min(high, low + reach))))
-            case RecordType(record, named):
+            case OtherType(fields=()):
+                # Nothing but the state has such values; without one there, any will be refused.
+                fitting = [value for value in self._seen if has_type(value, type_, members)]
+                return copied(random.choice(fitting)) if fitting else None
+            case RecordType(record, named) | OtherType(record, fields=named):
                 return record(**{name: self.sample(part) for name, part in named})
             case TupleType(items):
                 return tuple(map(self.sample, items))
@@ -139,7 +147,7 @@ def _within(values: Iterable[Any]) -> Iterator[Any]:
         yield value
         if isinstance(value, dict):
             yield from _within(part for key in ordered(value) for part in (key, value[key]))
-        elif isinstance(value, set | frozenset | tuple):
+        elif isinstance(value, set | frozenset | tuple | list | deque):
             yield from _within(ordered(value))
         elif is_record(value):
             yield from _within(fields(value).values())

@@ -1,14 +1,17 @@
 """The types of the spec language, read from annotations, and their values in Python."""
 
+import copy
 import dataclasses
 import enum
+import functools
 import itertools
 import types
 import typing
-from collections.abc import Iterator, Mapping
+from collections import OrderedDict, deque
+from collections.abc import Hashable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
-from typing import Annotated, Any, Literal, TypeAlias, assert_never
+from dataclasses import dataclass, replace
+from typing import Annotated, Any, Literal, TypeAlias, TypeVar, assert_never
 
 from quorate.system.spec.language import Range, Sort
 
@@ -75,6 +78,18 @@ class DictType:
     value: "Type"
 
 
+@dataclass(frozen=True)
+class OtherType:
+    """One that only CPython runs; `reason` says why it is not compiled. `cls` is the class of its
+    values, or None if that is not checked. `arguments` are those of a generic class, and `fields`
+    those of a named tuple or a dataclass."""
+
+    cls: Any
+    reason: str
+    arguments: tuple["Type", ...] = ()
+    fields: tuple[tuple[str, "Type"], ...] = ()
+
+
 Type: TypeAlias = (
     BoolType
     | NoneType
@@ -86,6 +101,7 @@ Type: TypeAlias = (
     | UnionType
     | SetType
     | DictType
+    | OtherType
 )
 
 
@@ -93,15 +109,15 @@ class UnsupportedType(Exception):
     """The message says what is wrong with an annotation, and what to write instead."""
 
 
-def type_of(annotation: Any, constants: Mapping[str, Any], within: tuple[type, ...] = ()) -> Type:
+def type_of(annotation: Any, constants: Mapping[str, Any], outer: tuple[type, ...] = ()) -> Type:
     """`constants` are the values that a `Range` may name."""
 
     def inner(annotation: Any, *records: type) -> Type:
-        return type_of(annotation, constants, (*within, *records))
+        return type_of(annotation, constants, (*outer, *records))
 
     if alias := _alias_of(annotation):
         # A generic alias may be its own argument, as in Pair[Pair[int]], but not without end.
-        if within.count(alias) > _MOST_NESTED:
+        if outer.count(alias) > _MOST_NESTED:
             raise UnsupportedType(f"{alias.__name__} contains itself; refer to others by a q.Sort")
         return inner(_meaning(annotation), alias)
     origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
@@ -119,9 +135,9 @@ def type_of(annotation: Any, constants: Mapping[str, Any], within: tuple[type, .
         return EnumType(arguments)
     if origin in (typing.Union, types.UnionType):
         return UnionType(tuple(map(inner, arguments)))
-    if origin in (set, frozenset):
+    if origin in (set, frozenset) and arguments:
         return SetType(inner(arguments[0]), origin is frozenset)
-    if origin is dict:
+    if origin is dict and len(arguments) == 2:
         return DictType(inner(arguments[0]), inner(arguments[1]))
     if origin is tuple and ... not in arguments:
         return TupleType(tuple(map(inner, arguments)))
@@ -130,21 +146,35 @@ def type_of(annotation: Any, constants: Mapping[str, Any], within: tuple[type, .
             return SortType(annotation)
         if issubclass(annotation, enum.Enum) and not issubclass(annotation, enum.Flag):
             return EnumType(tuple(annotation))
-        if dataclasses.is_dataclass(annotation):
-            name = annotation.__name__
-            if not annotation.__dataclass_params__.frozen:  # type: ignore[attr-defined]
-                raise UnsupportedType(f"{name} can be changed; write @dataclass(frozen=True)")
-            if annotation in within:
-                raise UnsupportedType(f"{name} contains itself; refer to others by a q.Sort")
-            hints = typing.get_type_hints(annotation, include_extras=True)
-            fields = (field.name for field in dataclasses.fields(annotation))
-            return RecordType(annotation, tuple((f, inner(hints[f], annotation)) for f in fields))
-    remedy = _REMEDIES.get(origin or annotation, _TYPES)
-    if isinstance(annotation, type) and hasattr(annotation, "_fields"):
-        remedy = "write @dataclass(frozen=True) in place of NamedTuple"
-    raise UnsupportedType(
-        f"{getattr(annotation, '__name__', annotation)} is no type here; {remedy}"
-    )
+        if dataclasses.is_dataclass(annotation) or hasattr(annotation, "_fields"):
+            return _record(annotation, constants, outer)
+    cls = origin or annotation
+    name, remedy = getattr(cls, "__name__", cls), _REMEDIES.get(cls, _TYPES)
+    if not (isinstance(cls, type) or cls is Any or isinstance(cls, TypeVar | typing.NewType)):
+        raise UnsupportedType(f"{name} is no type here; {_TYPES}")
+    parts = tuple(inner(argument) for argument in arguments if argument is not ...)
+    is_checked = isinstance(cls, type) and cls is not Any and not typing.is_typeddict(cls)
+    return OtherType(cls if is_checked else None, f"{name} is not compiled; {remedy}", parts)
+
+
+def _record(record: Any, constants: Mapping[str, Any], outer: tuple[type, ...]) -> Type:
+    name = record.__name__
+    if record in outer:
+        return OtherType(record, f"{name} contains itself; refer to others by a q.Sort")
+    try:
+        hints = typing.get_type_hints(record, include_extras=True)
+    except NameError as error:
+        raise UnsupportedType(f"{name} cannot be read ({error}); define it") from None
+    is_tuple = hasattr(record, "_fields")
+    names = record._fields if is_tuple else [field.name for field in dataclasses.fields(record)]
+    fields = tuple((n, type_of(hints.get(n, Any), constants, (*outer, record))) for n in names)
+    if is_tuple:
+        reason = f"{name} is not compiled; write @dataclass(frozen=True) in place of NamedTuple"
+    elif not record.__dataclass_params__.frozen:
+        reason = f"{name} can be changed; write @dataclass(frozen=True)"
+    else:
+        return RecordType(record, fields)
+    return OtherType(record, reason, fields=fields)
 
 
 def _alias_of(annotation: Any) -> Any:
@@ -218,7 +248,9 @@ def values_of(type_: Type, members: Members) -> Iterator[Any]:
             yield from values
         case SortType(sort):
             yield from members[sort]
-        case RecordType(record, fields):
+        case OtherType(fields=()):
+            raise UnsupportedType("its values cannot be listed; use a Literal, an Enum or a q.Sort")
+        case RecordType(record, fields) | OtherType(record, fields=fields):
             for row in product(*(field for _, field in fields)):
                 yield record(**dict(zip(dict(fields), row, strict=True)))
         case TupleType(items):
@@ -256,6 +288,8 @@ def has_type(value: Any, type_: Type, members: Members) -> bool:
             return any(type(value) is type(option) and value == option for option in values)
         case SortType(sort):
             return value in members[sort]
+        case OtherType():
+            return _has_other_type(value, type_, members)
         case RecordType(record, fields):
             return type(value) is record and all(
                 has_type(getattr(value, name), field, members) for name, field in fields
@@ -269,11 +303,11 @@ def has_type(value: Any, type_: Type, members: Members) -> bool:
         case UnionType(options):
             return any(has_type(value, option, members) for option in options)
         case SetType(item, frozen):
-            return type(value) is (frozenset if frozen else set) and all(
+            return isinstance(value, frozenset if frozen else set) and all(
                 has_type(member, item, members) for member in value
             )
         case DictType(key_type, value_type):
-            return type(value) is dict and all(
+            return isinstance(value, dict) and all(
                 has_type(key, key_type, members) and has_type(item, value_type, members)
                 for key, item in value.items()
             )
@@ -281,18 +315,116 @@ def has_type(value: Any, type_: Type, members: Members) -> bool:
             assert_never(type_)
 
 
+def _has_other_type(value: Any, type_: OtherType, members: Members) -> bool:
+    cls, arguments = type_.cls, type_.arguments
+    if cls is not None and not isinstance(value, (float, int) if cls is float else cls):
+        return False
+    pairs = [(getattr(value, name), field) for name, field in type_.fields]
+    if arguments and isinstance(value, dict):
+        pairs += ((key, arguments[0]) for key in value)
+        pairs += ((item, argument) for item in value.values() for argument in arguments[1:])
+    elif len(arguments) == 1 and isinstance(value, list | deque | tuple | set | frozenset):
+        pairs += ((item, arguments[0]) for item in value)
+    return all(has_type(*pair, members) for pair in pairs)
+
+
+_SCALARS = {bool, int, str, frozenset, types.NoneType}
+
+
 def copied(value: Any) -> Any:
-    """A value that shares no set or dict with this one."""
-    if type(value) is dict:
+    """A value that shares nothing changeable with this one."""
+    cls = type(value)
+    if cls is dict:
         return {key: copied(item) for key, item in value.items()}
-    return set(value) if type(value) is set else value
+    if cls is set:
+        return set(value)
+    return value if cls in _SCALARS or _is_fixed(value) else copy.deepcopy(value)
+
+
+def _is_fixed(value: Any) -> bool:
+    if isinstance(value, Sort | enum.Enum):
+        return True
+    try:
+        hash(value)
+    except TypeError:
+        return False
+    parameters = getattr(value, "__dataclass_params__", None)
+    return parameters is None or bool(parameters.frozen)
 
 
 def frozen(value: Any) -> Any:
     """A hashable value that is equal for equal ones."""
-    if type(value) is dict:
-        return frozenset((key, frozen(item)) for key, item in value.items())
-    return frozenset(value) if type(value) is set else value
+    cls = type(value)
+    if cls is set:
+        return frozenset(value)
+    if isinstance(value, dict):
+        pairs = ((key, frozen(item)) for key, item in value.items())
+        return tuple(pairs) if cls is OrderedDict else frozenset(pairs)
+    if cls in _SCALARS or _is_fixed(value):
+        return value
+    if dataclasses.is_dataclass(value):
+        value = [getattr(value, field.name) for field in dataclasses.fields(value)]
+    return cls, tuple(map(frozen, value))
+
+
+def exact(value: Any, *, keeps_order: bool = False) -> Hashable:
+    """As `frozen`, but not equal for values of different types, such as 1 and True. If it
+    `keeps_order`, the order of each dict counts."""
+    cls: Any = type(value)
+    inner = functools.partial(exact, keeps_order=keeps_order)
+    if isinstance(value, dict):
+        pairs = ((inner(key), inner(item)) for key, item in value.items())
+        return cls, (tuple if keeps_order or cls is OrderedDict else frozenset)(pairs)
+    if isinstance(value, set | frozenset):
+        return cls, frozenset(map(inner, value))
+    if dataclasses.is_dataclass(value) and not isinstance(value, Sort):
+        value = [getattr(value, field.name) for field in dataclasses.fields(value)]
+    return cls, tuple(map(inner, value)) if isinstance(value, list | tuple | deque) else value
+
+
+def is_changeable(cls: Any) -> bool:
+    if hasattr(cls, "__dataclass_params__"):
+        return not cls.__dataclass_params__.frozen
+    return issubclass(cls, set | dict | list | deque)
+
+
+def changeable_in(value: Any) -> list[int]:
+    """The ids of the objects within it that can be changed; none if it contains itself."""
+    with suppress(RecursionError):
+        return [id(part) for part in within(value) if is_changeable(type(part))]
+    return []
+
+
+def with_ints(type_: Type, tried: range) -> Type:
+    """The type with these values for each int that has no bounds."""
+
+    def inner(part: Type) -> Type:
+        return with_ints(part, tried)
+
+    match type_:
+        case IntType(None, None):
+            return IntType(tried[0], tried[-1])
+        case RecordType(fields=fields) | OtherType(fields=fields):
+            return replace(type_, fields=tuple((name, inner(part)) for name, part in fields))
+        case TupleType(parts) | UnionType(parts):
+            return type(type_)(tuple(map(inner, parts)))
+        case SetType(item):
+            return replace(type_, item=inner(item))
+        case DictType(key, value):
+            return DictType(inner(key), inner(value))
+    return type_
+
+
+def within(value: Any) -> Iterator[Any]:
+    """The value, and every value within it."""
+    yield value
+    if isinstance(value, dict):
+        value = [part for pair in value.items() for part in pair]
+    elif dataclasses.is_dataclass(value) and not isinstance(value, Sort | type):
+        value = [getattr(value, field.name) for field in dataclasses.fields(value)]
+    if isinstance(value, list | deque | tuple | set | frozenset):
+        for part in value:
+            yield from within(part)
 
 
 def parts(type_: Type) -> Iterator[Type]:
@@ -301,6 +433,8 @@ def parts(type_: Type) -> Iterator[Type]:
     match type_:
         case RecordType(fields=fields):
             inner = tuple(field for _, field in fields)
+        case OtherType(arguments=arguments, fields=fields):
+            inner = (*arguments, *(field for _, field in fields))
         case TupleType(inner) | UnionType(inner):
             pass
         case SetType(item):

@@ -4,8 +4,10 @@ import contextlib
 import dataclasses
 import enum
 import re
+from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from fractions import Fraction
 from typing import Any, TypeAlias, assert_never
 
 from quorate.system.spec.instance import SpecInstance
@@ -17,6 +19,7 @@ from quorate.system.spec.types import (
     EnumType,
     IntType,
     NoneType,
+    OtherType,
     RecordType,
     SetType,
     SortType,
@@ -32,10 +35,13 @@ ACTION, PICKS = "mbt::actionTaken", "mbt::nondetPicks"
 
 
 def is_record(value: Any) -> bool:
-    return dataclasses.is_dataclass(value) and not isinstance(value, Sort)
+    is_named_tuple = isinstance(value, tuple) and hasattr(value, "_fields")
+    return is_named_tuple or (dataclasses.is_dataclass(value) and not isinstance(value, Sort))
 
 
 def fields(record: Any) -> dict[str, Any]:
+    if isinstance(record, tuple):
+        return dict(record._asdict())  # type: ignore[attr-defined]
     return {field.name: getattr(record, field.name) for field in dataclasses.fields(record)}
 
 
@@ -58,7 +64,9 @@ def shown(value: Any) -> str:
             return f"{{{', '.join(map(shown, ordered(value)))}}}"
         case dict():
             return f"{{{', '.join(f'{shown(k)}: {shown(value[k])}' for k in ordered(value))}}}"
-        case tuple():
+        case list() | deque():
+            return f"[{', '.join(map(shown, value))}]"
+        case tuple() if not is_record(value):
             return f"({', '.join(map(shown, value))})"
     return call(type(value).__name__, fields(value)) if is_record(value) else escaped(repr(value))
 
@@ -135,8 +143,10 @@ def to_json(value: Any) -> Any:
             return value.name
         case set() | frozenset():
             return [to_json(item) for item in ordered(value)]
-        case tuple():
+        case tuple() | list() | deque() if not is_record(value):
             return [to_json(item) for item in value]
+        case Fraction():
+            return str(value)
         case dict():
             pairs = [[to_json(key), to_json(value[key])] for key in ordered(value)]
             return dict(pairs) if all(isinstance(key, str) for key, _ in pairs) else pairs
@@ -182,7 +192,9 @@ def _itf(instance: SpecInstance, value: Any, type_: Type) -> Any:
         case UnionType(options):
             option = next(o for o in options if has_type(value, o, instance.members))
             return _variant(_tag(option, options), _itf(instance, value, option))
-        case RecordType(fields=types):
+        case OtherType(arguments=(item,)) if isinstance(value, list | deque | tuple):
+            return [_itf(instance, part, item) for part in value]
+        case RecordType(fields=types) | OtherType(fields=(_, *_) as types):
             return {name: _itf(instance, getattr(value, name), field) for name, field in types}
         case TupleType(items):
             return {"#tup": [_itf(instance, *pair) for pair in zip(value, items, strict=True)]}
@@ -241,7 +253,11 @@ def _read(data: Any, type_: Type, member: MemberNamed) -> Any:
                     return value
         case SortType(sort), str() | int() if not isinstance(data, bool):
             return member(sort, str(data))
-        case RecordType(record, types), dict():
+        case OtherType(cls, fields=()), str() | int() | float() if cls in (type(data), None):
+            return data
+        case OtherType(cls, arguments=(item,)), list() if cls in (list, deque, tuple):
+            return cls(from_json(value, item, member) for value in data)
+        case RecordType(record, types) | OtherType(record, fields=(_, *_) as types), dict():
             if data.keys() == {record.__name__} != dict(types).keys():
                 data = data[record.__name__]
             if isinstance(data, dict) and data.keys() == dict(types).keys():
@@ -308,6 +324,8 @@ def described(type_: Type) -> str:
             return ", or ".join(map(described, options))
         case SetType():
             return "a list"
+        case OtherType(cls):
+            return f"a {getattr(cls, '__name__', 'value')}"
         case DictType():
             return "an object or a list of pairs"
         case _:

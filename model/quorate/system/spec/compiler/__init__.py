@@ -5,6 +5,7 @@
 variables and the path, and `loops` the loops without order. `layout` maps values to symbols.
 """
 
+from quorate.system.spec.compiler.source import NotCompiled
 from quorate.system.spec.compiler.system import (
     CompiledSpec,
     ErrorCheck,
@@ -18,6 +19,7 @@ from quorate.system.spec.compiler.system import (
 __all__ = [
     "CompiledSpec",
     "ErrorCheck",
+    "NotCompiled",
     "Property",
     "Reachable",
     "Requirement",

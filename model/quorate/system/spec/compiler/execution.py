@@ -22,6 +22,7 @@ from quorate.system.spec.compiler.values import (
     Case,
     Container,
     Known,
+    Mistake,
     Product,
     Refusal,
     Value,
@@ -307,10 +308,10 @@ class Execution:
     def write(self, write: Write) -> None:
         root = write.root
         if root.is_constant:
-            raise Refusal(f"{root.name} is a constant; change a copy, or make it a plain attribute")
+            raise Mistake(f"{root.name} is a constant; change a copy, or make it a plain attribute")
         if root.type:
             if not self.may_change_state:
-                raise Refusal(f"a property cannot change {root.name}; work on a local copy")
+                raise Mistake(f"a property cannot change {root.name}; work on a local copy")
             written = (write.operand, *write.keys)
             values.check_labels(Product(tuple, written), labels_in(root.type))
         self.log.append(replace(write, condition=and_(self.path, write.condition)))

@@ -12,7 +12,7 @@ from difflib import get_close_matches
 from types import FunctionType, UnionType
 from typing import Any
 
-from quorate.errors import InputError, Place
+from quorate.errors import Place
 from quorate.system.first_order import FALSE, TRUE, Term, and_, not_, or_
 from quorate.system.spec import language
 from quorate.system.spec.compiler import library, logic, values
@@ -34,6 +34,7 @@ from quorate.system.spec.compiler.values import (
     Case,
     Container,
     Known,
+    Mistake,
     Product,
     Refusal,
     Value,
@@ -116,7 +117,7 @@ class Expressions(ABC):
         except Refusal as refusal:
             if isinstance(refusal, DependsOnOrder) and refusal.loop in self.has_order:
                 raise Unroll(refusal.loop) from None
-            raise InputError(str(refusal), source.place(node)) from None
+            raise refusal.at(source.place(node)) from None
 
     def expression(self, node: ast.expr) -> Value:
         with self.at(node):
@@ -146,7 +147,7 @@ class Expressions(ABC):
     def truth(self, value: Value) -> Term:
         for _, part in values.branches(value):
             if isinstance(part, BoundMethod) or inspect.isfunction(getattr(part, "value", None)):
-                raise Refusal("a method or function is always true; call it, with ()")
+                raise Mistake("a method or function is always true; call it, with ()")
         return self.library.truth(value)
 
     def _expression(self, node: ast.expr) -> Value:
@@ -273,7 +274,7 @@ class Expressions(ABC):
         for scope in (function.__globals__, vars(builtins)):
             if name in scope:
                 return scope[name]
-        raise Refusal(f"{name} is not defined; {_correction(name, [*self.frame.names])}")
+        raise Mistake(f"{name} is not defined; {_correction(name, [*self.frame.names])}")
 
     def constant(self, name: str, value: Any) -> Value:
         if inspect.ismethod(value):
@@ -367,7 +368,7 @@ class Expressions(ABC):
             case [], [] if function is super:
                 return Super(self.frame.receiver, self._global("__class__"))
         if function is language.require:
-            raise Refusal("require takes one condition; join several with `and`")
+            raise Mistake("require takes one condition; join several with `and`")
         match node.args, node.keywords:
             case [ast.GeneratorExp(element, clauses)], [] if function in (all, any):
                 return boolean(self._quantifier(function is all, element, clauses))
@@ -432,7 +433,7 @@ class Expressions(ABC):
 
     def _require(self, node: ast.Call, condition: ast.expr) -> Value:
         if not self.execution.may_change_state:
-            raise Refusal("a property cannot call require; write `if not ...: return True`")
+            raise Mistake("a property cannot call require; write `if not ...: return True`")
         parts: dict[ast.expr, ast.expr] = {node: condition}
         if isinstance(condition, ast.BoolOp) and isinstance(condition.op, ast.And):
             parts = {part: part for part in condition.values}

@@ -36,6 +36,7 @@ from quorate.system.spec.types import (
     IntType,
     Members,
     NoneType,
+    OtherType,
     RecordType,
     SetType,
     SortType,
@@ -557,7 +558,7 @@ def _type_name(type_: Type) -> str:
             return "NoneType"
         case SetType(frozen=frozen):
             return "frozenset" if frozen else "set"
-        case BoolType() | IntType() | TupleType() | DictType() | UnionType():
+        case BoolType() | IntType() | TupleType() | DictType() | UnionType() | OtherType():
             return type(type_).__name__.removesuffix("Type").lower()
         case _:
             assert_never(type_)

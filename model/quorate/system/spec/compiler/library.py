@@ -13,7 +13,7 @@ from typing import Any
 
 from quorate.system import first_order as fo
 from quorate.system.first_order import FALSE, TRUE, Op, Term, and_, not_, or_
-from quorate.system.spec import language, types
+from quorate.system.spec import language, processes, relations, types
 from quorate.system.spec.compiler import layout, logic, values
 from quorate.system.spec.compiler.constants import Constants
 from quorate.system.spec.compiler.execution import (
@@ -34,6 +34,7 @@ from quorate.system.spec.compiler.values import (
     Case,
     Container,
     Known,
+    Mistake,
     Product,
     Refusal,
     Value,
@@ -244,7 +245,7 @@ class Library:
                 return
         is_set = left | right == {"a set", "a dict"}
         remedy = "the empty set is set(), not {}" if is_set else "compare values of one type"
-        raise Refusal(f"{min(left)} is never equal to {min(right)}; {remedy}")
+        raise Mistake(f"{min(left)} is never equal to {min(right)}; {remedy}")
 
     def _contains(self, collection: Value, item: Value) -> Term:
         if isinstance(collection, Reference):
@@ -745,6 +746,7 @@ _REMEDIES = {
     "next": _CHOOSE,
     "iter": _CHOOSE,
     "print": "remove it, and look at runs with `quorate simulate`",
+    "enabled": "write out the condition of the action",
     "type": "use isinstance",
     "map": "write a comprehension",
     "filter": "write a comprehension",
@@ -760,7 +762,8 @@ _SET_OPERATORS = {
 
 
 def is_built_in(function: Any) -> bool:
-    return function in _FUNCTIONS or function is language.each or not inspect.isfunction(function)
+    words = (language.each, processes.at, relations.enabled)
+    return function in _FUNCTIONS or function in words or not inspect.isfunction(function)
 
 
 def bind(
@@ -876,7 +879,7 @@ def _identical(left: Value, right: Value) -> Term:
 
     sides = [[*values.options(side)] for side in (left, right)]
     if not any(all(is_singleton(option) for _, option in side) for side in sides):
-        raise Refusal("`is` is for None, True, False and members of an Enum; write ==")
+        raise Mistake("`is` is for None, True, False and members of an Enum; write ==")
     return or_(*(and_(c, d, same(a, b)) for c, a in sides[0] for d, b in sides[1]))
 
 

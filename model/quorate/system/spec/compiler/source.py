@@ -16,6 +16,10 @@ from quorate.system.spec.instance import place_of
 from quorate.system.spec.language import OrderedSort, Sort, Spec
 
 
+class NotCompiled(InputError):
+    """Python that CPython can run, but the compiler does not take."""
+
+
 @dataclass(frozen=True)
 class Source:
     function: FunctionType
@@ -37,9 +41,9 @@ def source_of(function: FunctionType, text: str | None = None) -> Source:
         text = "".join(linecache.getlines(code.co_filename, function.__globals__))
     if not text:
         reason = "its source cannot be found; save the spec in a .py file and import it from there"
-        raise InputError(reason, place)
+        raise NotCompiled(reason, place)
     if code.co_name == "<lambda>" or code.co_flags & _SUSPENDS:
-        raise InputError("only plain functions are compiled; write it with def and return", place)
+        raise NotCompiled("only plain functions are compiled; write it with def and return", place)
     lines, trees, codes = _parsed(text)
     key = (code.co_name, code.co_firstlineno)
     # pytest rewrites the asserts of test modules, and notebooks compile cells in pieces.
@@ -98,14 +102,16 @@ def check_class(cls: type) -> None:
             is_generated = code.co_filename == "<string>" or member.__module__ in _LIBRARIES
             if name not in _HARMLESS and not is_generated:
                 reason = f"{name} is not compiled; remove it, and call a method with a plain name"
-                raise InputError(reason, Place(code.co_filename, code.co_firstlineno, cls.__name__))
+                raise NotCompiled(
+                    reason, Place(code.co_filename, code.co_firstlineno, cls.__name__)
+                )
     if dataclasses.is_dataclass(cls) and not issubclass(cls, Sort | Spec):
         options = getattr(vars(cls).get("__dataclass_params__"), "__getattribute__", None)
         fields = dataclasses.fields(cls)
         is_plain = options and all(map(options, ("frozen", "eq", "init")))
         if not is_plain or not all(field.compare and field.init for field in fields):
             reason = "a record is compared by all its fields; write @dataclass(frozen=True) alone"
-            raise InputError(reason, place_of(cls))
+            raise NotCompiled(reason, place_of(cls))
 
 
 _LIBRARIES = ("dataclasses", "enum")

@@ -29,6 +29,7 @@ from quorate.system.spec.compiler.values import (
     Atom,
     Case,
     Known,
+    Mistake,
     Product,
     Refusal,
     Value,
@@ -116,7 +117,7 @@ class Statements(Expressions):
             case ast.Expr(ast.Call() | ast.NamedExpr() | ast.BoolOp() | ast.IfExp() as expression):
                 self.expression(expression)
             case ast.Expr():
-                raise Refusal("this has no effect; assign it, or pass it to q.require")
+                raise Mistake("this has no effect; assign it, or pass it to q.require")
             case ast.Assign(targets, expression):
                 value = self.expression(expression)
                 value = execution.named(value) if len(targets) > 1 else value
@@ -185,7 +186,7 @@ class Statements(Expressions):
             raise Refusal("only attributes of the spec can be assigned; use dataclasses.replace")
         if target.attr not in owner.attributes:
             self.attribute(owner, target.attr)
-            raise Refusal(f"{target.attr} is not part of the state; give it a type in the class")
+            raise Mistake(f"{target.attr} is not part of the state; give it a type in the class")
         return owner.attributes[target.attr]
 
     def _is_dict(self, option: Value) -> bool:

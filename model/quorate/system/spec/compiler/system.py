@@ -32,10 +32,10 @@ from quorate.system.spec.compiler.constants import Constants
 from quorate.system.spec.compiler.execution import Execution, Root
 from quorate.system.spec.compiler.expressions import SpecObject, Unroll
 from quorate.system.spec.compiler.layout import IsTotal, Layout, Position, Tables
-from quorate.system.spec.compiler.source import check_class
+from quorate.system.spec.compiler.source import NotCompiled, check_class
 from quorate.system.spec.compiler.statements import Statements
-from quorate.system.spec.compiler.values import Product, Refusal, Value
-from quorate.system.spec.instance import MISSING, Method, SpecInstance, place_of
+from quorate.system.spec.compiler.values import Mistake, Product, Refusal, Value
+from quorate.system.spec.instance import MISSING, Late, Method, SpecInstance, place_of
 from quorate.system.spec.interpreter import Arguments, Interpreter, SpecState
 from quorate.system.spec.language import Role
 from quorate.system.spec.types import EnumType, RecordType, SortType, TupleType, Type
@@ -169,11 +169,35 @@ _BEFORE, _AFTER = "before init.", "after the step."
 def _refusing(owner: Any, key: str = "") -> Iterator[None]:
     try:
         yield
-    except (Refusal, types.UnsupportedType) as refusal:
-        raise InputError(str(refusal), place_of(owner, key)) from None
+    except Refusal as refusal:
+        raise refusal.at(place_of(owner, key)) from None
+    except types.UnsupportedType as refusal:
+        raise NotCompiled(str(refusal), place_of(owner, key)) from None
     except RecursionError:
         reason = "its formulas are nested too deeply; shorten its loops or split it"
-        raise InputError(reason, place_of(owner, key)) from None
+        raise NotCompiled(reason, place_of(owner, key)) from None
+
+
+def _check_method(method: Method) -> None:
+    if method.is_process:
+        reason = "a process is not compiled; write each of its steps as an action"
+    elif method.is_refinement:
+        reason = "a refinement is not compiled; write the properties of the other spec here"
+    elif method.is_fair_to_each:
+        reason = "fairness for each value is not compiled; number processes with a q.Sort"
+    else:
+        return
+    raise NotCompiled(reason, place_of(method.function))
+
+
+def _check_start(start: Any) -> None:
+    if isinstance(start, Late):
+        raise Refusal("a start that loops over a sort is not compiled; assign it in @q.init")
+    for value in types.within(start):
+        if isinstance(value, dict) and type(value) is not dict:
+            raise Refusal(
+                f"a {type(value).__name__} is not compiled; use q.each, or a dict with get"
+            )
 
 
 def _symbols(layouts: Mapping[str, Layout]) -> dict[Symbol, str]:
@@ -210,16 +234,22 @@ class _Compiler:
         self.requirements: dict[Place, Requirement] = {}
         for cls in (instance.spec, *instance.sorts):
             check_class(cls)
+        for method in instance.methods:
+            _check_method(method)
         for attribute in instance.attributes:
             name = attribute.name
             with _refusing(instance.spec, name):
                 self._check(attribute.type)
+                _check_start(attribute.start)
                 if attribute.start is not MISSING:
                     self.starts[name] = self.constants.start(attribute)
             value = self.starts.get(name) if attribute.is_constant else None
             self.roots[name] = Root(name, attribute.type, attribute.is_constant, value=value)
 
     def _check(self, type_: Type) -> None:
+        for part in types.parts(type_):
+            if isinstance(part, types.OtherType):
+                raise Refusal(part.reason)
         layout.check_type(type_)
         for part in types.parts(type_):
             if isinstance(part, RecordType):
@@ -278,14 +308,14 @@ class _Compiler:
                         execution.fail(not_(layout.has_type(execution.store[root], root.type)))
                 return []
             if result is values.NONE:
-                raise Refusal("the property returns nothing; end it with return")
+                raise Mistake("the property returns nothing; end it with return")
             if method.role is Role.LEADS_TO and isinstance(result, values.Atom):
-                raise Refusal("leads_to needs two conditions; write `return trigger, goal`")
+                raise Mistake("leads_to needs two conditions; write `return trigger, goal`")
             results = library.unpacked(result, 2) if method.role is Role.LEADS_TO else [result]
             if method.role is not Role.LEADS_TO and values.is_a(result, tuple):
-                raise Refusal("a tuple is always true; join its parts with `and`")
+                raise Mistake("a tuple is always true; join its parts with `and`")
             if any(values.is_a(part, list) for part in results):
-                raise Refusal("a list is true whatever its items are; write all(...) or any(...)")
+                raise Mistake("a list is true whatever its items are; write all(...) or any(...)")
             return [statements.truth(part) for part in results]
 
     def compiled(self) -> CompiledSpec:
@@ -301,6 +331,9 @@ class _Compiler:
         for method in instance.methods:
             if method.role is Role.EACH_STEP:
                 properties[method.name] = self._step_invariant(method, after, transitions, failures)
+            elif method.role is Role.END:
+                # Only the explicit search needs it, but that relies on what the compiler checks.
+                raises.append(self._property(replace(method, role=Role.SOMETIMES))[1])
             elif method.role not in (Role.INIT, Role.ACTION, Role.FAULT):
                 properties[method.name], error = self._property(method)
                 raises.append(FALSE if method.role is Role.LEMMA else error)

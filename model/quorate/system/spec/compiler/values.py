@@ -9,10 +9,12 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, TypeAlias
 
+from quorate.errors import InputError, Place
 from quorate.system import first_order as fo
 from quorate.system.first_order import FALSE, TRUE, Domain, Op, Term, and_, if_, not_, or_
 from quorate.system.spec.compiler import logic
 from quorate.system.spec.compiler.logic import Variables
+from quorate.system.spec.compiler.source import NotCompiled
 from quorate.system.spec.language import OrderedSort
 from quorate.system.spec.types import BoolType, EnumType, IntType, SortType
 
@@ -22,6 +24,16 @@ BOOL, INT = BoolType(), IntType()
 
 class Refusal(Exception):
     """What cannot be compiled, and what to write instead. Whoever knows the place adds it."""
+
+    def at(self, place: Place) -> InputError:
+        return NotCompiled(str(self), place)
+
+
+class Mistake(Refusal):
+    """CPython would run it, but hardly as its author means it."""
+
+    def at(self, place: Place) -> InputError:
+        return InputError(str(self), place)
 
 
 @dataclass(frozen=True, eq=False)
@@ -359,7 +371,7 @@ def truth(value: Value) -> Term:
                 return TRUE if items or cls is not tuple else FALSE
             case Container(cls, cases):
                 if cls is Iterator:
-                    raise Refusal("an iterator is true even if it is empty; write any(...)")
+                    raise Mistake("an iterator is true even if it is empty; write any(...)")
                 return or_(*(logic.exists(case.variables, case.condition) for case in cases))
         return TRUE
 
@@ -428,7 +440,7 @@ def _less_options(left: Value, right: Value, or_equal: bool) -> tuple[Term, Term
     match left, right:
         case Atom(_, SortType(sort)), Atom() if left.kind == right.kind:
             if not issubclass(sort, OrderedSort):
-                raise Refusal(f"{sort.__name__} has no order; derive it from q.OrderedSort")
+                raise Mistake(f"{sort.__name__} has no order; derive it from q.OrderedSort")
             a, b = left.term, right.term
         case Known(str(first)), Known(str(second)):
             return (TRUE if first < second or (or_equal and first == second) else FALSE), FALSE
@@ -662,4 +674,4 @@ def check_labels(written: Value, labels: list[Any]) -> None:
         if isinstance(label, str | enum.Enum) and label not in labels:
             known = ", ".join(dict.fromkeys(spelling(v) for v in labels if v is not None))
             remedy = f"write one of {known}" if known else "add it to the type, as a Literal"
-            raise Refusal(f"{spelling(label)} is not a value of this type; {remedy}")
+            raise Mistake(f"{spelling(label)} is not a value of this type; {remedy}")

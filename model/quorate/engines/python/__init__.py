@@ -1,0 +1,1 @@
+"""Explicit-state search that runs a spec's own Python."""

@@ -1,0 +1,101 @@
+"""Repeats an explicit search of a spec by plain calls: without remembered results or symmetry."""
+
+import contextlib
+import math
+import time
+from collections.abc import Iterator, Sequence
+from functools import cached_property, partial
+
+from quorate.errors import EvidenceError
+from quorate.evidence import spec_replay
+from quorate.system.spec.debugger import NO_DEADLOCK, NO_ERRORS
+from quorate.system.spec.instance import Method, SpecInstance
+from quorate.system.spec.interpreter import Arguments, Interpreter, SpecError, SpecState
+from quorate.system.spec.language import Role
+from quorate.system.spec.liveness import Edge, fair_lasso
+from quorate.system.spec.types import exact
+
+
+class PlainSearch:
+    """If it `keeps_order`, states whose dicts differ in their order are different."""
+
+    def __init__(self, instance: SpecInstance, *, keeps_order: bool = False) -> None:
+        self._key = partial(exact, keeps_order=keeps_order)
+        self._python, self._until = Interpreter(instance), math.inf
+
+    def _may_go_on(self) -> bool:
+        return time.monotonic() < self._until
+
+    @cached_property
+    def _graph(self) -> tuple[list[SpecState], list[list[Edge]]]:
+        python, edges = self._python, list[list[Edge]]()
+        first = {self._key(state): state for state in python.initial_states()}
+        states, numbers = [*first.values()], {own: number for number, own in enumerate(first)}
+        for state in self._in_time(states):
+            edges.append([])
+            for action in python.instance.actions:
+                for arguments in python.choices(action, state):
+                    with contextlib.suppress(SpecError):
+                        if (after := python.step(action, state, arguments)) is not None:
+                            number = numbers.setdefault(self._key(after), len(states))
+                            states += [after] if number == len(states) else []
+                            edges[-1].append(Edge(action, arguments, number))
+        return states, edges
+
+    @property
+    def states(self) -> int:
+        return len(self._graph[0])
+
+    def _in_time(self, states: Sequence[SpecState]) -> Iterator[SpecState]:
+        for state in states:
+            if not self._may_go_on():
+                raise TimeoutError
+            yield state
+
+    def check(self, name: str, seconds: float) -> None:
+        """Raises `EvidenceError` if a run refutes the property of this name, or reaches it, and
+        `TimeoutError` after so many `seconds`."""
+        self._until = time.monotonic() + seconds
+        states, edges = self._graph
+        if any(edge.action.is_at_edge(edge.arguments) for own in edges for edge in own):
+            raise EvidenceError("a step is possible with the last of the ints that are tried")
+        if name == NO_ERRORS:
+            is_found = any(
+                spec_replay.has_error_ahead(self._python, s) for s in self._in_time(states)
+            )
+        elif name == NO_DEADLOCK:
+            is_found = any(spec_replay.is_deadlock(self._python, s) for s in self._in_time(states))
+        else:
+            is_found = self._is_found({m.name: m for m in self._python.instance.methods}[name])
+        if is_found:
+            raise EvidenceError("a search by plain calls finds a run that contradicts it")
+
+    def _is_found(self, method: Method) -> bool:
+        states, edges = self._graph
+        if method.role in (Role.ACTION, Role.FAULT):
+            return any(edge.action is method for own in edges for edge in own)
+        for arguments in self._python.choices(method):
+            if method.role is Role.EACH_STEP:
+                pairs = zip(self._in_time(states), edges, strict=True)
+                steps = ((state, states[edge.target]) for state, own in pairs for edge in own)
+                is_found = not all(self._value(method, arguments, *step) for step in steps)
+            else:
+                values = [self._value(method, arguments, state) for state in self._in_time(states)]
+                is_found = self._is_shown(method, values)
+            if is_found:
+                return True
+        return False
+
+    def _is_shown(self, method: Method, values: Sequence[object]) -> bool:
+        if method.role is not Role.LEADS_TO:
+            return any(values) if method.role is Role.SOMETIMES else not all(values)
+        truths = [
+            (bool(v[0]), bool(v[1])) if isinstance(v, tuple) else (False, False) for v in values
+        ]
+        return fair_lasso(truths, self._graph[1].__getitem__, self._may_go_on) is not None
+
+    def _value(self, method: Method, arguments: Arguments, *states: SpecState) -> object:
+        try:
+            return self._python.evaluate(method, arguments, *states)
+        except SpecError:
+            return None

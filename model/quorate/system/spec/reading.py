@@ -1,0 +1,122 @@
+"""What the code of a spec names, for the search that runs it without compiling it."""
+
+import ast
+import contextlib
+import inspect
+import sys
+import textwrap
+from collections.abc import Iterator
+from types import CodeType, FunctionType
+from typing import Any
+
+
+def is_users(owner: Any) -> bool:
+    """Of a function, a class, or the name of a module."""
+    module = owner if isinstance(owner, str) else getattr(owner, "__module__", None) or ""
+    package = module.partition(".")[0]
+    return package == "__main__" or package not in {*sys.stdlib_module_names, "quorate", ""}
+
+
+def codes_of(function: FunctionType) -> list[CodeType]:
+    """With those of its lambdas, comprehensions and inner functions."""
+    codes = [function.__code__]
+    for code in codes:
+        codes += filter(inspect.iscode, code.co_consts)
+    return codes
+
+
+def named_by(function: FunctionType) -> Iterator[tuple[str, Any]]:
+    """The globals that it may use, also as attributes of the user's modules; the variables of its
+    closure; and the defaults of its parameters."""
+    names = dict.fromkeys(name for code in codes_of(function) for name in code.co_names)
+    scopes = [function.__globals__]
+    for scope in scopes:
+        for name in (name for name in names if name in scope):
+            yield name, (value := scope[name])
+            is_new = inspect.ismodule(value) and all(vars(value) is not own for own in scopes)
+            if is_new and is_users(value.__name__):
+                scopes.append(vars(value))
+    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=True):
+        with contextlib.suppress(ValueError):  # The variable has no value yet.
+            yield name, cell.cell_contents
+    for default in (*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()):
+        yield f"a default of {function.__name__}", default
+
+
+def class_values(cls: type) -> Iterator[tuple[str, Any]]:
+    """What the user's classes among it and its bases define, but for Python's own entries."""
+    for base in filter(is_users, cls.__mro__):
+        for name, value in vars(base).items():
+            if inspect.isroutine(value) or not (name.startswith("_") and name.endswith("_")):
+                yield name, value
+
+
+def functions_of(spec: type) -> list[FunctionType]:
+    """The user's functions that its methods may call."""
+    found: dict[int, Any] = {id(spec): spec}
+    owners: list[Any] = [spec]
+    for owner in owners:
+        for _, value in class_values(owner) if inspect.isclass(owner) else named_by(owner):
+            wrapped = (getattr(value, name, None) for name in ("__wrapped__", "fget", "func"))
+            for inner in (value, type(value), *wrapped):
+                is_code = inspect.isfunction(inner) or inspect.isclass(inner)
+                if is_code and is_users(inner) and id(inner) not in found:
+                    owners.append(found.setdefault(id(inner), inner))
+    return [owner for owner in found.values() if inspect.isfunction(owner)]
+
+
+def tree_of(owner: Any) -> ast.AST | None:
+    """Of a function or a class; None without its source."""
+    try:
+        return ast.parse(textwrap.dedent(inspect.getsource(owner))).body[0]
+    except (OSError, TypeError, SyntaxError):
+        return None
+
+
+EVERY = "*"
+
+
+def used_whole(spec: type) -> set[str]:
+    """The attributes that its code may pass on or compare, and not only index, loop over or call a
+    method of. `EVERY` is among them if the code does not show which it uses."""
+    names = set[str]()
+    for function in functions_of(spec):
+        if function.__code__.co_filename == "<string>" or hasattr(function, "__wrapped__"):
+            continue  # Made by dataclasses, or a wrapper of another that is listed.
+        tree = tree_of(function)
+        used = {name for code in codes_of(function) for name in code.co_names}
+        if tree is None or used & {"vars", "__dict__", "getattr"}:
+            return {EVERY}
+        nodes = [*ast.walk(tree)]
+        inner = {n.value for n in nodes if isinstance(n, ast.Subscript | ast.Attribute)}
+        inner |= {n.iter for n in nodes if isinstance(n, ast.For | ast.comprehension)}
+        names |= {n.attr for n in nodes if isinstance(n, ast.Attribute) and n not in inner}
+    return names
+
+
+def required_in(function: Any) -> Iterator[tuple[str, str]]:
+    """The parameter and the attribute of each `q.require(x in self.attribute)` that comes before
+    the function's first other statement. The attribute may have subscripts."""
+    tree = tree_of(function)
+    if not isinstance(tree, ast.FunctionDef) or hasattr(function, "__wrapped__"):
+        return
+    for statement in tree.body[ast.get_docstring(tree) is not None :]:
+        match statement:
+            case ast.Expr(ast.Call(ast.Name("require") | ast.Attribute(attr="require"), [test])):
+                is_and = isinstance(test, ast.BoolOp) and isinstance(test.op, ast.And)
+                for part in test.values if isinstance(test, ast.BoolOp) and is_and else [test]:
+                    yield from _membership(part, tree.args.args[0].arg)
+            case _:
+                return
+
+
+def _membership(test: ast.expr, self_name: str) -> Iterator[tuple[str, str]]:
+    match test:
+        case ast.Compare(ast.Name(parameter), [ast.In()], [place]):
+            match place:
+                case ast.Call(ast.Attribute(owner, "keys" | "values")):
+                    place = owner
+            while isinstance(place, ast.Subscript):
+                place = place.value
+            if isinstance(place, ast.Attribute) and ast.unparse(place.value) == self_name:
+                yield parameter, place.attr

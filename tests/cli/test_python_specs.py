@@ -1,0 +1,262 @@
+"""The commands on specs that the compiler does not take, and what a pass says about itself."""
+
+import json
+
+import pytest
+
+from quorate.checker.parallel.processes import start_method
+from quorate.system.spec.compiler import system as compiler
+from tests.cli.running import quorate, refused
+from tests.cli.test_specs import COUNTER, HEAD, LOCK, lines, run
+from tests.spec_examples import FOLDER
+
+__all__ = ["run"]
+
+QUEUE = """\
+class Queue(q.Spec):
+    line: list[Node] = []
+    names: set[str] = set()
+
+    @q.action
+    def join(self, node: Node) -> None:
+        q.require(node not in self.line)
+        self.line.append(node)
+        self.names.add(f"place {len(self.line)}")
+
+    @q.action
+    def leave(self) -> None:
+        q.require(self.line)
+        self.line.pop(0)
+
+    @q.always
+    def is_short(self) -> bool:
+        return len(self.line) < 3
+"""
+
+PETERSON = """\
+Pid = Annotated[int, q.Range(0, 1)]
+
+
+class Peterson(q.Spec):
+    wants: dict[Pid, bool] = q.each(False)
+    turn: Pid = 0
+
+    @q.process(fair="weak")
+    def run(self, me: Pid):
+        while True:
+            self.wants[me] = True
+            yield "trying"
+            self.turn = 1 - me
+            yield
+            q.require(not self.wants[1 - me] or self.turn == me)
+            yield "inside"
+            self.wants[me] = False
+            yield
+
+    @q.always
+    def one_inside(self) -> bool:
+        return not (q.at(self.run, 0, "inside") and q.at(self.run, 1, "inside"))
+
+    @q.leads_to
+    def gets_in(self, me: Pid) -> tuple[bool, bool]:
+        return q.at(self.run, me, "trying"), q.at(self.run, me, "inside")
+"""
+
+HALF = """\
+class Voter(q.Sort):
+    sizes = (3, q.ANY)
+
+
+class Election(q.Spec):
+    votes: dict[bool, set[Voter]] = q.each(set())
+
+    @q.action
+    def vote(self, voter: Voter, yes: bool) -> None:
+        q.require(voter not in self.votes[not yes])
+        self.votes[yes].add(voter)
+
+    @q.always
+    def one_winner(self) -> bool:
+        return not all(2 * len(self.votes[yes]) >= len(Voter) for yes in (True, False))
+"""
+
+
+def method(decorator, text):
+    return f"\n    @q.{decorator}\n    def {text}\n"
+
+
+def shown(result, file):
+    findings = json.loads(result.stdout)[0]["findings"]
+    line = next(finding["trace_line"] for finding in findings if not finding["as_expected"])
+    return quorate("show", line, "--claims", file)
+
+
+def test_ordinary_python_is_searched_and_one_line_says_why(run):
+    result = run(QUEUE, "--size", "Node=2")
+    assert lines(result)[1:5] == [
+        "is-short PROVED for 2 Node; other sizes were not checked",
+        "no-errors PROVED for 2 Node; other sizes were not checked",
+        "Searched all 9 states for 2 Node.",
+        "Run as plain Python. A proof for any size needs a change: spec.py:10: line: list is not "
+        "compiled; use a set, or a dict from a bounded position to the item.",
+    ]
+    assert result.returncode == 0
+
+
+def test_a_run_is_shown_from_its_line_until_the_spec_is_repaired(run, tmp_path):
+    result, file = run(QUEUE, "--json"), tmp_path / "spec.py"
+    assert "line: [node1, node2] -> [node1, node2, node3]" in shown(result, file).stdout
+    run(QUEUE.replace("< 3", "< 4"))
+    assert "the spec no longer has this run" in shown(result, file).stderr
+
+
+def test_recheck_repeats_a_search_and_notices_a_changed_spec(run, tmp_path):
+    sizes = ("--size", "Node=2")
+    run(QUEUE, "-o", "out", *sizes)
+    recheck = ("recheck", "out/certificates", "--against", "spec.py", "--complete", *sizes)
+    confirmed = quorate(*recheck, cwd=tmp_path)
+    assert "9 states were searched by plain calls" in confirmed.stdout
+    assert confirmed.returncode == 0
+    assert quorate(*recheck[:2], cwd=tmp_path).returncode == 3
+    run(QUEUE.replace("< 3", "< 2"), *sizes)
+    assert quorate(*recheck, cwd=tmp_path).returncode == 1
+
+
+def test_graph_and_simulate_take_ordinary_python(run):
+    assert "9 distinct states" in run(QUEUE, "--size", "Node=2", command="graph").stdout
+    assert run(PETERSON, command="simulate").returncode == 0
+    assert "is not compiled" in refused(run(QUEUE, "-o", "out", command="export"))
+
+
+@pytest.mark.parametrize(
+    ("end", "code", "expected"),
+    [
+        (None, 0, "Warning: deadlock: no action is possible after up(), up(). If a run may end"),
+        ("self.count == 2", 0, "no-deadlock PROVED"),
+        ("self.count == 1", 1, "no-deadlock REFUTED in 2 steps"),
+    ],
+)
+def test_a_deadlock_is_a_warning_unless_the_spec_names_its_ends(run, end, code, expected):
+    result = run(
+        COUNTER.replace("30", "2") + (method("end", f"done(self): return {end}") * bool(end))
+    )
+    assert any(line.startswith(expected) for line in lines(result))
+    assert result.returncode == code
+
+
+@pytest.mark.parametrize("command", ["check", "verify"])
+def test_a_spec_that_is_too_large_for_the_search_of_a_deadlock_passes(tmp_path, command):
+    text = COUNTER.replace("30", "3000").replace("< 25", ">= 0")
+    (tmp_path / "specs").mkdir()
+    (tmp_path / "specs" / "spec.py").write_text(HEAD + text, encoding="utf-8")
+    assert (
+        quorate(
+            command, tmp_path if command == "verify" else tmp_path / "specs" / "spec.py"
+        ).returncode
+        == 0
+    )
+
+
+def test_a_size_at_which_a_claim_for_any_size_fails_is_shown(run, tmp_path):
+    result = run(HALF)
+    assert "one-winner REFUTED in 2 steps for 2 Voter; PROVED for 3 Voter" in lines(result)
+    assert result.returncode == 1
+    assert "Voter = {voter1, voter2}" in shown(run(HALF, "--json"), tmp_path / "spec.py").stdout
+
+
+def test_sizes_without_a_start_are_named(run):
+    result = run(HALF + method("init", "start(self): q.require(len(Voter) == 3)"))
+    assert "no run can start with 1, 2, 4, 5 or 6 Voter" in result.stdout
+    assert result.returncode == 0
+
+
+@pytest.mark.parametrize("body", [COUNTER.replace("30", "2"), QUEUE], ids=["compiled", "python"])
+def test_a_trigger_that_never_holds_is_a_warning(run, body):
+    result = run(body + method("leads_to", "heals(self): return 1 > 2, 1 > 2"))
+    assert "Warning: the trigger of heals can never hold" in result.stdout
+
+
+def test_the_ranges_of_parameters_are_named(run):
+    body = COUNTER.replace("up(self)", "up(self, by: Annotated[int, q.Range(0, 1)])")
+    assert "Actions take by from 0 to 1." in lines(run(body.replace("< 25", "< 31")))
+
+
+def test_a_step_that_the_compiler_drops_is_noticed(run, monkeypatch):
+    if not start_method().inherits:
+        pytest.skip("the workers do not see the patch")
+    compile_ = compiler._Compiler.compiled
+
+    def without_steps(self):
+        spec = compile_(self)
+        never = [compiler.replace(a, guard=compiler.FALSE) for a in spec.system.actions]
+        return compiler.replace(spec, system=compiler.replace(spec.system, actions=tuple(never)))
+
+    monkeypatch.setattr(compiler._Compiler, "compiled", without_steps)
+    result = run(COUNTER, "--claim", "is-small")
+    assert "PYTHON DISAGREES with the proof" in result.stdout
+    assert result.returncode == 3
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        ("", "", "PASS: 3 properties: 3 proved."),
+        ('(fair="weak")', "", "FAIL: gets-in"),
+        ("self.turn = 1 - me", "self.turn = me", "FAIL: one-inside"),
+        ('run, 1, "inside"', 'run, "inside"', "FAIL: one-inside"),
+        ('1, "inside"', '1, "insde"', "FAIL: one-inside"),
+    ],
+)
+def test_petersons_lock_as_two_processes(run, old, new, expected):
+    assert lines(run(PETERSON.replace(old, new)))[-1].startswith(expected)
+
+
+@pytest.mark.parametrize(("options", "code"), [("", 1), (", each=True", 0)])
+def test_fairness_for_each_value(run, options, code):
+    body = f"""\
+class Lamps(q.Spec):
+    on: dict[bool, bool] = q.each(False)
+
+    @q.action(fair="weak"{options})
+    def switch(self, lamp: bool): self.on[lamp] = not self.on[lamp]
+
+    @q.leads_to
+    def shines(self, lamp: bool): return True, self.on[lamp]
+"""
+    assert run(body).returncode == code
+
+
+@pytest.mark.parametrize(
+    ("condition", "code"),
+    [
+        ("q.enabled(self.take, node) == (not self.holders)", 0),
+        ("q.enabled(self.take) == q.enabled(self) == (not self.holders)", 0),
+        ("q.enabled(self.take, node)", 1),
+    ],
+)
+def test_enabled(run, condition, code):
+    assert (
+        run(LOCK + method("always", f"ok(self, node: Node): return {condition}")).returncode == code
+    )
+
+
+@pytest.mark.parametrize(
+    ("holders", "failing"),
+    [
+        ("set(self.line[:1])", ""),
+        ("set(self.line)", "is-lock"),
+        ("set(Node)", "is-lock-at-start"),
+    ],
+)
+def test_a_refinement_is_checked_at_the_start_and_in_each_step(run, holders, failing):
+    queue = QUEUE.replace("< 3", "< 4").replace("q.require(self.line)", "q.require(self.line[1:])")
+    mapping = method("refines(Lock)", f"is_lock(self): return {{'holders': {holders}}}")
+    result = run(f"{LOCK}\n\n{queue.replace('pop(0)', 'pop()')}{mapping}")
+    assert lines(result)[-1].startswith(f"FAIL: {failing} of" if failing else "PASS")
+
+
+@pytest.mark.parametrize("name", ["bakery", "outbox"])
+def test_the_examples_pass_without_a_warning(name):
+    result = quorate("check", FOLDER / f"{name}.py")
+    assert "Warning" not in result.stdout
+    assert result.returncode == 0
