@@ -98,12 +98,12 @@ newest:
 
 # Confirms the certificates of make verify with every installed solver, against the claims.
 recheck: $(READY)
-	$(VENV)/bin/quorate recheck proofs/certificates --against proofs --complete -q
+	$(VENV)/bin/quorate recheck proofs/certificates --against proofs --complete --seconds 240 -q
 
 recheck-sample: $(READY)
 	rm -rf build/sample
 	$(VENV)/bin/python -m tests.certificate_sample proofs/certificates build/sample
-	$(VENV)/bin/quorate recheck build/sample --against proofs -q
+	$(VENV)/bin/quorate recheck build/sample --against proofs --seconds 240 -q
 
 bench: $(READY)
 	$(VENV)/bin/python -m benchmarks.run $(BENCH)

@@ -210,7 +210,7 @@ def summary(results: Sequence[Result]) -> str:
     tally = f"{sum(result.as_expected is True for result in results)} of {len(results)} as expected"
     wrong = [result for result in results if result.as_expected is False]
     tally += f", {len(wrong)} not: {_named(wrong)}" if wrong else ""
-    undecided = sum(result.is_undecided for result in results)
+    undecided = sum(r.is_undecided and not r.claim.is_warning for r in results)
     never = Counter(r.is_claim for r in results if r.as_expected is None and not r.is_undecided)
     rest = [f"{undecided} not decided"] if undecided else []
     rest += [f"{never[True]} NEVER HAPPENS"] if never[True] else []

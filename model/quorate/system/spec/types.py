@@ -338,6 +338,8 @@ def copied(value: Any) -> Any:
         return {key: copied(item) for key, item in value.items()}
     if cls is set:
         return set(value)
+    if cls is list:
+        return [*map(copied, value)]
     return value if cls in _SCALARS or _is_fixed(value) else copy.deepcopy(value)
 
 
@@ -371,13 +373,15 @@ def exact(value: Any, *, keeps_order: bool = False) -> Hashable:
     """As `frozen`, but not equal for values of different types, such as 1 and True. If it
     `keeps_order`, the order of each dict counts."""
     cls: Any = type(value)
+    if cls in (bool, int, str) or isinstance(value, Sort):
+        return cls, value
     inner = functools.partial(exact, keeps_order=keeps_order)
     if isinstance(value, dict):
         pairs = ((inner(key), inner(item)) for key, item in value.items())
         return cls, (tuple if keeps_order or cls is OrderedDict else frozenset)(pairs)
     if isinstance(value, set | frozenset):
         return cls, frozenset(map(inner, value))
-    if dataclasses.is_dataclass(value) and not isinstance(value, Sort):
+    if dataclasses.is_dataclass(value):
         value = [getattr(value, field.name) for field in dataclasses.fields(value)]
     return cls, tuple(map(inner, value)) if isinstance(value, list | tuple | deque) else value
 
