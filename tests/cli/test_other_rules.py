@@ -39,6 +39,7 @@ def checked(tmp_path_factory):
     claims = ("--claim", CLAIM, "--claim", "no-split-brain-if-forced")
     run = quorate("check", "cluster.toml", *claims, "--json", "-o", ".", cwd=folder)
     results = json.loads(run.stdout)[0]["findings"]
+    assert (folder / "certificates").is_dir(), (run.stderr, [r["reason"] for r in results])
     (line,) = (result["trace_line"] for result in results if result["verdict"] == "refuted")
     return folder, from_line(line)
 

@@ -51,7 +51,7 @@ def _text(block, key):
 
 def test_the_gallery_lists_each_picture_once_within_its_limit() -> None:
     page = (GALLERY / "README.md").read_text(encoding="utf-8")
-    pictures = re.findall(r"!\[[^\]]*\]\(([a-z0-9-]+)\.svg\)", page)
+    pictures = re.findall(r"!\[(?:\\.|[^\]])*\]\(([a-z0-9-]+)\.svg\)", page)
     assert pictures == list(stored())
     assert len(pictures) == len(set(pictures))
     assert MOST / 2 < len(names()) <= sum("spec" not in data for data in stored().values()) <= MOST
