@@ -46,6 +46,7 @@ if TYPE_CHECKING:
         require,
         sometimes,
     )
+    from quorate.system.spec.network import Network
     from quorate.system.spec.processes import at
     from quorate.system.spec.relations import enabled, refines
 
@@ -56,6 +57,7 @@ __all__ = [
     "Const",
     "InputError",
     "Limits",
+    "Network",
     "OrderedSort",
     "Outcome",
     "QuorateError",
@@ -103,6 +105,7 @@ __all__ = [
 _MODULES = (
     "quorate.errors",
     "quorate.system.spec.language",
+    "quorate.system.spec.network",
     "quorate.system.spec.processes",
     "quorate.system.spec.relations",
     "quorate.analysis.check",

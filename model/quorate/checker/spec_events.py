@@ -1,20 +1,29 @@
 """Finds who acts in each step of a run of a spec, and which messages the step depends on.
 
-A message is a record in a set. Nothing here affects a verdict; it only arranges pictures.
+A message is a record in a set, or what passes a `q.Network`. Nothing here affects a verdict; it
+only arranges pictures.
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from quorate.system.spec.debugger import states_of
 from quorate.system.spec.instance import SpecInstance
 from quorate.system.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
 from quorate.system.spec.language import OrderedSort, Sort
-from quorate.system.spec.types import DictType, RecordType, SortType, parts
+from quorate.system.spec.network import Network
+from quorate.system.spec.types import DictType, RecordType, SortType, exact, parts
 from quorate.system.spec.values import Change, changes, fields, is_record, ordered, shown
+from quorate.text import escaped
 
 SENDERS, RECEIVERS = ("sender", "src", "source"), ("receiver", "dst", "target")
+NETWORK = "network"
+"""The attribute of a `q.Network`, and the lane of its faults."""
+
+
+class Transfer(Change):
+    """A message enters or leaves a `q.Network`."""
 
 
 @dataclass(frozen=True)
@@ -25,9 +34,12 @@ class Event:
     lane: str
     changes: Sequence[Change]
     received: dict[Any, int]
+    is_network_fault: bool = False
 
 
 def events(instance: SpecInstance, run: SpecRun) -> list[Event]:
+    if issubclass(instance.spec, Network):
+        return _on_network(instance, run)
     states = states_of(run)
     changed = [changes(state, step.state) for state, step in zip(states, run.steps, strict=False)]
     nodes = _node_sorts(instance)
@@ -43,6 +55,99 @@ def events(instance: SpecInstance, run: SpecRun) -> list[Event]:
         result.append(Event(actors[index] or others[step.action], changed[index], received))
         added |= {item: index + 1 for c in changed[index] for item in c.added if is_record(item)}
     return result
+
+
+def changes_in(instance: SpecInstance, before: SpecState, step: SpecStep) -> list[Change]:
+    """For a `q.Network`, with the messages that come and go in place of its attribute."""
+    changed = changes(before, step.state)
+    if not issubclass(instance.spec, Network):
+        return changed
+    if _is_network_fault(step):
+        message = step.arguments["message"]
+        if step.action == "lose":
+            return [Transfer((NETWORK,), f"loses {shown(message)}", removed=(message,))]
+        return [
+            Transfer((NETWORK,), f"repeats {shown(message)}", removed=(message,)),
+            Transfer((NETWORK,), "two copies go on", added=(message, message)),
+        ]
+    # The states do not show a message that is received and sent again in one step.
+    python = _Recording(instance)
+    method = next(action for action in instance.actions if action.name == step.action)
+    python.step(method, before, step.arguments)
+    return [
+        *(Transfer((NETWORK,), f"receives {shown(m)}", removed=(m,)) for m in python.received),
+        *(change for change in changed if change.path[0] != NETWORK),
+        *(Transfer((NETWORK,), f"sends {shown(m)}", added=(m,)) for m in python.sent),
+    ]
+
+
+def _is_network_fault(step: SpecStep) -> bool:
+    return step.action in ("lose", "repeat")
+
+
+@dataclass(frozen=True)
+class _Recording(Interpreter):
+    sent: list[Any] = field(default_factory=list)
+    received: list[Any] = field(default_factory=list)
+
+    def _object(self, state: SpecState) -> Any:
+        spec = super()._object(state)
+
+        def send(message: Any) -> None:
+            Network.send(spec, message)
+            self.sent.append(message)
+
+        def receive(message: Any) -> None:
+            Network.receive(spec, message)
+            self.received.append(message)
+
+        spec.send, spec.receive = send, receive
+        return spec
+
+
+def _on_network(instance: SpecInstance, run: SpecRun) -> list[Event]:
+    """Of equal messages, the one that was sent first arrives first."""
+    pairs = zip(states_of(run), run.steps, strict=False)
+    changed = [changes_in(instance, before, step) for before, step in pairs]
+    lanes = _network_lanes(instance, [*zip(run.steps, changed, strict=True)])
+    senders: dict[Any, list[int]] = {}
+    result = []
+    for number, (step, own, lane) in enumerate(zip(run.steps, changed, lanes, strict=True), 1):
+        received = {}
+        for change in (change for change in own if isinstance(change, Transfer)):
+            for message in change.removed:
+                if waiting := senders.get(exact(message)):
+                    received[message] = waiting.pop(0)
+            for message in change.added:
+                waiting = senders.setdefault(exact(message), [])
+                waiting.insert(0 if _is_network_fault(step) else len(waiting), number)
+        result.append(Event(lane, own, received, _is_network_fault(step)))
+    return result
+
+
+def _network_lanes(
+    instance: SpecInstance, steps: Sequence[tuple[SpecStep, Sequence[Change]]]
+) -> list[str]:
+    """The receiver or the sender in each step. A step without one joins the lane in which its
+    attributes change."""
+    nodes, actors = _node_sorts(instance), []
+    changers: dict[str, set[str]] = {}
+    for step, changed in steps:
+        transfers = [change for change in changed if isinstance(change, Transfer)]
+        ends = [getattr(m, "receiver", None) for change in transfers for m in change.removed]
+        ends += (getattr(m, "sender", None) for change in transfers for m in change.added)
+        names = [e if isinstance(e, str) else shown(e) for e in ends if e not in (None, "")]
+        actor = escaped(names[0]) if names else _actor(step, changed, nodes)
+        actors.append(NETWORK if _is_network_fault(step) else actor)
+        for change in changed:
+            if actor and not isinstance(change, Transfer):
+                changers.setdefault(change.path[0], set()).add(actor)
+    others = _other_lanes([pair for pair, actor in zip(steps, actors, strict=True) if not actor])
+    lanes = []
+    for (step, changed), actor in zip(steps, actors, strict=True):
+        known = {lane for change in changed for lane in changers.get(change.path[0], ())}
+        lanes.append(actor or (known.pop() if len(known) == 1 else others[step.action]))
+    return lanes
 
 
 def _node_sorts(instance: SpecInstance) -> set[type]:

@@ -10,7 +10,7 @@ from typing import Any
 from quorate.checker.drawing.spec_runs import picture
 from quorate.checker.explanation import Heading, Outline, OutlineStep, heading
 from quorate.checker.model import Context
-from quorate.checker.spec_events import Event, events
+from quorate.checker.spec_events import Event, changes_in, events
 from quorate.system.spec.debugger import (
     NO_ERRORS,
     SAFETY,
@@ -95,7 +95,7 @@ class SpecExplanation:
     @cached_property
     def _changes(self) -> list[list[str]]:
         pairs = zip(states_of(self.run), self.run.steps, strict=False)
-        return [[change.text for change in changes(before, step.state)] for before, step in pairs]
+        return [[change.text for change in changes_in(self.instance, *pair)] for pair in pairs]
 
     @cached_property
     def _read(self) -> dict[tuple[Any, ...], Any]:

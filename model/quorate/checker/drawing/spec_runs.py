@@ -25,7 +25,7 @@ from quorate.checker.drawing.shapes import (
     column,
 )
 from quorate.checker.explanation import Outline
-from quorate.checker.spec_events import Event, is_mail
+from quorate.checker.spec_events import NETWORK, Event, Transfer, is_mail
 from quorate.system.spec.debugger import states_of
 from quorate.system.spec.interpreter import SpecRun, SpecStep
 from quorate.system.spec.language import Sort
@@ -49,7 +49,10 @@ def picture(
     outline: Outline, run: SpecRun, events: Sequence[Event], read: Collection[Path], *, fails: bool
 ) -> str:
     """`read` are the parts of the last state that the violated property reads."""
-    if len(outline.actors) > 1 and any(event.received for event in events):
+    if any(map(_uses_network, events)):
+        body, fixed = _chart(run, events), dict(run.initial)
+        start, key = "Start", "An arrow is a message. One without an arrow is still on its way."
+    elif len(outline.actors) > 1 and any(event.received for event in events):
         body, fixed = _chart(run, events), dict(run.initial)
         start, key = (
             "Start",
@@ -82,6 +85,10 @@ def picture(
         _text("legend", [key], width, size=9, color=DOWN_TEXT),
     ]
     return dot_source(heading.title, column(blocks, GAP), " ".join(outline.lines()))
+
+
+def _uses_network(event: Event) -> bool:
+    return any(isinstance(change, Transfer) for change in event.changes)
 
 
 def _text(
@@ -202,6 +209,15 @@ def _rows(step: SpecStep, event: Event) -> Iterator[_Row]:
     messages = {value: name for name, value in step.arguments.items() if is_record(value)}
     plain = {name: value for name, value in step.arguments.items() if not is_record(value)}
     yield _Row(call(step.action, plain) if plain else f"{step.action}({'...' if messages else ''})")
+    if _uses_network(event):
+        for change in event.changes:
+            if not isinstance(change, Transfer):
+                yield _Row(change.text)
+            elif change.added:
+                yield _Row(change.text, sends=change.added[0])
+            else:
+                yield _Row(change.text, receives=change.removed[0])
+        return
     removed = {item: c for c in event.changes if is_mail(c) for item in c.removed}
     for message in dict.fromkeys((*messages, *event.received, *removed)):
         verb = f"{messages[message]} =" if message in messages else "needs"
@@ -229,11 +245,20 @@ def _routes(
     return arrows, [TRACK * len(ends) + 22 if ends or n else 0 for n, ends in enumerate(tracks)]
 
 
-def _chart(run: SpecRun, events: Sequence[Event]) -> Block:
-    """Each step has a row of its own, and arrows run down between lanes, so none crosses a card."""
+def _lanes(run: SpecRun, events: Sequence[Event]) -> list[str]:
+    """From left to right. That of the network is between others."""
     members = {shown(v) for s in run.steps for v in s.arguments.values() if isinstance(v, Sort)}
     lanes = list(dict.fromkeys(event.lane for event in events))
     lanes.sort(key=lambda lane: natural(lane) if lane in members or lane[-1].isdigit() else [])
+    if NETWORK in lanes:
+        lanes.remove(NETWORK)
+        lanes.insert(1, NETWORK)
+    return lanes
+
+
+def _chart(run: SpecRun, events: Sequence[Event]) -> Block:
+    """Each step has a row of its own, and arrows run down between lanes, so none crosses a card."""
+    lanes = _lanes(run, events)
     lane_of = {number: lanes.index(event.lane) for number, event in enumerate(events, 1)}
     cards = {n: list(_rows(run.steps[n - 1], events[n - 1])) for n in lane_of}
     widths = [text_width(lane, 11, True) for lane in lanes]
@@ -247,7 +272,8 @@ def _chart(run: SpecRun, events: Sequence[Event]) -> Block:
     arrows, gutters = _routes(events, lane_of)
     xs = [sum(gutters[: n + 1]) + sum(widths[:n]) for n in range(len(lanes))]
 
-    classes = dict.fromkeys(type(row.sends) for rows in cards.values() for row in rows if row.sends)
+    sent = (row.sends for rows in cards.values() for row in rows if row.sends is not None)
+    classes = dict.fromkeys(map(type, sent))
     colors = dict(zip(classes, cycle(MESSAGE_COLORS), strict=False))
     shapes: list[Shape] = []
     heads = [
@@ -270,15 +296,16 @@ def _chart(run: SpecRun, events: Sequence[Event]) -> Block:
         y, words = top + PAD - 2, list[Shape]()
         for index, row in enumerate(rows):
             text = row.text if index else f"{number}. {row.text}"
-            color = colors.get(type(row.sends or row.receives), TEXT)
+            color = colors.get(type(row.receives if row.sends is None else row.sends), TEXT)
             room = widths[lane] - 2 * PAD
             block = _text(f"row {number} {index}", [text], room, bold=not index, color=color)
             ports[number, row.sends, row.receives] = y + SIZE * LEADING / 2
             words += block.at(xs[lane] + PAD, y)
             y += block.height + 2
         y += PAD - 3
+        fill, frame = (WRONG_FILL, WRONG) if events[number - 1].is_network_fault else (FAINT, FRAME)
         card = Box(
-            f"step {number}", xs[lane], top, widths[lane], y - top, FAINT, FRAME, 0.8, "rounded"
+            f"step {number}", xs[lane], top, widths[lane], y - top, fill, frame, 0.8, "rounded"
         )
         shapes += [lifeline(lane, top), card, *words]
         tops.append(top)

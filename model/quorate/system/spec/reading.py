@@ -94,9 +94,14 @@ def used_whole(spec: type) -> set[str]:
     return names
 
 
+ON_NETWORK = "__on_network__"
+"""Set on the methods of a `q.Network`, where `receive` is known to require its message."""
+
+
 def required_in(function: Any) -> Iterator[tuple[str, str]]:
     """The parameter and the attribute of each `q.require(x in self.attribute)` that comes before
-    the function's first other statement. The attribute may have subscripts."""
+    the function's first other statement. The attribute may have subscripts. On a network, that
+    statement counts too if it is `self.receive(x)`."""
     tree = tree_of(function)
     if not isinstance(tree, ast.FunctionDef) or hasattr(function, "__wrapped__"):
         return
@@ -106,6 +111,10 @@ def required_in(function: Any) -> Iterator[tuple[str, str]]:
                 is_and = isinstance(test, ast.BoolOp) and isinstance(test.op, ast.And)
                 for part in test.values if isinstance(test, ast.BoolOp) and is_and else [test]:
                     yield from _membership(part, tree.args.args[0].arg)
+            case ast.Expr(ast.Call(ast.Attribute(ast.Name(owner), "receive"), [ast.Name(message)])):
+                if hasattr(function, ON_NETWORK) and owner == tree.args.args[0].arg:
+                    yield message, "network"
+                return
             case _:
                 return
 
