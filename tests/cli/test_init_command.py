@@ -1,4 +1,4 @@
-"""`quorate init` writes the recommended designs, and each of them passes."""
+"""`quorate init` writes example specs, and recommended designs of clusters, which pass."""
 
 import shlex
 from pathlib import Path
@@ -7,6 +7,7 @@ import pytest
 
 from tests.cli.running import quorate, refused
 from tests.cli.test_default_output import height
+from tests.spec_examples import FOLDER
 
 DESIGNS = (
     "availability-group",
@@ -22,18 +23,33 @@ DESIGNS = (
     "proxmox-pair",
     "stretched-cluster",
 )
+SPECS = tuple(file.stem.replace("_", "-") for file in sorted(FOLDER.glob("*.py")))
 
 
 def test_without_a_name_the_designs_are_listed_and_nothing_is_written(tmp_path):
     run = quorate("init", cwd=tmp_path)
-    listed = run.stdout.partition("\n\n")[0].splitlines()
-    assert (run.returncode, tuple(line.split()[0] for line in listed)) == (0, DESIGNS)
+    listed = [
+        tuple(line.split()[0] for line in part.splitlines()) for part in run.stdout.split("\n\n")
+    ]
+    assert (run.returncode, *listed[:2]) == (0, ("Protocols", *SPECS), ("Clusters", *DESIGNS))
     assert not list(tmp_path.iterdir())
 
 
 @pytest.mark.parametrize("name", ["exchange", "../family.py", ""])
 def test_a_wrong_name_is_refused_with_the_right_ones(tmp_path, name):
     assert refused(quorate("init", name, cwd=tmp_path)).endswith(", ".join(DESIGNS))
+    assert not list(tmp_path.iterdir())
+
+
+def test_a_spec_is_written_as_make_verify_checks_it(tmp_path):
+    written = quorate("init", "kafka-truncation", cwd=tmp_path)
+    assert written.stdout.splitlines()[-1].replace('"', "") == "quorate check kafka_truncation.py"
+    own, shipped = (folder / "kafka_truncation.py" for folder in (tmp_path, FOLDER))
+    assert own.read_text(encoding="utf-8") == shipped.read_text(encoding="utf-8")
+
+
+def test_a_spec_is_not_written_under_a_name_that_check_would_take_for_a_cluster(tmp_path):
+    assert "end its name with .py" in refused(quorate("init", "outbox", "-o", "a", cwd=tmp_path))
     assert not list(tmp_path.iterdir())
 
 

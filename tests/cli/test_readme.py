@@ -29,7 +29,7 @@ def test_the_commands_of_a_page_print_what_it_shows(page, exit_codes, tmp_path, 
     (tmp_path / "docs").mkdir()
     for folder in (tmp_path, tmp_path / "docs"):
         shutil.copy(ROOT / "docs" / "cluster.json", folder)
-    shutil.copytree(ROOT / "proofs" / "specs", tmp_path / "proofs" / "specs")
+    quorate("init", "two-phase", cwd=tmp_path)
     codes = []
 
     def run(block):
@@ -55,7 +55,7 @@ def test_the_commands_of_a_page_print_what_it_shows(page, exit_codes, tmp_path, 
 
 
 def test_the_spec_tutorial_finds_the_bug_and_proves_the_repair(tmp_path, rewrite):
-    page, spec = ROOT / "docs" / "spec-tutorial.md", tmp_path / "election.py"
+    page, spec = ROOT / "docs" / "spec-tutorial.md", tmp_path / "checkout.py"
     codes = []
 
     def run(block):
@@ -64,7 +64,10 @@ def test_the_spec_tutorial_finds_the_bug_and_proves_the_repair(tmp_path, rewrite
             spec.write_text(block["text"], encoding="utf-8")
         elif block["kind"] == "diff":
             source = spec.read_text(encoding="utf-8")
-            spec.write_text(source.replace(lines[0][1:], lines[1][1:]), encoding="utf-8")
+            old = "".join(f"{line[1:]}\n" for line in lines if line[0] != "+")
+            new = "".join(f"{line[1:]}\n" for line in lines if line[0] != "-")
+            assert source.count(old) == 1
+            spec.write_text(source.replace(old, new), encoding="utf-8")
         else:
             finished = quorate(*shlex.split(lines[0])[2:], cwd=tmp_path)
             codes.append(finished.returncode)
@@ -76,10 +79,10 @@ def test_the_spec_tutorial_finds_the_bug_and_proves_the_repair(tmp_path, rewrite
 
     shown = page.read_text(encoding="utf-8")
     printed = re.sub(r"```(?P<kind>\w+)\n(?P<text>.*?)```", run, shown, flags=re.DOTALL)
-    assert codes == [1, 0]
+    assert codes == [1, 0, 1, 1, 0]
     if rewrite:
         page.write_text(printed, encoding="utf-8")
-        shutil.copy(next(tmp_path.glob("out/*.svg")), page.with_name("election.svg"))
+        shutil.copy(next(tmp_path.glob("out/*.svg")), page.with_name("checkout.svg"))
     else:
         assert printed == shown
 

@@ -13,6 +13,7 @@ from click.shell_completion import get_completion_class
 from quorate.analysis import check as checking
 from quorate.analysis.audit import audit as audit_folder
 from quorate.analysis.conformance import pytest_source
+from quorate.analysis.examples import cluster_examples, spec_examples
 from quorate.analysis.recheck import recheck as confirm_certificates
 from quorate.analysis.reproduce import reproduce as play_trace
 from quorate.analysis.review import ReviewReport, review_each
@@ -593,25 +594,30 @@ def convert(file: Path, output: Path | None, supplement: Path | None, *, replace
 @click.argument("name", required=False)
 @_path_option("-o", "--output", text="The file or folder to write.  [default: named after NAME]")
 def init(name: str | None, output: Path | None) -> None:
-    """Write the configuration of the example cluster NAME, to edit and check.
+    """Write the example NAME, a spec or the configuration of a cluster, to edit and check.
 
     Without NAME, list the examples. An existing file is never replaced.
     """
-    offered = dict(pair for family in families().values() for pair in family.examples().items())
-    examples = {key: offered[key] for key in sorted(offered)}
+    specs, clusters = spec_examples(), cluster_examples()
+    examples = {**specs, **clusters}
     if name is None:
-        width = max(map(len, examples))
-        listed = (f"{key:{width}}  {example.summary}" for key, example in examples.items())
-        _finish([*listed, "", "To write one of them: quorate init NAME"], 0)
+        width, lines = max(map(len, examples)), []
+        for heading, group in (("Protocols", specs), ("Clusters", clusters)):
+            listed = (f"  {key:{width}}  {example.summary}" for key, example in group.items())
+            lines += [heading, *listed, ""]
+        _finish([*lines, "To write one of them: quorate init NAME"], 0)
     if name not in examples:
-        raise InputError(f"there is no design {name!r}; use one of {', '.join(examples)}")
+        raise InputError(f"there is no example {name!r}; use one of {', '.join(examples)}")
     path = output or Path(examples[name].file_name)
+    if name in specs and path.suffix != ".py":
+        raise InputError("a spec is a Python file; end its name with .py", Place.of(path))
     if os.path.lexists(path):
         raise InputError("this file already exists; name another one with -o", Place.of(path))
     text = examples[name].text
     for inside, content in ({"": text} if isinstance(text, str) else text).items():
         write(path / inside, content)
-    click.echo(f"Wrote {Place.of(path)}. Edit it to match your cluster, then run:")
+    advice = "To check it, run:" if name in specs else "Edit it to match your cluster, then run:"
+    click.echo(f"Wrote {Place.of(path)}. {advice}")
     click.echo(f"quorate check {input_arguments(str(path), None)}")
 
 

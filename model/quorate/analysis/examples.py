@@ -1,0 +1,26 @@
+"""The examples that `quorate init` writes."""
+
+import ast
+from collections.abc import Mapping
+from pathlib import Path
+
+from quorate.checker.family import Example, families
+
+_INSTALLED = Path(__file__).parents[1] / "examples"
+_IN_CHECKOUT = Path(__file__).parents[3] / "proofs" / "specs"
+
+
+def spec_examples() -> Mapping[str, Example]:
+    """The wheel has a copy of the folder that `make verify` checks."""
+    folder = _INSTALLED if _INSTALLED.is_dir() else _IN_CHECKOUT
+    examples = {}
+    for file in sorted(folder.glob("*.py")):
+        text = file.read_text(encoding="utf-8")
+        summary = (ast.get_docstring(ast.parse(text)) or "").partition("\n")[0]
+        examples[file.stem.replace("_", "-")] = Example(file.name, summary, text)
+    return examples
+
+
+def cluster_examples() -> Mapping[str, Example]:
+    offered = dict(pair for family in families().values() for pair in family.examples().items())
+    return {name: offered[name] for name in sorted(offered)}
