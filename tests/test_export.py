@@ -10,6 +10,7 @@ from typing import Annotated, Literal
 import pytest
 
 import quorate as q
+from benchmarks.protocols import compiled_examples
 from quorate.checker.claim_files import load_specs
 from quorate.engines import abc
 from tests.cli.running import quorate
@@ -18,9 +19,8 @@ from tests.spec_examples import FOLDER
 needs_tlc = pytest.mark.skipif(
     not os.environ.get("QUORATE_TLC"), reason="QUORATE_TLC does not name a tla2tools.jar"
 )
-# The spec of Windows has too many states to count them in CPython.
-NOT_EXPORTED = {"windows_2008", "bakery", "outbox", "raft_log"}
-PROTOCOLS = [path for path in sorted(FOLDER.glob("*.py")) if path.stem not in NOT_EXPORTED]
+# Finding them means compiling them all, which only the tests with TLC need.
+PROTOCOLS = compiled_examples() if os.environ.get("QUORATE_TLC") else []
 EXAMPLES = [spec for path in PROTOCOLS for spec in load_specs(path)]
 Small = Annotated[int, q.Range(-2, 2)]
 
@@ -149,6 +149,12 @@ def test_the_command_of_the_docs_writes_a_readable_module(tmp_path):
 def test_an_unbounded_parameter_is_refused(to):
     with pytest.raises(q.InputError, match=r"q\.Range"):
         q.export(Unbounded, to=to)
+
+
+@pytest.mark.parametrize("to", ["tla", "aiger"])
+def test_a_spec_that_is_only_run_is_refused_with_what_is_not_compiled(to):
+    with pytest.raises(q.InputError, match=r"bakery\.py:\d+: a process is not compiled"):
+        q.export(FOLDER / "bakery.py", to=to)
 
 
 @needs_tlc

@@ -11,6 +11,8 @@ class Bank(q.OrderedSort):
 
 class Snapshot(q.Spec):
     coins: q.Const[int] = 2
+    capacity: q.Const[int] = 2
+    """A link that holds so much takes no coin, but still a marker."""
     balance: dict[Bank, int] = q.each(0)
     link: dict[tuple[Bank, Bank], deque[str]] = q.each(deque())
     recorded: dict[Bank, int | None] = q.each(None)
@@ -36,6 +38,7 @@ class Snapshot(q.Spec):
     @q.action
     def pay(self, sender: Bank, receiver: Bank) -> None:
         q.require(sender != receiver and self.balance[sender] > 0)
+        q.require(len(self.link[sender, receiver]) < self.capacity)
         self.balance[sender] -= 1
         self.link[sender, receiver].append("coin")
 

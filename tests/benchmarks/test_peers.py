@@ -5,6 +5,7 @@ import sys
 import pytest
 
 from benchmarks import peers
+from benchmarks.peer_runs import Bench, Run
 from benchmarks.run import PAGE, replaced
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="benchmarks need Linux or macOS")
@@ -20,13 +21,13 @@ pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="benchmarks need
     ],
 )
 def test_the_answer_is_read_from_output_and_exit_code(tmp_path, program, answer):
-    run = peers.Bench(tmp_path, 10).run([sys.executable, "-c", program], "^safe", "^broken")
+    run = Bench(tmp_path, 10).run([sys.executable, "-c", program], "^safe", "^broken")
     assert run.answer == answer
 
 
 def test_a_program_whose_child_passes_the_limit_is_ended_and_undecided(tmp_path):
     program = "import os\nprint('safe', flush=True)\nif os.fork(): os.wait()\nwhile True: pass"
-    run = peers.Bench(tmp_path, 0.2).run([sys.executable, "-c", program], "^safe")
+    run = Bench(tmp_path, 0.2).run([sys.executable, "-c", program], "^safe")
     assert run.answer == "undecided"
     assert run.cpu > 0.2
 
@@ -42,7 +43,24 @@ def test_a_part_without_its_peer_says_what_to_install(monkeypatch, capsys):
     assert "ivybench is missing: set QUORATE_IVYBENCH" in printed
 
 
-def test_the_page_has_a_place_for_each_part_and_there_are_ten_examples():
+def test_the_page_has_a_place_for_each_part():
     page = PAGE.read_text(encoding="utf-8")
     assert all("figures" in replaced(page, f"peers: {part}", "figures") for part in peers.PARTS)
-    assert len(peers.EXAMPLES) == 10
+
+
+@pytest.mark.parametrize(
+    ("theirs", "expected"),
+    [
+        (1234, "- The geometric mean of the 1 ratios is 0.25."),
+        (1235, "- raft_log has no ratio, since **the numbers of states differ**."),
+    ],
+)
+def test_a_protocol_has_a_ratio_only_if_the_states_are_equal(
+    theirs, expected, tmp_path, monkeypatch
+):
+    ours = Run("proved", 1, 1, 1, "Searched all 1,234 states for 3 Server.")
+    tlc = Run("proved", 4, 1, 1, f"{theirs} distinct states found, 0 states left on queue.")
+    monkeypatch.setattr(peers, "PROTOCOLS", peers.PROTOCOLS[:1])
+    monkeypatch.setattr(Bench, "check_at_defaults", lambda *_: ours)
+    monkeypatch.setattr(Bench, "tlc", lambda *_: tlc)
+    assert [*peers.protocols(Bench(tmp_path, 1))][2:] == ["", expected]
