@@ -1,5 +1,8 @@
-"""Chain replication with reconfiguration: updates enter at the head and are acknowledged by the
-tail. A master removes servers that fail, and adds servers after the tail."""
+"""Chain replication with reconfiguration.
+
+Updates enter at the head and are acknowledged by the tail. A master removes servers that fail, and
+adds servers after the tail.
+"""
 
 import quorate as q
 

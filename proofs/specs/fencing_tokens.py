@@ -1,5 +1,8 @@
-"""A lease can expire while its holder is paused. Each lease has a higher token than the last, and
-the storage refuses a token that is lower than one that it has seen."""
+"""A lease can expire while its holder is paused.
+
+Each lease has a higher token than the last, and the storage refuses a token that is lower than one
+that it has seen.
+"""
 
 import quorate as q
 

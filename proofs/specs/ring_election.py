@@ -1,5 +1,8 @@
-"""Leader election in a ring, after Chang and Roberts: a node passes on only higher identifiers, and
-leads when its own comes back. The order of the nodes is that of the ring."""
+"""Leader election in a ring, after Chang and Roberts.
+
+A node passes on only higher identifiers, and leads when its own comes back. The order of the nodes
+is that of the ring.
+"""
 
 from dataclasses import dataclass
 

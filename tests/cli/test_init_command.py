@@ -32,6 +32,7 @@ def test_without_a_name_the_designs_are_listed_and_nothing_is_written(tmp_path):
         tuple(line.split()[0] for line in part.splitlines()) for part in run.stdout.split("\n\n")
     ]
     assert (run.returncode, *listed[:2]) == (0, ("Protocols", *SPECS), ("Clusters", *DESIGNS))
+    assert all(line.endswith((".", "?")) for line in run.stdout.splitlines()[1 : len(SPECS) + 1])
     assert not list(tmp_path.iterdir())
 
 
