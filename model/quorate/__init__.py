@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from quorate.system.spec.language import (
         ANY,
         Const,
+        Length,
         OrderedSort,
         Range,
         Sort,
@@ -56,6 +57,7 @@ __all__ = [
     "ANY",
     "Const",
     "InputError",
+    "Length",
     "Limits",
     "Network",
     "OrderedSort",

@@ -34,6 +34,7 @@ from quorate.system.spec.reading import (
 from quorate.system.spec.types import (
     DictType,
     IntType,
+    ListType,
     Members,
     OtherType,
     SortType,
@@ -275,6 +276,8 @@ def _of_process(method: Method) -> Iterator[Attribute]:
 
 
 def _is_endless(type_: Type) -> bool:
+    if isinstance(type_, ListType):
+        return type_.longest is None
     return type_ == IntType() or (isinstance(type_, OtherType) and not type_.fields)
 
 

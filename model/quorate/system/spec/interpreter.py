@@ -14,6 +14,7 @@ from quorate.system.spec.instance import MISSING, Attribute, Late, Method, SpecI
 from quorate.system.spec.language import MEMBERS, Disabled, Each, Role
 from quorate.system.spec.types import (
     DictType,
+    ListType,
     Members,
     RecordType,
     SetType,
@@ -104,6 +105,8 @@ class Interpreter:
                 return entries
             case set() | frozenset(), SetType(item, is_frozen):
                 return (frozenset if is_frozen else set)(self.value(v, item) for v in written)
+            case list(), ListType(item=item):
+                return [self.value(v, item) for v in written]
             case tuple(), TupleType(items) if len(written) == len(items):
                 return tuple(map(self.value, written, items))
             case str(), SortType(sort):

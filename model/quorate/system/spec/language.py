@@ -127,6 +127,13 @@ class Range:
 
 
 @dataclass(frozen=True)
+class Length:
+    """In `Annotated[list[T], Length(3)]`: at most so many items. A string names a constant."""
+
+    most: int | str
+
+
+@dataclass(frozen=True)
 class Each:
     value: Any
 

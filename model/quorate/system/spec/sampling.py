@@ -17,6 +17,7 @@ from quorate.system.spec.types import (
     DictType,
     EnumType,
     IntType,
+    ListType,
     Members,
     NoneType,
     OtherType,
@@ -48,8 +49,12 @@ def _count(type_: Type, members: Members) -> float:
     match type_:
         case IntType(low, high):
             return math.inf if low is None or high is None else float(min(high - low + 1, 10**99))
-        case OtherType(fields=()):
+        case OtherType(fields=()) | ListType(longest=None):
             return math.inf
+        case ListType(_, item, int(longest)):
+            items = _count(item, members)
+            is_huge = longest * math.log2(items + 1) > 500
+            return math.inf if is_huge else sum(items**n for n in range(longest + 1))
         case RecordType(fields=named) | OtherType(fields=named):
             return count(dict(named).values(), members)
         case TupleType(items):
@@ -129,6 +134,9 @@ class Sampler(Debugger):
                 return self.sample(random.choice(options))
             case SetType(item, frozen):
                 return (frozenset if frozen else set)(self._some(item))
+            case ListType(cls, item, longest):
+                length = random.randint(0, 4 if longest is None else longest)
+                return cls(self.sample(item) for _ in range(length))
             case DictType(key, item):
                 return {key: self.sample(item) for key in self._some(key)}
             case _:

@@ -8,12 +8,12 @@ import itertools
 import types
 import typing
 from collections import OrderedDict, deque
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Annotated, Any, Literal, TypeAlias, TypeVar, assert_never
 
-from quorate.system.spec.language import Range, Sort
+from quorate.system.spec.language import Length, Range, Sort
 
 Members: TypeAlias = Mapping[type, tuple[Any, ...]]
 
@@ -48,7 +48,7 @@ class SortType:
 
 @dataclass(frozen=True)
 class RecordType:
-    """A frozen dataclass."""
+    """A frozen dataclass or a named tuple."""
 
     record: type
     fields: tuple[tuple[str, "Type"], ...]
@@ -79,10 +79,19 @@ class DictType:
 
 
 @dataclass(frozen=True)
+class ListType:
+    """`cls` is list or deque. Without a `longest` length it is not compiled."""
+
+    cls: type
+    item: "Type"
+    longest: int | None = None
+
+
+@dataclass(frozen=True)
 class OtherType:
     """One that only CPython runs; `reason` says why it is not compiled. `cls` is the class of its
     values, or None if that is not checked. `arguments` are those of a generic class, and `fields`
-    those of a named tuple or a dataclass."""
+    those of a dataclass."""
 
     cls: Any
     reason: str
@@ -101,6 +110,7 @@ Type: TypeAlias = (
     | UnionType
     | SetType
     | DictType
+    | ListType
     | OtherType
 )
 
@@ -122,9 +132,13 @@ def type_of(annotation: Any, constants: Mapping[str, Any], outer: tuple[type, ..
         return inner(_meaning(annotation), alias)
     origin, arguments = typing.get_origin(annotation), typing.get_args(annotation)
     if origin is Annotated:
-        ranges = [extra for extra in arguments[1:] if isinstance(extra, Range)]
         base = inner(arguments[0])
-        return _bounded(base, ranges, constants) if ranges else base
+        for extra in arguments[1:]:
+            if isinstance(extra, Range):
+                base = _bounded(base, extra, constants)
+            elif isinstance(extra, Length):
+                base = _with_length(base, extra, constants)
+        return base
     if annotation is bool:
         return BoolType()
     if annotation is int:
@@ -139,6 +153,8 @@ def type_of(annotation: Any, constants: Mapping[str, Any], outer: tuple[type, ..
         return SetType(inner(arguments[0]), origin is frozenset)
     if origin is dict and len(arguments) == 2:
         return DictType(inner(arguments[0]), inner(arguments[1]))
+    if origin in (list, deque) and len(arguments) == 1:
+        return ListType(origin, inner(arguments[0]))
     if origin is tuple and ... not in arguments:
         return TupleType(tuple(map(inner, arguments)))
     if isinstance(annotation, type):
@@ -165,16 +181,18 @@ def _record(record: Any, constants: Mapping[str, Any], outer: tuple[type, ...]) 
         hints = typing.get_type_hints(record, include_extras=True)
     except NameError as error:
         raise UnsupportedType(f"{name} cannot be read ({error}); define it") from None
-    is_tuple = hasattr(record, "_fields")
-    names = record._fields if is_tuple else [field.name for field in dataclasses.fields(record)]
+    names = field_names(record)
     fields = tuple((n, type_of(hints.get(n, Any), constants, (*outer, record))) for n in names)
-    if is_tuple:
-        reason = f"{name} is not compiled; write @dataclass(frozen=True) in place of NamedTuple"
-    elif not record.__dataclass_params__.frozen:
-        reason = f"{name} can be changed; write @dataclass(frozen=True)"
-    else:
+    if issubclass(record, tuple) or record.__dataclass_params__.frozen:
         return RecordType(record, fields)
-    return OtherType(record, reason, fields=fields)
+    return OtherType(record, f"{name} can be changed; write @dataclass(frozen=True)", fields=fields)
+
+
+def field_names(record: Any) -> Sequence[str]:
+    """Of the class of a dataclass or a named tuple."""
+    if issubclass(record, tuple):
+        return list(getattr(record, "_fields", ()))
+    return [field.name for field in dataclasses.fields(record)]
 
 
 def _alias_of(annotation: Any) -> Any:
@@ -208,19 +226,31 @@ _TYPES = "use bool, int, Literal, an Enum, a q.Sort, None, set, dict, tuple or a
 _REMEDIES = {
     str: 'list its values, as in Literal["idle", "busy"]',
     float: "count in whole units with int",
-    list: "use a set, or a dict from a bounded position to the item",
+    list: "give the type of its items, as in list[Node]",
+    deque: "give the type of its items, as in deque[Node]",
     tuple: "give the type of each item, as in tuple[Node, bool]",
     set: "give the type of its items, as in set[Node]",
     dict: "give the types of its keys and values, as in dict[Node, bool]",
 }
 
 
-def _bounded(base: Type, ranges: list[Range], constants: Mapping[str, Any]) -> IntType:
-    if base != IntType() or len(ranges) > 1:
+def _with_length(base: Type, length: Length, constants: Mapping[str, Any]) -> ListType:
+    if not isinstance(base, ListType) or base.longest is not None:
+        raise UnsupportedType(
+            "q.Length bounds a list or a deque once; write Annotated[list[Node], q.Length(3)]"
+        )
+    most = constants.get(length.most) if isinstance(length.most, str) else length.most
+    if type(most) is not int or most < 0:
+        raise UnsupportedType("q.Length takes a count, or the name of a constant that has one")
+    return replace(base, longest=most)
+
+
+def _bounded(base: Type, bounds: Range, constants: Mapping[str, Any]) -> IntType:
+    if base != IntType():
         raise UnsupportedType("q.Range bounds an int once; write Annotated[int, q.Range(0, 3)]")
     low, high = (
         constants.get(bound) if isinstance(bound, str) else bound
-        for bound in (ranges[0].low, ranges[0].high)
+        for bound in (bounds.low, bounds.high)
     )
     if type(low) is not int or type(high) is not int or low > high:
         raise UnsupportedType(
@@ -262,6 +292,13 @@ def values_of(type_: Type, members: Members) -> Iterator[Any]:
             every = list(values_of(item, members))
             for size in range(len(every) + 1):
                 yield from map(frozenset if frozen else set, itertools.combinations(every, size))
+        case ListType(cls, item, longest):
+            if longest is None:
+                raise UnsupportedType(
+                    f"a {cls.__name__} has endless values; bound it with q.Length"
+                )
+            for length in range(longest + 1):
+                yield from (cls(map(copied, row)) for row in product(*[item] * length))
         case DictType(key, value):
             keys = list(values_of(key, members))
             for present in values_of(SetType(key), members):
@@ -305,6 +342,13 @@ def has_type(value: Any, type_: Type, members: Members) -> bool:
         case SetType(item, frozen):
             return isinstance(value, frozenset if frozen else set) and all(
                 has_type(member, item, members) for member in value
+            )
+        case ListType(cls, item, longest):
+            return (
+                isinstance(value, list | deque)
+                and isinstance(value, cls)
+                and (longest is None or len(value) <= longest)
+                and all(has_type(member, item, members) for member in value)
             )
         case DictType(key_type, value_type):
             return isinstance(value, dict) and all(
@@ -399,24 +443,32 @@ def changeable_in(value: Any) -> list[int]:
     return []
 
 
-def with_ints(type_: Type, tried: range) -> Type:
-    """The type with these values for each int that has no bounds."""
+def rewritten(type_: Type, rewrite: Callable[[Type], Type]) -> Type:
+    """With the function applied to the type and to each within it, the innermost first."""
 
     def inner(part: Type) -> Type:
-        return with_ints(part, tried)
+        return rewritten(part, rewrite)
 
     match type_:
-        case IntType(None, None):
-            return IntType(tried[0], tried[-1])
         case RecordType(fields=fields) | OtherType(fields=fields):
-            return replace(type_, fields=tuple((name, inner(part)) for name, part in fields))
+            type_ = replace(type_, fields=tuple((name, inner(part)) for name, part in fields))
         case TupleType(parts) | UnionType(parts):
-            return type(type_)(tuple(map(inner, parts)))
-        case SetType(item):
-            return replace(type_, item=inner(item))
+            type_ = type(type_)(tuple(map(inner, parts)))
+        case SetType(item=item) | ListType(item=item):
+            type_ = replace(type_, item=inner(item))
         case DictType(key, value):
-            return DictType(inner(key), inner(value))
-    return type_
+            type_ = DictType(inner(key), inner(value))
+    return rewrite(type_)
+
+
+def with_ints(type_: Type, tried: range) -> Type:
+    """The type with these values for each int that has no bounds."""
+    bounded = IntType(tried[0], tried[-1])
+    return rewritten(type_, lambda part: bounded if part == IntType() else part)
+
+
+def is_text(type_: Type) -> bool:
+    return isinstance(type_, OtherType) and type_.cls is str
 
 
 def within(value: Any) -> Iterator[Any]:
@@ -441,7 +493,7 @@ def parts(type_: Type) -> Iterator[Type]:
             inner = (*arguments, *(field for _, field in fields))
         case TupleType(inner) | UnionType(inner):
             pass
-        case SetType(item):
+        case SetType(item=item) | ListType(item=item):
             inner = (item,)
         case DictType(key, value):
             inner = (key, value)

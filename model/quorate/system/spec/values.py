@@ -18,6 +18,7 @@ from quorate.system.spec.types import (
     DictType,
     EnumType,
     IntType,
+    ListType,
     NoneType,
     OtherType,
     RecordType,
@@ -192,7 +193,9 @@ def _itf(instance: SpecInstance, value: Any, type_: Type) -> Any:
         case UnionType(options):
             option = next(o for o in options if has_type(value, o, instance.members))
             return _variant(_tag(option, options), _itf(instance, value, option))
-        case OtherType(arguments=(item,)) if isinstance(value, list | deque | tuple):
+        case ListType(item=item) | OtherType(arguments=(item,)) if isinstance(
+            value, list | deque | tuple
+        ):
             return [_itf(instance, part, item) for part in value]
         case RecordType(fields=types) | OtherType(fields=(_, *_) as types):
             return {name: _itf(instance, getattr(value, name), field) for name, field in types}
@@ -255,7 +258,9 @@ def _read(data: Any, type_: Type, member: MemberNamed) -> Any:
             return member(sort, str(data))
         case OtherType(cls, fields=()), str() | int() | float() if cls in (type(data), None):
             return data
-        case OtherType(cls, arguments=(item,)), list() if cls in (list, deque, tuple):
+        case OtherType(cls, arguments=(item,)), list() if cls is tuple:
+            return tuple(from_json(value, item, member) for value in data)
+        case ListType(cls, item, longest), list() if longest is None or len(data) <= longest:
             return cls(from_json(value, item, member) for value in data)
         case RecordType(record, types) | OtherType(record, fields=(_, *_) as types), dict():
             if data.keys() == {record.__name__} != dict(types).keys():
@@ -322,7 +327,9 @@ def described(type_: Type) -> str:
             return f"a list of {len(items)} items"
         case UnionType(options):
             return ", or ".join(map(described, options))
-        case SetType():
+        case ListType(longest=int(longest)):
+            return f"a list of up to {longest} items"
+        case SetType() | ListType():
             return "a list"
         case OtherType(cls):
             return f"a {getattr(cls, '__name__', 'value')}"

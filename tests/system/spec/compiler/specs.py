@@ -6,6 +6,7 @@ import textwrap
 from quorate.system.spec.instance import SpecInstance
 from quorate.system.spec.types import (
     DictType,
+    ListType,
     RecordType,
     SetType,
     TupleType,
@@ -17,7 +18,8 @@ from tests.system.spec.compiler.agreement import module_of
 HEAD = """
 import dataclasses, enum, itertools
 from dataclasses import dataclass, replace
-from typing import Annotated, Literal
+from collections import deque
+from typing import Annotated, Literal, NamedTuple
 import quorate as q
 
 class Node(q.Sort):
@@ -54,6 +56,19 @@ class Pong:
 class Stamp:
     round: Round
     count: Small
+
+class Vote(NamedTuple):
+    round: Round
+    count: Small = 0
+
+    def raised(self):
+        return self._replace(count=self.count + 1)
+
+class Note(NamedTuple):
+    src: Node
+    text: str
+
+Log = Annotated[list[Small], q.Length(2)]
 
 def clamp(x, low=-1, *, high=2):
     if x < low:
@@ -115,6 +130,16 @@ ATTRIBUTES = {
     "group": "set[Node] | None = None",
     "rings": "set[tuple[Node, frozenset[Node]]] = set()",
     "seen": "dict[frozenset[Node], Small] = {}",
+    "items": "Annotated[list[Small], q.Length(3)] = [1]",
+    "other": "Log = []",
+    "logs": "dict[Node, Log] = q.each([])",
+    "spare": "dict[Node, Log] = {}",
+    "queue": "Annotated[deque[Ping | Pong], q.Length(2)] = deque()",
+    "line": "Annotated[list[Node], q.Length(2)] | None = None",
+    "ballot": "Vote",
+    "votes": "set[Vote] = set()",
+    "word": 'str = "a"',
+    "notes": "set[Note] = set()",
     "mode": 'q.Const[Phase] = "busy"',
     "weight": 'q.Const[dict[Node, int]] = {"node1": 1, "node2": 2}',
     "voters": 'q.Const[set[Node]] = {"node2"}',
@@ -149,7 +174,7 @@ def instance_of(text, **options):
 
 def random_state(agreement, random):
     """A dict that the compiler has found to keep every key gets every key."""
-    members = agreement.instance.members
+    members, finite = agreement.instance.members, agreement.compiled._compiler.constants.finite
     symbols = {symbol.name for symbol in agreement.compiled.system.variables}
 
     def value(type_, name, depth=0):
@@ -162,6 +187,8 @@ def random_state(agreement, random):
                 share = 0.7 if f"{name}.has{depth or ''}" in symbols else 1
                 keys = (k for k in values_of(key, members) if random.random() < share)
                 return {k: value(item, name, depth + 1) for k in keys}
+            case ListType(cls, item, longest):
+                return cls(value(item, name) for _ in range(random.randint(0, longest)))
             case UnionType(options):
                 return value(random.choice(options), name, depth)
             case RecordType(record, fields):
@@ -171,6 +198,6 @@ def random_state(agreement, random):
         return random.choice([*values_of(type_, members)])
 
     return {
-        a.name: agreement.interpreter.start(a) if a.is_constant else value(a.type, a.name)
+        a.name: agreement.interpreter.start(a) if a.is_constant else value(finite(a.type), a.name)
         for a in agreement.instance.attributes
     }

@@ -1,11 +1,16 @@
 """Each construct of the language means the same compiled and interpreted."""
 
+import importlib
 import itertools
 import math
+import sys
 from random import Random
 
 import pytest
 
+from quorate.system.spec.compiler import compile_spec
+from quorate.system.spec.instance import SpecInstance
+from quorate.system.spec.language import ANY
 from quorate.system.spec.types import values_of
 from tests.sweeping import TIMES
 from tests.system.spec.compiler.agreement import Agreement
@@ -58,6 +63,28 @@ self.log.get(self.x + 1) == "busy"
 self.table[n].get(m, 0) == 1
 self.group is not None and n in self.group
 Ping(n, urgent=True).reply() in self.net
+self.items[self.x] == self.y
+self.items and self.items[-1] == len(self.other)
+self.items[: self.x] == self.other or self.items[self.x :] == [self.y]
+self.items[self.x : self.y] + self.other == list(reversed(self.items))
+self.items < self.other or self.logs[n] >= self.logs[m]
+(self.logs[n][-1:], len(self.logs[n])) <= (self.logs[m][-1:], 1)
+[k for k in self.items if k > 0] == self.other
+self.x in self.items and self.items.index(self.x) == self.items.count(self.y)
+sum(a == b for a, b in zip(self.items, self.other)) == self.x
+any(i == k for i, k in enumerate(self.items, 1))
+max(self.items, default=0) == sum(self.other) and set(self.items) != self.numbers
+self.queue[0].src == n and self.queue != deque([Ping(m)])
+self.line is not None and self.line == [n, m] or self.line[0] == n
+self.spare.get(n, []) == self.other
+self.ballot.raised() in self.votes and self.ballot[1] == self.ballot.count
+self.ballot < Vote(r, 1) and self.ballot >= (r, -1) and len(self.ballot) == 2
+max(self.votes, default=None) == self.ballot
+max(self.votes, key=lambda v: (v.count, v.round)) == self.ballot
+min((k for k in self.rounds | {r}), key=lambda k: (self.x, k), default=None) == self.round
+max(self.items, key=abs) == self.x or min(n, m, key=self.count.get) == n
+len(self.a) > len(Node) / 2 or self.x / 3 + 1 <= self.y or self.y == self.x / 2 - 1
+self.word == "b" or self.word < self.phase or Note(n, "c") in self.notes
 isinstance(self.last, Ping | Pong) and replace(self.last, src=n) == self.last
 self.last.urgent
 self.stamp < Stamp(r, self.x) or (self.x, r) >= (1, self.round)
@@ -69,6 +96,59 @@ self.seen.get(frozenset(self.a)) == len({ring for _, ring in self.rings})
 """.strip().splitlines()
 
 STATEMENTS = """
+self.items.append(self.x)
+
+self.x = self.items.pop(); self.other.insert(self.y, self.x)
+
+self.items.pop(self.x); self.items.remove(self.y)
+
+self.items[self.x] += 1; del self.other[self.y]
+
+del self.items[self.x :]; self.items += self.other
+
+self.items[self.x : self.y] = self.other; self.other.clear()
+
+self.items[self.x :] = (1, 2); self.other = self.items[1:]
+
+log = self.logs[n]; log.append(1); self.logs[m].extend(log[:1])
+
+self.logs[n] = self.logs[m].copy(); self.logs[n].append(0)
+
+self.spare.setdefault(n, []).append(self.x)
+
+for v in self.a:
+    self.logs[v].append(self.count[v])
+
+kept = []
+for k in self.items:
+    if k == self.x:
+        break
+    kept.append(k)
+self.other = kept
+
+for k in list(self.items):
+    if k > 0:
+        self.items.remove(k)
+
+self.last = self.queue.popleft(); self.queue.appendleft(Pong(n, r))
+
+if yes:
+    self.line = [n]
+else:
+    self.line.append(m)
+
+k, self.x = self.ballot; self.votes.add(Vote(k, count=self.y))
+
+match self.ballot:
+    case Vote(_, 0):
+        self.x = 0
+    case (k, c) if k == r:
+        self.x = c
+
+self.word = "b" if yes else self.phase; self.notes.add(Note(n, self.word))
+
+self.notes = {note for note in self.notes if note.text != "c"}
+
 self.x += 1; self.y = self.x
 
 self.x += 5; self.x -= 5
@@ -268,10 +348,11 @@ match self.x, self.owner:
 def states(agreement):
     """All of them if they are few, and otherwise random ones."""
     instance, limit = agreement.instance, 24 * TIMES
+    finite = agreement.compiled._compiler.constants.finite
     columns = [
         [agreement.interpreter.start(a)]
         if a.is_constant
-        else [*itertools.islice(values_of(a.type, instance.members), limit + 1)]
+        else [*itertools.islice(values_of(finite(a.type), instance.members), limit + 1)]
         for a in instance.attributes
     ]
     if math.prod(map(len, columns)) > limit:
@@ -317,8 +398,31 @@ def test_init_gives_each_initial_state_of_cpython_once(body):
     Agreement(instance_of(text_of(body, decorator="q.init"))).check_initial_states()
 
 
-@pytest.mark.parametrize("name", ["vote", "inbox", "last", "group", "maybe", "score"])
+@pytest.mark.parametrize(
+    "name", ["vote", "inbox", "last", "group", "maybe", "score", "other", "line"]
+)
 def test_an_attribute_without_a_value_starts_with_each_value_once(name):
-    text = text_of("pass", f"self.{name}", "q.init")
+    text = text_of("pass", f"bool(self.{name})", "q.init")
     lines = [line.split(" = ")[0] if f" {name}: " in line else line for line in text.split("\n")]
     Agreement(instance_of("\n".join(lines))).check_initial_states()
+
+
+@pytest.mark.parametrize(
+    "declared",
+    [
+        "set[Node] = set(Node)",
+        "dict[Node, set[Node]] = q.each(set(Node))",
+        "dict[Node, set[Node]] = {v: set(Node) - {v} for v in Node}",
+        "dict[Node, Log] = {v: [1] for v in Node}",
+    ],
+)
+def test_a_start_that_loops_over_a_sort_is_that_of_cpython(declared, tmp_path, monkeypatch):
+    text = text_of("self.flag = True").replace("    flag:", f"    late: {declared}\n    flag:")
+    (tmp_path / "late_start.py").write_text(text)
+    monkeypatch.syspath_prepend(tmp_path)
+    try:
+        spec = importlib.import_module("late_start").Tested
+        Agreement(SpecInstance(spec)).check_initial_states()
+        assert not compile_spec(SpecInstance(spec, {"Node": ANY})).names_members
+    finally:
+        del sys.modules["late_start"]

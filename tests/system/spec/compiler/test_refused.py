@@ -76,6 +76,20 @@ ACTIONS = [
     ("»for v in Node:\n    self.x += 1\n    if v == n:\n        break", "order of the loop"),
     ("»for v in Node:\n    q.require(v in self.a)\n    if v == n:\n        return", "all or any"),
     ("»for v in self.a:\n    self.a.discard(v)", "loop over a copy"),
+    ("»self.items = self.other", "store a copy"),
+    ("»for k in self.items:\n    self.items.append(k)", "loop over list(...)"),
+    ("»for i, k in enumerate(self.logs[n]):\n    self.logs[m][i] = k", "loop over list(...)"),
+    ("»for v in self.a:\n    self.items.append(self.count[v])", "order of the loop"),
+    ("»self.items = [self.count[v] for v in Node]", "cannot be stored"),
+    ("»self.items.extend(k for k in self.items)", "write [...]"),
+    ("self.other = »self.items[::2]", "without a step"),
+    ("self.other = »self.items[self.maybe :]", "may be None"),
+    ("self.x = len(»self.queue[1:])", "a deque has no slices"),
+    ("»self.items.sort()", "list.sort is not compiled"),
+    ("q.require(»self.ballot == (r, 1))", "may be equal to a tuple"),
+    ("q.require(»(r, 1) in self.votes)", "may be equal to a tuple"),
+    ("q.require(»self.x > 1 / self.y)", "fixed divisor"),
+    ('self.word = »self.word + "s"', "numbers and collections"),
 ]
 
 

@@ -3,32 +3,60 @@
 import dataclasses
 import enum
 import inspect
+from collections import deque
+from collections.abc import Sequence
 from typing import Any
 
 from quorate.system import first_order as fo
 from quorate.system.first_order import TRUE, Term
 from quorate.system.first_order_evaluation import evaluate
+from quorate.system.spec import types
 from quorate.system.spec.compiler import layout, values
 from quorate.system.spec.compiler.execution import labels_in
+from quorate.system.spec.compiler.lists import list_of
 from quorate.system.spec.compiler.source import check_class
 from quorate.system.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value
-from quorate.system.spec.instance import Attribute, SpecInstance
+from quorate.system.spec.instance import Attribute, Late, SpecInstance
 from quorate.system.spec.interpreter import Interpreter
 from quorate.system.spec.language import ANY, Each, Sort
-from quorate.system.spec.types import DictType, EnumType, SetType, SortType, Type, has_type
+from quorate.system.spec.types import (
+    DictType,
+    EnumType,
+    ListType,
+    SetType,
+    SortType,
+    Type,
+    has_type,
+)
+from quorate.system.spec.values import fields, is_record
+
+
+class NewString(Exception):
+    """The spec must be compiled again, with this among the values of `str`."""
 
 
 class Constants:
     """`names_members` becomes true when a literal for a member is made. From then on the result is
-    only about the sizes of the instance, and formulas without state are evaluated."""
+    only about the sizes of the instance, and formulas without state are evaluated.
 
-    def __init__(self, instance: SpecInstance) -> None:
+    No compiled operation makes a new string, so `str` is a `Literal` of those that the spec names:
+    the ones in its types and starts, and the `strings` that were found in its methods."""
+
+    def __init__(self, instance: SpecInstance, strings: Sequence[str] = ()) -> None:
         self.instance = instance
         self.names_members = False
         self.written = {a.name: a.start for a in instance.attributes if a.is_constant}
         declared = [attribute.type for attribute in instance.attributes]
         declared += [type_ for method in instance.methods for _, type_ in method.parameters]
         self.labels = [label for type_ in declared for label in labels_in(type_)]
+        every_type = [part for type_ in declared for part in types.parts(type_)]
+        self.has_lists = any(isinstance(part, ListType) for part in every_type)
+        self._strings: tuple[str, ...] = ()
+        if any(map(types.is_text, every_type)):
+            starts = [a.start for a in instance.attributes if not isinstance(a.start, Late)]
+            named = (*self.labels, *types.within(starts), *strings)
+            self._strings = tuple(sorted({text for text in named if type(text) is str})) or ("",)
+            self.labels += self._strings
         self.sizes = {sort.__name__: len(members) for sort, members in instance.members.items()}
         # Starting values are checked on an instance that has members for every sort.
         samples = {
@@ -40,6 +68,13 @@ class Constants:
             dataclasses.replace(instance, sizes={**instance.sizes, **samples})
         )
 
+    def finite(self, type_: Type) -> Type:
+        """With the strings of the spec in place of `str`."""
+        if not self._strings:
+            return type_
+        labels = EnumType(self._strings)
+        return types.rewritten(type_, lambda part: labels if types.is_text(part) else part)
+
     def members(self, sort: type) -> list[Value]:
         if sort not in self.instance.members:
             raise Refusal(
@@ -48,9 +83,16 @@ class Constants:
             )
         return [self.lift(member) for member in self.instance.members[sort]]
 
+    def check_start(self, attribute: Attribute) -> None:
+        for value in types.within(self._sample.start(attribute)):
+            if isinstance(value, dict) and type(value) is not dict:
+                name = type(value).__name__
+                raise Refusal(f"a {name} is not compiled; use q.each, or a dict with get")
+            if isinstance(value, deque) and value.maxlen is not None:
+                raise Refusal("maxlen is not compiled; bound the deque with q.Length")
+
     def start(self, attribute: Attribute) -> Value:
-        self._sample.start(attribute)
-        return self._typed(attribute.start, attribute.type)
+        return self._typed(attribute.start, self.finite(attribute.type))
 
     def _typed(self, written: Any, type_: Type) -> Value:
         value, members = self._sample.value(written, type_), self._sample.instance.members
@@ -73,6 +115,8 @@ class Constants:
             case SetType(item):
                 listed = values.listing(type(value), (self._typed(v, item) for v in _sorted(value)))
                 return self._compact(listed, item)
+            case ListType(cls, item):
+                return list_of(cls, [self._typed(v, item) for v in written])
             case EnumType():
                 term = next(term for term, label in values.labelled(type_) if label == value)
                 return Atom(term, type_)
@@ -101,10 +145,11 @@ class Constants:
         if cls is dict:
             cases = (Case((), TRUE, self.lift(k), self.lift(v)) for k, v in value.items())
             return values.container(dict, cases)
-        if dataclasses.is_dataclass(cls) and not isinstance(value, enum.Enum):
+        if is_record(value) and not isinstance(value, enum.Enum | type):
             check_class(cls)
-            fields = (getattr(value, field.name) for field in dataclasses.fields(cls))
-            return Product(cls, tuple(map(self.lift, fields)))
+            return Product(cls, tuple(map(self.lift, fields(value).values())))
+        if cls is str and self._strings and value not in self._strings:
+            raise NewString(value)
         if isinstance(value, enum.Enum) and not isinstance(value, enum.Flag):
             check_class(cls)
         elif not (value is None or cls in (bool, int, str) or _is_definition(value)):

@@ -1,8 +1,8 @@
 """The symbolic execution of one method: its variables, its path, and when it is disabled or fails.
 
-Both arms of a branch are run and their results merged. A set or a dict that has a name is handled
-through a `Reference`, so a change made through one name is seen through the others. No object is
-ever in two places of the state.
+Both arms of a branch are run and their results merged. A set, dict or list that has a name is
+handled through a `Reference`, so a change made through one name is seen through the others. No
+object is ever in two places of the state.
 """
 
 import enum
@@ -22,6 +22,7 @@ from quorate.system.spec.compiler.values import (
     Case,
     Container,
     Known,
+    ListValue,
     Mistake,
     Product,
     Refusal,
@@ -61,6 +62,8 @@ class Change(enum.Enum):
     REMOVE = enum.auto()
     KEEP = enum.auto()
     INCREMENT = enum.auto()
+    REFILL = enum.auto()
+    """A list gets other items, and stays the same object."""
 
 
 REPLACING = (Change.ASSIGN, Change.DELETE)
@@ -239,7 +242,11 @@ class Execution:
         for condition, old in reversed([*self._replacements(value)]):
             content = merge(condition, _at(old, value.keys), content)
         found = values.choice(pair for pair in branches(content) if values.is_mutable(pair[1]))
-        return found if isinstance(found, Container) else Container(dict, ())
+        if isinstance(found, Container | ListValue):
+            return found
+        if found is not NOTHING:
+            raise Refusal("this may be a collection of several classes; give each an attribute")
+        return Container(dict, ())
 
     def load(self, value: Value, *item: Value) -> Value:
         """What a reference refers to. With an `item`, only that one will be looked at."""
@@ -268,8 +275,8 @@ class Execution:
         """The value for a local variable: each new set or dict in it becomes a temporary."""
         if values.is_a(value, Iterator):
             raise Refusal("an iterator can be used only once; write a list or a set instead")
-        if values.is_a(value, set, dict):
-            root = Root("a local set or dict", temporary=True)
+        if values.is_object(value):
+            root = Root("a local collection", temporary=True)
             self.store[root] = value
             return Reference(root, (), (len(self._replaced),))
         return _mapped(value, self.named)
@@ -286,7 +293,7 @@ class Execution:
             move = _Move(self.path, target, self._writes[target] + 1 if target else 0)
             self._moves.setdefault(value.root, []).append(move)
             return content
-        if values.is_a(value, set, dict):
+        if values.is_object(value):
             return value
         if isinstance(value, values.Choice):
             return values.choice((c, self.stored(part, target)) for c, part in value.branches)
@@ -302,7 +309,7 @@ class Execution:
         if self._moves_of(reference.root):
             raise Refusal(_STORED)
         if any(self._replacements(reference)):
-            raise Refusal("this set or dict may have been replaced since; look it up again here")
+            raise Refusal("this collection may have been replaced since; look it up again here")
         return Write(reference.root, reference.keys + key, change, operand)
 
     def write(self, write: Write) -> None:
@@ -327,10 +334,10 @@ class Execution:
 
 
 _ALIAS = (
-    "this would put one set or dict in two places; store a copy, as in set(items) or "
+    "this would put one set, dict or list in two places; store a copy, as in set(items) or "
     "{key: set(items) for key, items in table.items()}"
 )
-_STORED = "this set or dict has been stored elsewhere; use it there, or store a copy of it"
+_STORED = "this collection has been stored elsewhere; use it there, or store a copy of it"
 
 
 def labels_in(type_: Type) -> list[object]:
@@ -340,8 +347,8 @@ def labels_in(type_: Type) -> list[object]:
 def immutable(value: Value) -> Value:
     """The value, for an item of a set or a list, a key, or a field of a record."""
     for part in values.parts(value):
-        if isinstance(part, Reference) or values.is_a(part, set, dict):
-            raise Refusal("a set or dict cannot be kept here; write frozenset(...)")
+        if isinstance(part, Reference) or values.is_object(part):
+            raise Refusal("a set, dict or list cannot be kept here; write frozenset(...)")
         is_data = isinstance(part, Atom | Known | Product | values.Choice)
         if not (is_data or values.is_a(part, frozenset)):
             raise Refusal("this cannot be stored; make it a set, as in frozenset(...)")
@@ -386,6 +393,12 @@ def _changed(old: Value, write: Write) -> Value:
                 condition, step = TRUE, logic.total(variables, condition, step)
             new = values.integer(fo.add(logic.unwrapped(term), step))
             return merge(and_(condition, not_(logic.is_none(term))), new, old)
+        case ListValue(cls), Change.REFILL, ListValue() if cls is operand.cls:
+            variables, condition, definitions = logic.solved(variables, condition)
+            operand = values.substituted(operand, definitions)
+            if values.mentions(operand, variables):
+                raise Refusal("the items of this list would depend on the order of a loop")
+            return merge(logic.exists(variables, condition), operand, old)
         case Container(cls, cases), Change.ADD, Container(_, more) if cls is set:
             added = (case.substituted({}).only_if(condition) for case in more)
             return old.with_cases(

@@ -13,7 +13,8 @@ from types import FunctionType, UnionType
 from typing import Any
 
 from quorate.errors import Place
-from quorate.system.first_order import FALSE, TRUE, Term, and_, not_, or_
+from quorate.system import first_order as fo
+from quorate.system.first_order import FALSE, TRUE, Op, Term, and_, not_, or_
 from quorate.system.spec import language
 from quorate.system.spec.compiler import library, logic, values
 from quorate.system.spec.compiler.constants import Constants
@@ -34,6 +35,7 @@ from quorate.system.spec.compiler.values import (
     Case,
     Container,
     Known,
+    ListValue,
     Mistake,
     Product,
     Refusal,
@@ -60,7 +62,7 @@ class Super(Value):
 
 @dataclass(frozen=True, eq=False)
 class BoundMethod(Value):
-    """`function` is a name if the receiver is a set or a dict."""
+    """`function` is a name if it is built in."""
 
     receiver: Value
     function: FunctionType | str
@@ -158,6 +160,8 @@ class Expressions(ABC):
                 return self._name(name)
             case ast.Attribute(target, name):
                 return self.attribute(self.expression(target), name)
+            case ast.Subscript(target, ast.Slice() as span):
+                return self.with_slice(target, span, self.library.lists.slice)
             case ast.Subscript(target, key):
                 return self.library.subscript(self.expression(target), self.expression(key))
             case ast.Call():
@@ -168,11 +172,11 @@ class Expressions(ABC):
                 return boolean(self.test(node))
             case ast.UnaryOp(ast.USub() | ast.UAdd() as sign, operand):
                 term = self.library.number(self.expression(operand))
-                return values.integer(
-                    library.negative(term) if isinstance(sign, ast.USub) else term
-                )
+                return values.integer(logic.negative(term) if isinstance(sign, ast.USub) else term)
             case ast.BinOp(left, operator, right):
                 return self.library.binary(operator, self.expression(left), self.expression(right))
+            case ast.Compare(left, [operator], [right]) if _divides(left) or _divides(right):
+                return boolean(self._with_division(left, operator, right))
             case ast.Compare(left, operators, rights):
                 return boolean(self._chain(self.expression(left), operators, rights))
             case ast.IfExp(test, then, otherwise):
@@ -186,16 +190,18 @@ class Expressions(ABC):
                 return self._name(target.id)
             case ast.Tuple(items):
                 return Product(tuple, tuple(self._items(items)))
-            case ast.Set(items) | ast.List(items):
-                cls = set if isinstance(node, ast.Set) else list
-                return values.listing(cls, map(immutable, self._items(items)))
+            case ast.Set(items):
+                return values.listing(set, map(immutable, self._items(items)))
+            case ast.List(items):
+                listed = values.listing(list, map(immutable, self._items(items)))
+                return self.library.new_list(listed)
             case ast.Dict(keys, items) if all(keys):
                 pairs = (self._pair(k, v) for k, v in zip(keys, items, strict=True) if k)
                 return values.container(dict, pairs)
             case ast.SetComp():
                 return replace(self._listed(node, may_repeat=True), cls=set, ordered=False)
             case ast.ListComp():
-                return self._listed(node)
+                return self.library.new_list(self._listed(node))
             case ast.GeneratorExp():
                 raise Refusal(
                     "a generator runs later; pass it to a built-in function, or write [...]"
@@ -211,10 +217,58 @@ class Expressions(ABC):
         for node in nodes:
             if not isinstance(node, ast.Starred):
                 yield self.expression(node)
-            elif isinstance(value := self.expression(node.value), Product) and value.cls is tuple:
-                yield from value.items
-            else:
-                raise Refusal("* is only for tuples; join sets with |")
+                continue
+            value = self.expression(node.value)
+            if not (isinstance(value, Product) and values.is_a(value, tuple)):
+                raise Refusal("* is only for tuples; join sets with |, and lists with +")
+            yield from value.items
+
+    def with_slice(
+        self,
+        target: ast.expr,
+        span: ast.Slice,
+        use: Callable[[Value, Term, Term | None], Value | None],
+    ) -> Value:
+        """`use` gets the list and the bounds."""
+        sequence = self.expression(target)
+        bounds = [self.expression(node) if node else None for node in (span.lower, span.upper)]
+        others = [part for _, part in values.options(sequence) if not self.library.is_list(part)]
+        if span.step or any(part is not NONE for part in others):
+            raise Refusal("only a list with q.Length has slices, without a step; name the items")
+        if any(part is NONE for bound in bounds if bound for _, part in values.options(bound)):
+            raise Refusal("a bound of this slice may be None; test that first")
+        lower, upper = (self.library.number(bound) if bound else None for bound in bounds)
+        return self.execution.each(
+            sequence,
+            self.library.is_list,
+            "None has no slices",
+            lambda option: use(option, lower or fo.number(0), upper),
+        )
+
+    def _with_division(self, left: ast.expr, operator: ast.cmpop, right: ast.expr) -> Term:
+        """Both sides are multiplied by the divisor, so that no float is needed."""
+        if isinstance(operator, ast.In | ast.NotIn | ast.Is | ast.IsNot) or (
+            _divides(left) and _divides(right)
+        ):
+            raise Refusal("the result of / can only be compared with an int; write //")
+        (a, b), (c, d) = self._fraction(left), self._fraction(right)
+        sides = values.integer(fo.multiply(d, a)), values.integer(fo.multiply(b, c))
+        return self.execution.simplified(self.library.compare(operator, *sides))
+
+    def _fraction(self, node: ast.expr) -> tuple[Term, Term]:
+        """The numerator and the denominator."""
+        if not (isinstance(node, ast.BinOp) and _divides(node)):
+            return self.library.number(self.expression(node)), fo.number(1)
+        if not isinstance(node.op, ast.Div):
+            above, below = self._fraction(node.left)
+            step = fo.multiply(below, self.library.number(self.expression(node.right)))
+            return fo.add(
+                above, step if isinstance(node.op, ast.Add) else logic.negative(step)
+            ), below
+        above, below = (self.library.number(self.expression(n)) for n in (node.left, node.right))
+        if below.op is not Op.LITERAL or below.data <= 0:
+            raise Refusal("/ needs a fixed divisor above 0; multiply the other side instead")
+        return above, below
 
     def _pair(self, key: ast.expr, value: ast.expr) -> Case:
         item = immutable(self.expression(key))
@@ -319,8 +373,9 @@ class Expressions(ABC):
             case Super(receiver, after):
                 classes = self._classes(receiver)
                 return classes[classes.index(after) + 1 :]
-            case Container(cls):
-                return cls.__mro__
+        content = self.execution.peek(option)
+        if isinstance(content, Container | ListValue):
+            return content.cls.__mro__
         return self.library.class_of(option).__mro__
 
     def _attributes(self, option: Value) -> list[str]:
@@ -335,7 +390,9 @@ class Expressions(ABC):
                 return self.execution.read(attributes[name])
             case Product() if name in library.fields(option):
                 return library.fields(option)[name]
-            case Reference() | Container():
+            case Product() if name == "_replace" and values.is_a(option, tuple):
+                return BoundMethod(option, name)
+            case Reference() | Container() | ListValue() if name != "maxlen":
                 return BoundMethod(option, name)
             case Known(enum.Enum() as label) if name in ("name", "value") or name in vars(label):
                 return self.constant(name, getattr(label, name))
@@ -372,6 +429,8 @@ class Expressions(ABC):
         match node.args, node.keywords:
             case [ast.GeneratorExp(element, clauses)], [] if function in (all, any):
                 return boolean(self._quantifier(function is all, element, clauses))
+            case _, keywords if function in (min, max) and any(k.arg == "key" for k in keywords):
+                return self._extreme_by_key(Op.MIN if function is min else Op.MAX, node)
             case [operand, classes], [] if function is isinstance:
                 return self.library.call(
                     function, [self.expression(operand), self._union(classes)], {}
@@ -386,6 +445,27 @@ class Expressions(ABC):
             "this is not a function; remove the ()",
             lambda option: self._apply(option, arguments, named),
         )
+
+    def _extreme_by_key(self, op: Op, node: ast.Call) -> Value:
+        named = {keyword.arg: keyword.value for keyword in node.keywords}
+        key, default = named.pop("key"), named.pop("default", None)
+        if named or not node.args or (default and len(node.args) > 1):
+            raise Refusal("the arguments do not fit; correct the call")
+        items = node.args[0] if len(node.args) == 1 else ast.Tuple(node.args, ast.Load())
+        if isinstance(items, ast.GeneratorExp):
+            items = ast.ListComp(items.elt, items.generators)
+        name, body = _applied(key)
+        item = ast.Name(name, ast.Load())
+        clause = ast.comprehension(ast.Name(name, ast.Store()), items, [], 0)
+        # The new nodes get the place of the call.
+        ast.fix_missing_locations(ast.copy_location(ast.DictComp(body, item, [clause]), node))
+
+        def pair() -> Case:
+            return Case((), TRUE, immutable(self.expression(body)), self.expression(item))
+
+        keyed = self._comprehension([clause], pair, may_repeat=True)
+        otherwise = self.expression(default) if default else None
+        return self.library.extreme(op, keyed, otherwise, has_key=True)
 
     def _union(self, node: ast.expr) -> Value:
         """Classes, which `|` may join."""
@@ -420,6 +500,10 @@ class Expressions(ABC):
 
     def _apply(self, callee: Value, arguments: list[Value], named: dict[str, Value]) -> Value:
         match callee:
+            case BoundMethod(Product() as receiver, "_replace") if not arguments:
+                return self.library.changed(receiver, named)
+            case BoundMethod(Product(), str()):
+                raise Refusal("_replace takes keywords; name each field")
             case BoundMethod(receiver, str(name)):
                 if named:
                     raise Refusal(f"{name} takes no keywords here; pass the arguments by position")
@@ -525,6 +609,23 @@ class Expressions(ABC):
         return values.container(list, cases, ordered)
 
 
+def _applied(key: ast.expr) -> tuple[str, ast.expr]:
+    """The name of a variable, and the result of a key function for it."""
+    match key:
+        case ast.Lambda(ast.arguments([], [parameter], None, [], _, None, []), body):
+            return parameter.arg, body
+    name = "the item"
+    return name, ast.Call(key, [ast.Name(name, ast.Load())], [])
+
+
+def _divides(node: ast.expr) -> bool:
+    """Whether it is a division with `/`, perhaps with something added or subtracted."""
+    match node:
+        case ast.BinOp(left, ast.Add() | ast.Sub()):
+            return _divides(left)
+    return isinstance(node, ast.BinOp) and isinstance(node.op, ast.Div)
+
+
 def _has_any(cases: Sequence[Case]) -> Term:
     return or_(*(logic.exists(case.variables, case.condition) for case in cases))
 
@@ -546,7 +647,7 @@ def _correction(name: str, known: list[str]) -> str:
 
 
 _REFUSED: Mapping[type, tuple[str, str]] = {
-    ast.Lambda: ("lambda", "write a method or a comprehension"),
+    ast.Lambda: ("lambda, but as the key of min or max,", "write a method or a comprehension"),
     ast.JoinedStr: ("an f-string", "use a Literal, an Enum or a tuple"),
     ast.Slice: ("a slice", "name the items"),
     ast.Dict: ("** in a dict", "join dicts with |"),

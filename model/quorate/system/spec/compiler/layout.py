@@ -25,6 +25,7 @@ from quorate.system.spec.compiler.values import (
     Container,
     Kind,
     Known,
+    ListValue,
     Product,
     Refusal,
     Value,
@@ -34,6 +35,7 @@ from quorate.system.spec.types import (
     DictType,
     EnumType,
     IntType,
+    ListType,
     Members,
     NoneType,
     OtherType,
@@ -54,6 +56,8 @@ Literals: TypeAlias = Callable[[type], list[Value]]
 ABSENT: Any = object()
 LARGEST_INNER_SET = 8
 """A set of sets has a cell for each subset."""
+LONGEST_LIST = 16
+"""The terms for a change of a list grow with the square of its bound."""
 
 
 def alternatives(type_: Type) -> list[Type]:
@@ -83,31 +87,61 @@ def fields_of(type_: RecordType | TupleType) -> tuple[type, dict[str, Type]]:
 
 
 def is_mutable(type_: Type) -> bool:
-    return isinstance(type_, DictType) or (isinstance(type_, SetType) and not type_.frozen)
+    return isinstance(type_, DictType | ListType) or (
+        isinstance(type_, SetType) and not type_.frozen
+    )
 
 
 def check_type(type_: Type) -> None:
     """Refuses types whose values the encoding cannot tell apart, or cannot keep from changing."""
     for part in types.parts(type_):
         if isinstance(part, RecordType | TupleType) and any(map(is_mutable, types.parts(part))):
-            raise Refusal("a record or tuple cannot hold a set or a dict; use a frozenset")
-        classes = [name for option in alternatives(part) for name in _classes(option)]
-        if len(set(classes)) < len(classes):
-            raise Refusal("the options of this union overlap; put each in a record of its own")
+            raise Refusal("a record or tuple cannot hold a set, dict or list; use a frozenset")
+        if isinstance(part, ListType):
+            _check_list(part)
+        if any(_overlap(*pair) for pair in itertools.combinations(alternatives(part), 2)):
+            raise Refusal("the options of this union overlap; put each in a dataclass of its own")
 
 
-def _classes(type_: Type) -> list[Any]:
-    """Two options of a union whose values can be equal have a common entry here."""
+def _check_list(type_: ListType) -> None:
+    name = type_.cls.__name__
+    if type_.longest is None or type_.longest > LONGEST_LIST:
+        raise Refusal(
+            f"a {name} needs a bound of up to {LONGEST_LIST}; "
+            f"write Annotated[{name}[...], q.Length(3)]"
+        )
+    if any(map(is_mutable, types.parts(type_.item))):
+        raise Refusal(f"a {name} cannot hold a set, dict or list; use a frozenset or a tuple")
+
+
+def _overlap(first: Type, second: Type) -> bool:
+    """Whether two options of a union have one encoding, or values that are equal."""
+    if not (
+        isinstance(first, RecordType | TupleType) and isinstance(second, RecordType | TupleType)
+    ):
+        return not _classes(first).isdisjoint(_classes(second))
+    (one, own), (other, theirs) = fields_of(first), fields_of(second)
+    if len(own) != len(theirs) or one is other:
+        return len(own) == len(theirs)
+    return (
+        issubclass(one, tuple)
+        and issubclass(other, tuple)
+        and all(
+            any(_overlap(*pair) for pair in itertools.product(alternatives(a), alternatives(b)))
+            for a, b in zip(own.values(), theirs.values(), strict=True)
+        )
+    )
+
+
+def _classes(type_: Type) -> set[Any]:
     match type_:
         case BoolType() | IntType():
-            return [int]
+            return {int}
         case EnumType(labels):
-            return [*labels, *({int} if any(isinstance(label, int) for label in labels) else ())]
-        case TupleType(items):
-            return [(tuple, len(items))]
-        case SetType() | DictType():
-            return [type(type_)]
-    return [type_]
+            return {*labels, *(int for label in labels if isinstance(label, int))}
+        case SetType() | DictType() | ListType():
+            return {type(type_)}
+    return {type_}
 
 
 def shapes(type_: Type, members: Literals) -> list[Case]:
@@ -173,6 +207,10 @@ def _option_has_type(value: Value, type_: Type) -> Term:
                 return and_(*map(has_type, items, fields.values()))
         case Container(cls), SetType(item, frozen) if cls is (frozenset if frozen else set):
             return values.for_all(value, lambda member: has_type(member, item))
+        case ListValue(cls, length), ListType(_, item, int(longest)) if cls is type_.cls:
+            cases = values.as_container(value).cases
+            typed = (fo.implies(case.condition, has_type(case.item, item)) for case in cases)
+            return and_(logic.within(length, fo.Numbers(None, longest)), *typed)
         case Container(cls, cases), DictType(key, item) if cls is dict:
             conditions = []
             for position, case in enumerate(cases):
@@ -202,7 +240,7 @@ def concrete(item: Value, scalars: Mapping[Term, Scalar], members: Members) -> A
 def _built(cls: type, items: list[Any]) -> Any:
     if cls is tuple:
         return tuple(items)
-    return cls(**{f.name: item for f, item in zip(dataclasses.fields(cls), items, strict=True)})
+    return cls(**dict(zip(types.field_names(cls), items, strict=True)))
 
 
 def _decoded(value: Any, kind: Kind, members: Members) -> Any:
@@ -338,6 +376,54 @@ class ProductLayout(Layout):
 
 
 @dataclass
+class ListLayout(Layout):
+    """The `length`, and a layout for each position up to the bound."""
+
+    cls: type
+    length: ScalarLayout
+    items: list[Layout]
+
+    def spellings(self) -> dict[Symbol, str]:
+        parts = (self.length, *self.items)
+        return {symbol: text for part in parts for symbol, text in part.spellings().items()}
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        items = tuple(part.read(keys) for part in self.items)
+        return ListValue(self.cls, self.length.symbol(*keys), items)
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        lists = (part for _, part in values.branches(value) if isinstance(part, ListValue))
+        empty = ListValue(self.cls, fo.number(0), ())
+        own = next((part for part in lists if part.cls is self.cls), empty)
+        terms = self.length.write(values.integer(own.length), present, lacking)
+        for n, part in enumerate(self.items):
+            if n < len(own.items):
+                has = and_(present, fo.less(fo.number(n), own.length))
+                terms |= part.write(own.items[n], has, lacking)
+            else:
+                terms |= part.write(values.NOTHING, FALSE, lacking)
+        return terms
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        length = self.length.symbol(*keys)
+        items = (
+            part.is_canonical(keys, fo.less(fo.number(n), length))
+            for n, part in enumerate(self.items)
+        )
+        return and_(self.length.is_canonical(keys, present), *items)
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        items = [] if value is ABSENT else value
+        self.length.encode(len(items), row, tables, members)
+        for part, item in itertools.zip_longest(self.items, items, fillvalue=ABSENT):
+            part.encode(item, row, tables, members)
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        length = self.length.decode(row, tables, members)
+        return self.cls(part.decode(row, tables, members) for part in self.items[:length])
+
+
+@dataclass
 class UnionLayout(Layout):
     """The `tag` says which option it is; each option has its value of the tag."""
 
@@ -391,6 +477,8 @@ def _is_option(option: Value, type_: Type) -> bool:
             return cls is fields_of(type_)[0] and len(items) == len(fields_of(type_)[1])
         case Container(cls), SetType() | DictType():
             return (cls is dict) == isinstance(type_, DictType)
+        case ListValue(cls), ListType():
+            return cls is type_.cls
     return _option_has_type(option, type_) is not FALSE
 
 
@@ -528,8 +616,20 @@ def layout_of(type_: Type, at: Position, is_total: IsTotal) -> Layout:
             return ContainerLayout(frozenset if frozen else set, _tables(item, None, at, is_total))
         case DictType(key, value):
             return ContainerLayout(dict, _tables(key, value, at, is_total))
+        case ListType(cls, item, int(longest)):
+            return _list_layout(cls, item, longest, at, is_total)
         case _:
             return ProductLayout(None, {})
+
+
+def _list_layout(cls: type, item: Type, longest: int, at: Position, is_total: IsTotal) -> Layout:
+    symbol = Symbol(f"{at.name}.length", at.arguments, fo.Numbers(0, longest))
+    length = ScalarLayout(symbol, INT, at.reading(f"len({at.text})", "0"), is_wrapped=False)
+    positions = (
+        replace(at.only_if(f"len({at.text}) > {n}"), name=f"{at.name}.{n}", text=f"{at.text}[{n}]")
+        for n in range(longest)
+    )
+    return ListLayout(cls, length, [layout_of(item, own, is_total) for own in positions])
 
 
 def _union_layout(options: list[Type], at: Position, is_total: IsTotal) -> Layout:
@@ -550,7 +650,7 @@ def _union_layout(options: list[Type], at: Position, is_total: IsTotal) -> Layou
 
 def _type_name(type_: Type) -> str:
     match type_:
-        case RecordType(cls) | SortType(cls):
+        case RecordType(cls) | SortType(cls) | ListType(cls):
             return cls.__name__
         case EnumType(labels):
             return type(labels[0]).__name__
@@ -601,6 +701,8 @@ def _item_text(item: Value, positions: Iterator[int]) -> str:
     texts = [_item_text(part, positions) for part in item.items]
     if item.cls is tuple:
         return f"({', '.join(texts)}{',' * (len(texts) == 1)})"
+    if not dataclasses.is_dataclass(item.cls):
+        return f"{item.cls.__name__}({', '.join(texts)})"
     fields = dataclasses.fields(item.cls)
     named = (
         f"{f.name}={text}" if f.kw_only else text for f, text in zip(fields, texts, strict=True)

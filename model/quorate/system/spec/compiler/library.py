@@ -1,11 +1,13 @@
-"""Python's operators, built-in functions, and methods of sets and dicts, on symbolic values."""
+"""Python's operators, built-in functions, and methods of collections, on symbolic values."""
 
 import ast
 import dataclasses
 import enum
 import inspect
+import itertools
 import math
 import typing
+from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import reduce
@@ -24,6 +26,7 @@ from quorate.system.spec.compiler.execution import (
     immutable,
     labels_in,
 )
+from quorate.system.spec.compiler.lists import Lists, from_cases, list_of
 from quorate.system.spec.compiler.source import check_class
 from quorate.system.spec.compiler.values import (
     BOOL,
@@ -34,6 +37,7 @@ from quorate.system.spec.compiler.values import (
     Case,
     Container,
     Known,
+    ListValue,
     Mistake,
     Product,
     Refusal,
@@ -44,7 +48,7 @@ from quorate.system.spec.compiler.values import (
     is_a,
 )
 from quorate.system.spec.language import OrderedSort, Sort
-from quorate.system.spec.types import RecordType, SortType, UnsupportedType, type_of
+from quorate.system.spec.types import OtherType, RecordType, SortType, UnsupportedType, type_of
 
 LONGEST_RANGE = 64
 """A longer range is not unrolled, but treated as a collection without order."""
@@ -79,6 +83,7 @@ class Library:
     def __init__(self, execution: Execution, constants: Constants) -> None:
         self.execution = execution
         self.constants = constants
+        self.lists = Lists(execution)
 
     def resolved(self, value: Value) -> Value:
         """With the present contents of the sets and dicts that it refers to."""
@@ -128,6 +133,8 @@ class Library:
             match option:
                 case Product(_, items):
                     return values.listing(list, items)
+                case ListValue():
+                    return values.as_container(option)
                 case Container(cls):
                     return replace(
                         values.keys(option), cls=list if cls in (list, Iterator) else set
@@ -149,9 +156,21 @@ class Library:
         parts = [(c, part) for c, part in values.branches(result) if isinstance(part, Container)]
         return values.container(list, (case.only_if(c) for c, p in parts for case in _once(p)))
 
+    def new_list(self, items: Container) -> Value:
+        """It can be changed and stored only in a spec with such types; others get simpler terms."""
+        return from_cases(list, items) if self.constants.has_lists and items.ordered else items
+
+    def sequence(self, items: Value) -> ListValue:
+        """The items that a loop would get, by their positions."""
+        content = self.resolved(items)
+        return content if isinstance(content, ListValue) else from_cases(list, self._list(items))
+
+    def is_list(self, option: Value) -> bool:
+        return isinstance(self.execution.peek(option), ListValue)
+
     def iteration(self, value: Value, may_repeat: bool = False) -> Iteration:
         """If items `may_repeat`, the cases are simpler."""
-        if isinstance(value, Product) and value.cls is tuple:
+        if isinstance(value, Product) and is_a(value, tuple):
             return Iteration(values.listing(list, value.items).cases, ordered=True)
         if isinstance(value, View) and value.method != "keys":
             method, dictionary = value.method, value.dictionary
@@ -262,9 +281,9 @@ class Library:
 
     def binary(self, operator: ast.operator, left: Value, right: Value) -> Value:
         def accepts(option: Value) -> object:
-            return as_number(option) or is_a(option, tuple, dict, *SETS)
+            return as_number(option) or self.is_list(option) or is_a(option, tuple, dict, *SETS)
 
-        refusal = "this operator is for numbers, sets, dicts and tuples; correct the operands"
+        refusal = "this operator is for numbers and collections; correct the operands"
         each, first, second = self.execution.each, self.resolved(left), self.resolved(right)
         if any(isinstance(part, View) for _, part in values.branches(right)) and any(
             is_a(part, frozenset) for _, part in values.branches(first)
@@ -285,6 +304,8 @@ class Library:
                     return _combined(_SET_OPERATORS[type(operator)], left, right)
             case Container(cls), ast.BitOr(), Container() if cls is right.cls is dict:
                 return _copy(left.with_cases(left.cases + right.cases))
+            case ListValue(cls), ast.Add(), ListValue() if cls is right.cls:
+                return self.lists.joined(left, right)
             case Product(), ast.Add(), Product():
                 return immutable(Product(tuple, left.items + right.items))
             case Atom(p, kind), ast.BitAnd() | ast.BitOr() | ast.BitXor(), Atom(q):
@@ -296,20 +317,25 @@ class Library:
                 case ast.Add():
                     return integer(fo.add(a, b))
                 case ast.Sub():
-                    return integer(fo.add(a, negative(b)))
+                    return integer(logic.difference(a, b))
                 case ast.Mult():
                     return integer(fo.multiply(a, b))
                 case ast.FloorDiv() | ast.Mod():
                     self.execution.fail(_is_zero(b, self.execution))
                     quotient = fo.divide(a, b)
-                    rest = fo.add(a, negative(fo.multiply(b, quotient)))
+                    rest = logic.difference(a, fo.multiply(b, quotient))
                     return integer(rest if isinstance(operator, ast.Mod) else quotient)
                 case ast.Pow() if a.op is b.op is Op.LITERAL and 0 <= b.data <= LONGEST_RANGE:
                     return integer(fo.number(a.data**b.data))
         raise Refusal("use + - * // % on numbers, and | & - ^ on sets; this is not compiled")
 
     def in_place(self, operator: ast.operator, target: Reference, operand: Value) -> None:
-        """`|=` and the like on a set or a dict."""
+        """`|=` and the like on a set or a dict, and `+=` on a list."""
+        if self.is_list(target) and isinstance(operator, ast.Add):
+            self.method(target, "extend", [operand])
+            return
+        if self.is_list(target):
+            raise Refusal("only += is compiled for a list; assign a new one")
         is_set = is_a(self.execution.peek(target), set)
         if type(operator) not in _SET_OPERATORS or not (is_set or isinstance(operator, ast.BitOr)):
             raise Refusal("use |= &= -= ^= on sets, and |= on dicts; this is not compiled")
@@ -328,6 +354,8 @@ class Library:
         def item(option: Value) -> Value:
             if isinstance(option, Product):
                 return self._position(option.items, key)
+            if self.is_list(option):
+                return self.lists.item(option, self.number(key))
             if isinstance(option, Container) and option.cls is list:
                 return self._position(_sequence(option), key)
             present, value = self._entry(option, key)
@@ -335,9 +363,9 @@ class Library:
             return value
 
         def accepts(option: Value) -> bool:
-            return is_a(self.execution.peek(option), dict, tuple, list)
+            return self.is_list(option) or is_a(self.execution.peek(option), dict, tuple, list)
 
-        return self.execution.each(target, accepts, "only dicts and tuples have [...]", item)
+        return self.execution.each(target, accepts, "only dicts, lists and tuples have [...]", item)
 
     def _position(self, items: Sequence[Value], key: Value) -> Value:
         index, count = self.number(key), len(items)
@@ -353,17 +381,22 @@ class Library:
         return self.execution.item(dictionary, key)
 
     def set_item(self, dictionary: Value, key: Value, value: Value) -> None:
+        if self.is_list(dictionary):
+            self.lists.set_item(dictionary, self.number(key), value)
+            return
         root = dictionary.root if isinstance(dictionary, Reference) else None
         stored = self.execution.stored(value, root)
         self.execution.change(dictionary, Change.ASSIGN, stored, immutable(key))
 
-    # Methods of sets and dicts
+    # Methods of collections
 
     def method(self, target: Value, name: str, arguments: Sequence[Value]) -> Value:
         content = self.execution.peek(target)
-        assert isinstance(content, Container)
+        assert isinstance(content, Container | ListValue)
         result: Value | None = None
-        if name == "copy" and not arguments and content.cls in (dict, *SETS):
+        if isinstance(content, ListValue):
+            result = self._list_method(self.execution.named(target), content.cls, name, arguments)
+        elif name == "copy" and not arguments and content.cls in (dict, *SETS):
             result = _copy(self._content(target))
         elif content.cls is dict:
             result = self._dict_method(self.execution.named(target), name, arguments)
@@ -371,9 +404,25 @@ class Library:
             result = self._set_method(target, content, name, arguments)
         if result is None:
             remedy = {"pop": "make the item a parameter of the action, and remove it"}
-            advice = remedy.get(name, "see docs/specs.md for the methods of sets and dicts")
+            advice = remedy.get(name, "see docs/specs.md for the methods that are")
             raise Refusal(f"{content.cls.__name__}.{name} is not compiled in this form; {advice}")
         return result
+
+    def _list_method(
+        self, target: Value, cls: type, name: str, arguments: Sequence[Value]
+    ) -> Value | None:
+        match name, arguments:
+            case "pop", [index] if cls is list:
+                return self.lists.pop(target, self.number(index))
+            case "insert", [index, item]:
+                self.lists.insert(target, self.number(index), list_of(cls, [immutable(item)]))
+            case "extend", [items]:
+                if is_a(items, Iterator):
+                    raise Refusal("an iterator may read what this changes; write [...] around it")
+                self.lists.insert(target, None, self.sequence(items))
+            case _:
+                return self.lists.method(target, name, arguments)
+        return NONE
 
     def _set_method(
         self, target: Value, content: Container, name: str, arguments: Sequence[Value]
@@ -444,7 +493,8 @@ class Library:
 
     def call(self, function: Any, arguments: Sequence[Value], named: Mapping[str, Value]) -> Value:
         """Of a built-in function or a record class."""
-        if _is_subclass(function, object) and dataclasses.is_dataclass(function):
+        is_named_tuple = _is_subclass(function, tuple) and hasattr(function, "_fields")
+        if is_named_tuple or (inspect.isclass(function) and dataclasses.is_dataclass(function)):
             return self._record(function, arguments, named)
         compiled = _FUNCTIONS.get(function)
         if compiled is None:
@@ -458,30 +508,40 @@ class Library:
         if issubclass(cls, Sort):
             raise Refusal("members of a sort cannot be made; take one as a parameter or a q.Const")
         check_class(cls)
-        given = bind(inspect.signature(cls), arguments, named)
-        items = {}
-        for field in dataclasses.fields(cls):
-            if field.name not in given and field.default_factory is not dataclasses.MISSING:
-                if field.default_factory is not frozenset:
-                    raise Refusal(f"the default of {field.name} is computed; pass a value")
-                given[field.name] = self.constants.lift(frozenset())
-            items[field.name] = immutable(
-                given.get(field.name) or self.constants.lift(field.default)
-            )
+        signature = inspect.signature(cls)
+        given = bind(signature, arguments, named)
+        items = {
+            name: immutable(given.get(name) or self._default(cls, signature.parameters[name]))
+            for name in types.field_names(cls)
+        }
         try:
-            type_ = type_of(cls, self.constants.written)
+            type_ = self.constants.finite(type_of(cls, self.constants.written))
         except (UnsupportedType, NameError):  # No attribute or parameter can hold this record.
             type_ = RecordType(cls, ())
-        for name, field_type in type_.fields if isinstance(type_, RecordType) else ():
-            values.check_labels(items[name], labels_in(field_type))
+        for name, field_type in getattr(type_, "fields", ()):
+            if not any(isinstance(part, OtherType) for part in types.parts(field_type)):
+                values.check_labels(items[name], labels_in(field_type))
         return Product(cls, tuple(items.values()))
 
-    def _replace(self, record: Value, /, **changes: Value) -> Value:
-        def changed(option: Value) -> Value:
-            assert isinstance(option, Product)
-            return self._record(option.cls, (), fields(option) | changes)
+    def _default(self, cls: Any, parameter: inspect.Parameter) -> Value:
+        field = getattr(cls, "__dataclass_fields__", {}).get(parameter.name)
+        if field is None or field.default_factory is dataclasses.MISSING:
+            return self.constants.lift(parameter.default)
+        if field.default_factory is not frozenset:
+            raise Refusal(f"the default of {field.name} is computed; pass a value")
+        return self.constants.lift(frozenset())
 
-        return self.execution.each(record, fields, "replace takes a frozen dataclass", changed)
+    def changed(self, record: Value, changes: Mapping[str, Value]) -> Value:
+        assert isinstance(record, Product)
+        return self._record(record.cls, (), fields(record) | dict(changes))
+
+    def _replace(self, record: Value, /, **changes: Value) -> Value:
+        return self.execution.each(
+            record,
+            lambda option: fields(option) and not is_a(option, tuple),
+            "replace takes a frozen dataclass",
+            lambda option: self.changed(option, changes),
+        )
 
     def _set(self, items: Value | None = None, /) -> Container:
         cases = self.collection(items).cases if items else ()
@@ -494,6 +554,14 @@ class Library:
         collection = self.collection(items)
         cases = (replace(case, item=immutable(case.item)) for case in _once(collection))
         return values.container(list, cases, collection.ordered)
+
+    def _new_list(self, items: Value | None = None, /) -> Value:
+        if items is not None and self.is_list(items):
+            return replace(self.sequence(items), cls=list)
+        return self.new_list(values.listing(list, ()) if items is None else self._list(items))
+
+    def _new_deque(self, items: Value | None = None, /) -> Value:
+        return list_of(deque, ()) if items is None else replace(self.sequence(items), cls=deque)
 
     def _tuple(self, items: Value, /) -> Value:
         listed = self._list(items)
@@ -522,6 +590,8 @@ class Library:
     def _len(self, items: Value, /) -> Value:
         if is_a(items, Iterator):
             raise Refusal("an iterator has no length; write sum(1 for ...)")
+        if self.is_list(items):
+            return integer(self.sequence(items).length)
         return integer(_size(self.collection(items)))
 
     def _sum(self, items: Value, /, start: Value | None = None) -> Value:
@@ -541,29 +611,47 @@ class Library:
     def _any(self, items: Value, /) -> Value:
         return boolean(values.truth(values.filtered(self.collection(items), values.truth)))
 
-    def _min(self, first: Value, /, *more: Value, **named: Value) -> Value:
-        return self._extreme(Op.MIN, Product(tuple, (first, *more)) if more else first, named)
+    def _min(self, first: Value, /, *more: Value, default: Value | None = None) -> Value:
+        items = self.collection(Product(tuple, (first, *more)) if more else first)
+        return self.extreme(Op.MIN, items, default)
 
-    def _max(self, first: Value, /, *more: Value, **named: Value) -> Value:
-        return self._extreme(Op.MAX, Product(tuple, (first, *more)) if more else first, named)
+    def _max(self, first: Value, /, *more: Value, default: Value | None = None) -> Value:
+        items = self.collection(Product(tuple, (first, *more)) if more else first)
+        return self.extreme(Op.MAX, items, default)
 
-    def _extreme(self, op: Op, items: Value, named: Mapping[str, Value]) -> Value:
-        if named.keys() - {"default"}:
-            raise Refusal("with key=, the order would break ties; take min or max of the keys")
+    def extreme(
+        self, op: Op, items: Container, default: Value | None, *, has_key: bool = False
+    ) -> Value:
+        """If it `has_key`, the item of a case is the key, and its value is what is returned."""
+        if has_key and not items.ordered and _may_tie(items):
+            raise Refusal("the order of a set would break ties; add the item to the key")
+        operator = ast.Lt() if op is Op.MIN else ast.Gt()
         found, best = FALSE, typing.cast(Value, values.NOTHING)
-        for case in self.collection(items).cases:
-            exists, candidate = self._extreme_of(op, case.substituted({}), "default" in named)
-            operator = ast.Lt() if op is Op.MIN else ast.Gt()
+        result = best
+        for case in (case.substituted({}) for case in items.cases):
+            exists, candidate = self._extreme_of(op, case, default is not None)
 
             def is_better(new: Value = candidate, old: Value = best) -> Value:
-                return boolean(self.compare(operator, new, old))  # noqa: B023
+                return boolean(self.compare(operator, new, old))
 
             better = values.truth(self.execution.branch(and_(found, exists), is_better))
-            best = values.merge(and_(exists, or_(not_(found), better)), candidate, best)
+            is_taken = and_(exists, or_(not_(found), better))
+            best = values.merge(is_taken, candidate, best)
+            if has_key:
+                chosen = case.only_if(values.equal(case.item, candidate))
+                result = values.merge(is_taken, self._only(chosen, case.value), result)
             found = or_(found, exists)
-        if "default" not in named:
+        if default is None:
             self.execution.fail(not_(self.constants.folded(found)))
-        return values.merge(found, best, named.get("default", values.NOTHING))
+        return values.merge(found, result if has_key else best, default or values.NOTHING)
+
+    def _only(self, case: Case, value: Value) -> Value:
+        """A value that is the same for all items of the case, without its variables."""
+        if not values.mentions(value, case.variables):
+            return value
+        if isinstance(value, Product):
+            return Product(value.cls, tuple(self._only(case, part) for part in value.items))
+        return self._extreme_of(Op.MIN, replace(case, item=value), has_default=False)[1]
 
     def _extreme_of(self, op: Op, case: Case, has_default: bool) -> tuple[Term, Value]:
         """Whether the case has an item, and its least or greatest."""
@@ -573,12 +661,12 @@ class Library:
                 if case.variables:
                     self.compare(ast.Lt(), item, item)
             return exists, item
-        if isinstance(item, Product) and item.cls is tuple:
+        if isinstance(item, Product) and is_a(item, tuple):
             best = []
             for part in item.items:
                 best.append(self._extreme_of(op, replace(case, item=part), has_default)[1])
                 case = case.only_if(values.equal(part, best[-1]))
-            return exists, Product(tuple, tuple(best))
+            return exists, Product(item.cls, tuple(best))
         if not (isinstance(item, Atom) and _is_ordered(item)):
             raise Refusal(
                 "min and max are for numbers, members of an ordered sort and their tuples"
@@ -627,23 +715,27 @@ class Library:
 
     def _enumerate(self, items: Value, /, start: Value | None = None) -> Value:
         first = self.number(start) if start else fo.number(0)
-        numbered = enumerate(_sequence(self._list(items)))
-        pairs = (Product(tuple, (integer(fo.add(first, fo.number(n))), v)) for n, v in numbered)
-        return values.listing(Iterator, pairs)
+        sequence = self.sequence(items)
+        numbers = (integer(fo.add(first, fo.number(n))) for n in range(len(sequence.items)))
+        return _rows(sequence.length, [tuple(numbers), sequence.items])
 
-    def _zip(self, *columns: Value, strict: Value = NONE) -> Value:
-        lists = [_sequence(self._list(column)) for column in columns]
-        self.execution.fail(self.truth(strict) if len(set(map(len, lists))) > 1 else FALSE)
-        return values.listing(Iterator, (Product(tuple, row) for row in zip(*lists, strict=False)))
+    def _zip(self, first: Value, /, *others: Value, strict: Value = NONE) -> Value:
+        columns = [self.sequence(column) for column in (first, *others)]
+        length = columns[0].length
+        for column in columns[1:]:
+            self.execution.fail(and_(self.truth(strict), not_(fo.equal(column.length, length))))
+            length = fo.if_(fo.less(column.length, length), column.length, length)
+        return _rows(length, [column.items for column in columns])
 
     def _reversed(self, items: Value, /) -> Value:
-        if not (is_a(items, tuple, list) and self._list(items).ordered):
-            raise Refusal("reversed takes a tuple or a range; write sorted(..., reverse=True)")
+        is_sequence = self.is_list(items) or is_a(items, tuple, list)
+        if not (is_sequence and self._list(items).ordered):
+            raise Refusal("reversed takes a list, tuple or range; write sorted(..., reverse=True)")
         return values.container(Iterator, self._list(items).cases[::-1], ordered=True)
 
     def _abs(self, value: Value, /) -> Value:
         term = self.number(value)
-        return integer(fo.if_(fo.less(term, fo.number(0)), negative(term), term))
+        return integer(fo.if_(fo.less(term, fo.number(0)), logic.negative(term), term))
 
     def _int(self, value: Value, /) -> Value:
         return integer(self.number(value))
@@ -718,6 +810,7 @@ _FUNCTIONS: Mapping[Any, Callable[..., Value]] = {
     all: Library._all,
     any: Library._any,
     bool: Library._bool,
+    deque: Library._new_deque,
     dict: Library._new_dict,
     dict.fromkeys: Library._from_keys,
     enumerate: Library._enumerate,
@@ -725,7 +818,7 @@ _FUNCTIONS: Mapping[Any, Callable[..., Value]] = {
     int: Library._int,
     isinstance: Library._isinstance,
     len: Library._len,
-    list: Library._list,
+    list: Library._new_list,
     max: Library._max,
     min: Library._min,
     range: Library._range,
@@ -779,17 +872,13 @@ def fields(option: Value) -> dict[str, Value]:
     """Of a record; empty for anything else."""
     if not isinstance(option, Product) or option.cls is tuple:
         return {}
-    return {f.name: v for f, v in zip(dataclasses.fields(option.cls), option.items, strict=True)}
+    return dict(zip(types.field_names(option.cls), option.items, strict=True))
 
 
 def unpacked(option: Value, count: int) -> tuple[Value, ...]:
-    if not (isinstance(option, Product) and option.cls is tuple and len(option.items) == count):
+    if not (isinstance(option, Product) and is_a(option, tuple) and len(option.items) == count):
         raise Refusal(f"this is not a tuple of {count} items; write one name for each item")
     return option.items
-
-
-def negative(term: Term) -> Term:
-    return fo.multiply(fo.number(-1), term)
 
 
 def _as_integer(option: Value) -> Value:
@@ -813,7 +902,7 @@ def _is_subclass(value: Any, base: type) -> bool:
 def _is_iterable(option: Value) -> bool:
     if isinstance(option, Known):
         return _is_subclass(option.value, Sort) or _is_subclass(option.value, enum.Enum)
-    return isinstance(option, Container) or is_a(option, tuple)
+    return isinstance(option, Container | ListValue) or is_a(option, tuple)
 
 
 def _sort_of(option: Value) -> type | None:
@@ -843,6 +932,21 @@ def _sequence(items: Container) -> tuple[Value, ...]:
     if not items.ordered or any(case.condition is not TRUE for case in items.cases):
         raise Refusal("these items have no fixed positions; use a tuple, min or max")
     return tuple(case.item for case in items.cases)
+
+
+def _rows(length: Term, columns: Sequence[Sequence[Value]]) -> Container:
+    rows = tuple(Product(tuple, row) for row in zip(*columns, strict=False))
+    return replace(values.as_container(ListValue(list, length, rows)), cls=Iterator)
+
+
+def _may_tie(keyed: Container) -> bool:
+    """Unless its form shows that equal keys belong to equal values."""
+    for first, other in itertools.combinations_with_replacement(keyed.cases, 2):
+        second = other.substituted({})
+        differ = not_(values.equal(first.value, second.value))
+        if logic.conjunction(values.equal(first.item, second.item), differ) is not FALSE:
+            return True
+    return False
 
 
 def _copy(collection: Container) -> Container:
@@ -912,7 +1016,9 @@ def _kinds_of_type(type_: types.Type) -> set[str]:
             return {_kind(type(label)) for label in labels if label is not None}
         case types.SortType(cls) | types.RecordType(cls):
             return {_kind(cls)}
-        case types.NoneType():
+        case types.OtherType() if types.is_text(type_):
+            return {_kind(str)}
+        case types.NoneType() | types.ListType():
             return set()
     classes = {types.SetType: set, types.DictType: dict, types.TupleType: tuple}
     return {_kind(classes.get(type(type_), int))}

@@ -52,6 +52,14 @@ def wrapped(term: Term) -> Term:
     return term if isinstance(term.domain, fo.Maybe) else fo.some(term)
 
 
+def negative(term: Term) -> Term:
+    return fo.multiply(fo.number(-1), term)
+
+
+def difference(left: Term, right: Term) -> Term:
+    return fo.add(left, negative(right))
+
+
 def conjuncts(term: Term) -> Iterator[Term]:
     if term.op is Op.AND:
         for part in term.arguments:

@@ -70,20 +70,20 @@ def _parsed(text: str) -> tuple[tuple[str, ...], dict[_Key, ast.FunctionDef], di
         for node in ast.walk(module)
         if isinstance(node, ast.FunctionDef)
     }
-    codes = {(c.co_name, c.co_firstlineno): _fingerprint(c) for c in _codes(code)}
+    codes = {(c.co_name, c.co_firstlineno): _fingerprint(c) for c in codes_in(code)}
     return tuple(text.split("\n")), trees, codes
 
 
-def _codes(code: CodeType) -> Iterator[CodeType]:
+def codes_in(code: CodeType) -> Iterator[CodeType]:
     yield code
     for constant in filter(inspect.iscode, code.co_consts):
-        yield from _codes(constant)
+        yield from codes_in(constant)
 
 
 def _fingerprint(code: CodeType) -> list[Any]:
     return [
         (c.co_code, c.co_names, [k for k in c.co_consts if not inspect.iscode(k)])
-        for c in _codes(code)
+        for c in codes_in(code)
     ]
 
 
@@ -114,4 +114,4 @@ def check_class(cls: type) -> None:
             raise NotCompiled(reason, place_of(cls))
 
 
-_LIBRARIES = ("dataclasses", "enum")
+_LIBRARIES = ("collections", "dataclasses", "enum")

@@ -3,7 +3,7 @@
 import ast
 import inspect
 import sysconfig
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -20,6 +20,7 @@ from quorate.system.spec.compiler.expressions import (
     assigned_names,
 )
 from quorate.system.spec.compiler.library import Iteration
+from quorate.system.spec.compiler.lists import list_of
 from quorate.system.spec.compiler.loops import UnorderedLoop
 from quorate.system.spec.compiler.source import source_of
 from quorate.system.spec.compiler.values import (
@@ -164,6 +165,12 @@ class Statements(Expressions):
                 case ast.Attribute():
                     root = self._attribute_root(target)
                     self._set(root, self.execution.stored(value, root))
+                case ast.Subscript(container, ast.Slice() as span):
+                    if is_a(value, Iterator):
+                        raise Refusal(
+                            "an iterator may read what this changes; write [...] around it"
+                        )
+                    self._set_slice(container, span, value)
                 case ast.Subscript(container, key):
                     self._set_item(self.expression(container), self.expression(key), value)
                 case ast.Tuple(targets) | ast.List(targets):
@@ -192,15 +199,32 @@ class Statements(Expressions):
     def _is_dict(self, option: Value) -> bool:
         return is_a(self.execution.peek(option), dict)
 
+    def _has_items(self, option: Value) -> bool:
+        return self._is_dict(option) or self.library.is_list(option)
+
     def _set_item(self, container: Value, key: Value, value: Value) -> None:
         set_item = partial(self.library.set_item, key=key, value=value)
-        self.execution.each(container, self._is_dict, _ONLY_DICTS, set_item)
+        self.execution.each(container, self._has_items, _ONLY_DICTS, set_item)
+
+    def _set_slice(self, container: ast.expr, span: ast.Slice, items: Value) -> None:
+        def use(target: Value, lower: Term, upper: Term | None) -> None:
+            self.library.lists.set_slice(target, lower, upper, self.library.sequence(items))
+
+        self.with_slice(container, span, use)
 
     def _delete(self, target: ast.expr) -> None:
         assert isinstance(target, ast.Subscript)
+        if isinstance(target.slice, ast.Slice):
+            self._set_slice(target.value, target.slice, list_of(list, ()))
+            return
         container, key = self.expression(target.value), self.expression(target.slice)
-        pop = partial(self.library.method, name="pop", arguments=[key])
-        self.execution.each(container, self._is_dict, _ONLY_DICTS, pop)
+
+        def delete(option: Value) -> Value:
+            if self.library.is_list(option):
+                return self.library.lists.pop(option, self.library.number(key))
+            return self.library.method(option, "pop", [key])
+
+        self.execution.each(container, self._has_items, _ONLY_DICTS, delete)
 
     def _augmented(self, node: ast.AugAssign) -> None:
         execution, target = self.execution, node.target
@@ -208,7 +232,7 @@ class Statements(Expressions):
             container, key = self.expression(target.value), self.expression(target.slice)
             old = self.library.subscript(container, key)
             store = partial(self._set_item, container, key)
-            is_one_cell = isinstance(container, Reference)
+            is_one_cell = isinstance(container, Reference) and self._is_dict(container)
         else:
             old, store, is_one_cell = self.expression(target), partial(self.assign, target), True
         logged = len(execution.log)
@@ -221,7 +245,7 @@ class Statements(Expressions):
                 # The sum does not depend on the order of a loop, so this does not count as a read.
                 execution.log[logged - 1] = Read(cell.root, cell.keys, presence=True)
                 step = self.library.number(operand)
-                step = library.negative(step) if isinstance(node.op, ast.Sub) else step
+                step = logic.negative(step) if isinstance(node.op, ast.Sub) else step
                 if isinstance(target, ast.Subscript):
                     execution.change(container, Change.INCREMENT, values.integer(step), key)
                 else:
@@ -251,6 +275,7 @@ class Statements(Expressions):
 
     def _for(self, node: ast.For) -> None:
         execution, frame = self.execution, self.frame
+        logged = len(execution.log)
         iterable, exits, broke = self.expression(node.iter), frame.exits, Root("whether it breaks")
         iteration = self.library.unrolled(iterable) if node in self.unrolled else None
         if iteration is None:
@@ -271,9 +296,12 @@ class Statements(Expressions):
             del execution.store[continued]
 
         if iteration.ordered:
+            read = {access.root for access in execution.log[logged:] if isinstance(access, Read)}
+            logged = len(execution.log)
             for case in iteration.cases:
                 reached = and_(case.condition, not_(self._is_set(ends)))
                 execution.branch(reached, partial(body, iteration, case))
+            _check_unchanged(iterable, read, execution.log[logged:])
         else:
             names = (name for part in (node.target, *node.body) for name in assigned_names(part))
             assigned = [frame.names[name] for name in names]
@@ -327,7 +355,7 @@ class Statements(Expressions):
             if any(isinstance(inner, ast.MatchStar) for inner in pattern.patterns):
                 raise Refusal("* is not compiled in a pattern; write _ for each item")
             items = option.items if isinstance(option, Product) else ()
-            if actual is not tuple or len(items) != len(pattern.patterns):
+            if not issubclass(actual, tuple) or len(items) != len(pattern.patterns):
                 return FALSE, {}
             parts = [*zip(pattern.patterns, items, strict=True)]
         else:
@@ -354,6 +382,18 @@ def _first(results: Sequence[tuple[Term, Bindings]]) -> tuple[Term, Bindings]:
     return or_(*(matches for matches, _ in results)), bindings
 
 
+def _check_unchanged(iterable: Value, read: set[Root], accesses: Sequence[Read | Write]) -> None:
+    """A loop over a list, or over an iterator that has `read` one, would see its changes."""
+    options = [option for _, option in values.branches(iterable)]
+    if not any(isinstance(option, Reference) or is_a(option, Iterator) for option in options):
+        return
+    for access in accesses:
+        if isinstance(access, Write) and access.change is Change.REFILL and access.root in read:
+            raise Refusal(
+                f"the loop may change the list of {access.root.name}; loop over list(...)"
+            )
+
+
 def _leaves(block: Sequence[ast.stmt]) -> bool:
     return isinstance(block[-1], ast.Return | ast.Continue | ast.Break | ast.Raise)
 
@@ -363,7 +403,9 @@ def _is_standard(function: Any) -> bool:
     return path.startswith(sysconfig.get_path("stdlib")) and "-packages" not in path
 
 
-_ONLY_DICTS = "only the items of a dict can be changed; build a new tuple"
+_ONLY_DICTS = (
+    "only the items of a dict, or of a list with q.Length, can be changed; build a new one"
+)
 _REFUSED: Mapping[type, tuple[str, str]] = {
     ast.While: ("while", "loop over a range, or make each round an action"),
     ast.Try: ("try", "test first, as in `if key in table`"),

@@ -28,16 +28,17 @@ from quorate.system.first_order import (
 )
 from quorate.system.spec import language, types
 from quorate.system.spec.compiler import layout, library, logic, values
-from quorate.system.spec.compiler.constants import Constants
+from quorate.system.spec.compiler.constants import Constants, NewString
 from quorate.system.spec.compiler.execution import Execution, Root
 from quorate.system.spec.compiler.expressions import SpecObject, Unroll
 from quorate.system.spec.compiler.layout import IsTotal, Layout, Position, Tables
 from quorate.system.spec.compiler.source import NotCompiled, check_class
 from quorate.system.spec.compiler.statements import Statements
 from quorate.system.spec.compiler.values import Mistake, Product, Refusal, Value
-from quorate.system.spec.instance import MISSING, Late, Method, SpecInstance, place_of
+from quorate.system.spec.instance import MISSING, Attribute, Late, Method, SpecInstance, place_of
 from quorate.system.spec.interpreter import Arguments, Interpreter, SpecState
 from quorate.system.spec.language import Role
+from quorate.system.spec.reading import required_in
 from quorate.system.spec.types import EnumType, RecordType, SortType, TupleType, Type
 
 
@@ -148,7 +149,15 @@ class CompiledSpec:
 
 def compile_spec(instance: SpecInstance, without: Collection[Requirement] = ()) -> CompiledSpec:
     """Leaves out the requirements `without`. Raises `InputError` for what it cannot compile."""
-    compiler = _Compiler(instance, {requirement.place for requirement in without})
+    places, strings = {requirement.place for requirement in without}, list[str]()
+    while True:
+        try:
+            return _settled(_Compiler(instance, places, strings))
+        except NewString as new:
+            strings += new.args
+
+
+def _settled(compiler: "_Compiler") -> CompiledSpec:
     while True:
         # Dicts are taken to have every key, and loops to be independent, until that proves wrong.
         try:
@@ -190,14 +199,11 @@ def _check_method(method: Method) -> None:
     raise NotCompiled(reason, place_of(method.function))
 
 
-def _check_start(start: Any) -> None:
-    if isinstance(start, Late):
-        raise Refusal("a start that loops over a sort is not compiled; assign it in @q.init")
-    for value in types.within(start):
-        if isinstance(value, dict) and type(value) is not dict:
-            raise Refusal(
-                f"a {type(value).__name__} is not compiled; use q.each, or a dict with get"
-            )
+def _is_from_state(method: Method, parameter: str, type_: Type) -> bool:
+    """Whether a parameter with strings is required to be within an attribute."""
+    return any(map(types.is_text, types.parts(type_))) and parameter in dict(
+        required_in(method.function)
+    )
 
 
 def _symbols(layouts: Mapping[str, Layout]) -> dict[Symbol, str]:
@@ -219,14 +225,14 @@ def _copies(layouts: Mapping[str, Layout]) -> dict[Term, Term]:
 
 
 class _Compiler:
-    def __init__(self, instance: SpecInstance, without: set[Place]) -> None:
+    def __init__(self, instance: SpecInstance, without: set[Place], strings: Sequence[str]) -> None:
         self.instance = instance
         self.without = without
         self.partial: set[str] = set()
         self.unrolled: set[ast.For] = set()
         self.spelt: set[Domain] = set()
         """The labels whose names are Python already."""
-        self.constants = Constants(instance)
+        self.constants = Constants(instance, strings)
         self.starts: dict[str, Value] = {}
         self.roots: dict[str, Root] = {}
         self.layouts: dict[str, Layout] = {}
@@ -239,14 +245,46 @@ class _Compiler:
         for attribute in instance.attributes:
             name = attribute.name
             with _refusing(instance.spec, name):
-                self._check(attribute.type)
-                _check_start(attribute.start)
+                type_ = self._checked(attribute.type, is_known=attribute.start is not MISSING)
                 if attribute.start is not MISSING:
-                    self.starts[name] = self.constants.start(attribute)
+                    self.starts[name] = self._start(attribute, type_)
             value = self.starts.get(name) if attribute.is_constant else None
-            self.roots[name] = Root(name, attribute.type, attribute.is_constant, value=value)
+            self.roots[name] = Root(name, type_, attribute.is_constant, value=value)
 
-    def _check(self, type_: Type) -> None:
+    def _start(self, attribute: Attribute, type_: Type) -> Value:
+        self.constants.check_start(attribute)
+        if not isinstance(late := attribute.start, Late):
+            return self.constants.start(attribute)
+        value = self._evaluated(ast.parse(late.source, mode="eval").body, dict(late.scope), type_)
+        if layout.has_type(value, type_) is not TRUE:
+            raise Refusal("this start is not compiled; assign it in @q.init")
+        return value
+
+    def _evaluated(self, start: ast.expr, scope: dict[str, Any], type_: Type) -> Value:
+        """A start that loops over a sort."""
+        match start, type_:
+            case ast.Call(callee, [inner], []), types.DictType(key, item) if (
+                eval(ast.unparse(callee), scope) is language.each
+            ):
+                value = self._evaluated(inner, scope, item)
+                shapes = layout.shapes(key, self.constants.members)
+                return values.container(dict, (replace(case, value=value) for case in shapes))
+        text, execution = f"def start():\n    return {ast.unparse(start)}", Execution({}, False)
+        own: dict[str, Any] = {}
+        exec(compile(text, "<start>", "exec", dont_inherit=True), scope, own)
+        statements = Statements(execution, self.constants, set(), set(), {own["start"]: text})
+        try:
+            value = execution.stored(statements.call(own["start"], [], {}), None)
+        except InputError as error:
+            raise Refusal(error.reason) from None
+        if execution.errors:
+            raise Refusal("this start may raise an exception; assign it in @q.init")
+        return value
+
+    def _checked(self, type_: Type, *, is_known: bool) -> Type:
+        """The type for the layout. Strings are finitely many only if the value `is_known` to come
+        from the spec."""
+        type_ = self.constants.finite(type_) if is_known else type_
         for part in types.parts(type_):
             if isinstance(part, types.OtherType):
                 raise Refusal(part.reason)
@@ -259,6 +297,7 @@ class _Compiler:
                     self.spelt.add(values.domain_of(option))
                     for label in option.values:
                         self.constants.lift(label)
+        return type_
 
     def _state_layouts(self, prefix: str, is_total: IsTotal) -> dict[str, Layout]:
         layouts = {}
@@ -276,9 +315,9 @@ class _Compiler:
         layouts = self.parameters[method.name] = {}
         for name, type_ in method.parameters:
             with _refusing(method.function, name):
-                self._check(type_)
+                checked = self._checked(type_, is_known=_is_from_state(method, name, type_))
                 at = Position(f"{method.name}.{name}", name, self.constants.members)
-                layouts[name] = layout.layout_of(type_, at, lambda _: False)
+                layouts[name] = layout.layout_of(checked, at, lambda _: False)
         return layouts
 
     def _execution(self, may_change_state: bool) -> Execution:
@@ -314,7 +353,7 @@ class _Compiler:
             results = library.unpacked(result, 2) if method.role is Role.LEADS_TO else [result]
             if method.role is not Role.LEADS_TO and values.is_a(result, tuple):
                 raise Mistake("a tuple is always true; join its parts with `and`")
-            if any(values.is_a(part, list) for part in results):
+            if any(values.is_a(p, list) or statements.library.is_list(p) for p in results):
                 raise Mistake("a list is true whatever its items are; write all(...) or any(...)")
             return [statements.truth(part) for part in results]
 
@@ -379,7 +418,9 @@ class _Compiler:
             value = execution.store[self.roots[name]]
             if value is not before[self.roots[name]]:
                 copies = _copies({name: part})
-                for symbol, term in part.write(value, TRUE, self.partial).items():
+                with _refusing(method.function, method.name):
+                    written = part.write(value, TRUE, self.partial)
+                for symbol, term in written.items():
                     if copies.get(term, term) is not _identity(symbol):
                         updates[symbol] = copies.get(term, term)
         kind = ActionKind.FAULT if method.role is Role.FAULT else ActionKind.CLUSTER
@@ -464,7 +505,7 @@ class _Compiler:
                     "declare the parameter as a q.Const attribute without a value"
                 )
             for type_ in every.items:
-                self._check(type_)
+                self._checked(type_, is_known=False)
             shapes = layout.shapes(every, self.constants.members)
         is_existential = method.role is Role.SOMETIMES
         formulas, errors = [], []

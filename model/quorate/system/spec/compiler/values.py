@@ -7,6 +7,7 @@ value for each item; of two cases with the same key, the later one counts.
 import enum
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from itertools import zip_longest
 from typing import Any, TypeAlias
 
 from quorate.errors import InputError, Place
@@ -117,6 +118,15 @@ class Container(Value):
         return replace(self, cases=tuple(case for case in cases if case.condition is not FALSE))
 
 
+@dataclass(frozen=True, eq=False)
+class ListValue(Value):
+    """A list or a deque that can be stored and changed: the first `length` of the `items`."""
+
+    cls: type
+    length: Term
+    items: tuple[Value, ...]
+
+
 SETS = (set, frozenset)
 
 
@@ -127,6 +137,12 @@ def container(cls: type, cases: Iterable[Case], ordered: bool = False) -> Contai
 def listing(cls: type, items: Iterable[Value]) -> Container:
     cases = (Case((), TRUE, item) for item in items)
     return container(cls, cases, ordered=cls not in SETS)
+
+
+def as_container(sequence: ListValue) -> Container:
+    numbered = enumerate(sequence.items)
+    cases = (Case((), fo.less(fo.number(n), sequence.length), item) for n, item in numbered)
+    return container(list, cases, ordered=True)
 
 
 def boolean(term: Term) -> Atom:
@@ -171,11 +187,19 @@ def labelled(kind: EnumType) -> Iterator[tuple[Term, Any]]:
 
 
 def is_a(value: Value, *classes: type) -> bool:
-    return isinstance(value, Container | Product) and value.cls in classes
+    """A named tuple is a tuple."""
+    if isinstance(value, Product):
+        return issubclass(value.cls, classes)
+    return isinstance(value, Container) and value.cls in classes
+
+
+def is_object(option: Value) -> bool:
+    """Whether it can be changed in place."""
+    return isinstance(option, ListValue) or is_a(option, set, dict)
 
 
 def is_mutable(value: Value) -> bool:
-    return any(is_a(part, set, dict) for _, part in branches(value))
+    return any(is_object(part) for _, part in branches(value))
 
 
 def branches(value: Value) -> tuple[tuple[Term, Value], ...]:
@@ -210,7 +234,7 @@ def parts(value: Value) -> Iterator[Value]:
     """The value, and every value within it."""
     yield value
     match value:
-        case Product(items=inner):
+        case Product(items=inner) | ListValue(items=inner):
             pass
         case Choice():
             inner = tuple(part for _, part in value.branches)
@@ -226,7 +250,7 @@ def mentions(value: Value, variables: Iterable[Term]) -> bool:
     free: set[Term] = set()
     for part in parts(value):
         match part:
-            case Atom(term):
+            case Atom(term=term) | ListValue(length=term):
                 free |= term.free
             case Choice():
                 free.update(*(condition.free for condition, _ in part.branches))
@@ -243,6 +267,9 @@ def substituted(value: Value, definitions: Mapping[Term, Term]) -> Value:
             return Atom(fo.substituted(term, definitions), kind)
         case Product(cls, items):
             return Product(cls, tuple(substituted(item, definitions) for item in items))
+        case ListValue(cls, length, items):
+            items = tuple(substituted(item, definitions) for item in items)
+            return ListValue(cls, fo.substituted(length, definitions), items)
         case Container(cases=cases):
             return value.with_cases(
                 case.substituted({v: t for v, t in definitions.items() if v not in case.variables})
@@ -311,6 +338,9 @@ def _joined(condition: Term, left: Value, right: Value) -> Value | None:
             return Atom(if_(condition, a, b), kind)
         case Product(cls, a), Product(_, b) if cls is right.cls and len(a) == len(b):
             return Product(cls, tuple(merge(condition, *pair) for pair in zip(a, b, strict=True)))
+        case ListValue(cls, _, a), ListValue(_, _, b) if cls is right.cls:
+            items = (merge(condition, *pair) for pair in zip_longest(a, b, fillvalue=NOTHING))
+            return ListValue(cls, if_(condition, left.length, right.length), tuple(items))
         case Container(cls, a), Container(_, b) if cls is right.cls:
             ordered = left.ordered and right.ordered
             return container(cls, _merged_cases(condition, a, b), ordered)
@@ -368,7 +398,9 @@ def truth(value: Value) -> Term:
             case Known(known):
                 return TRUE if known else FALSE
             case Product(cls, items):
-                return TRUE if items or cls is not tuple else FALSE
+                return TRUE if items or not issubclass(cls, tuple) else FALSE
+            case ListValue(length=length):
+                return fo.less(fo.number(0), length)
             case Container(cls, cases):
                 if cls is Iterator:
                     raise Mistake("an iterator is true even if it is empty; write any(...)")
@@ -411,11 +443,30 @@ def _equal_options(left: Value, right: Value) -> Term:
             return TRUE if first == second else FALSE
         case Product(cls, items), Product() if cls is right.cls and len(items) == len(right.items):
             return and_(*map(equal, items, right.items))
+        case ListValue(cls, length), ListValue() if cls is right.cls:
+            pairs = zip(as_container(left).cases, right.items, strict=False)
+            same = (fo.implies(case.condition, equal(case.item, item)) for case, item in pairs)
+            return and_(fo.equal(length, right.length), *same)
         case Container(), Container() if (left.cls is dict) == (right.cls is dict):
             return and_(subset(left, right), subset(right, left), _same_values(left, right))
-    if not all(isinstance(v, Atom | Known | Product | Container) for v in (left, right)):
+    if not all(
+        isinstance(v, Atom | Known | Product | Container | ListValue) for v in (left, right)
+    ):
         raise Refusal("this cannot be compared; compare attributes or their values")
+    _check_unequal(left, right)
     return FALSE
+
+
+def _check_unequal(left: Value, right: Value) -> None:
+    """Python compares tuples by their items alone, whatever their classes."""
+    if not (isinstance(left, Product) and isinstance(right, Product)):
+        return
+    are_alike = is_a(left, tuple) and is_a(right, tuple) and len(left.items) == len(right.items)
+    if are_alike and and_(*map(equal, left.items, right.items)) is not FALSE:
+        raise Refusal(
+            f"a {left.cls.__name__} may be equal to a {right.cls.__name__}, as tuples are; "
+            "use one class, or frozen dataclasses"
+        )
 
 
 def _same_values(left: Container, right: Container) -> Term:
@@ -446,13 +497,31 @@ def _less_options(left: Value, right: Value, or_equal: bool) -> tuple[Term, Term
             return (TRUE if first < second or (or_equal and first == second) else FALSE), FALSE
         case Container(), Container() if left.cls in SETS and right.cls in SETS:
             return and_(subset(left, right), TRUE if or_equal else not_(subset(right, left))), FALSE
-        case Product(cls), Product() if cls is right.cls and "__lt__" in vars(cls):
+        case Product(), Product() if _have_order(left, right):
             return _lexicographic(left.items, right.items, or_equal)
+        case ListValue(cls), ListValue() if cls is right.cls:
+            return _less_lists(left, right, or_equal)
     if is_a(left, list) or is_a(right, list):
-        raise Refusal("lists cannot be compared; write tuples")
+        raise Refusal("these lists cannot be compared; write tuples")
     if a and b:
         return not_(fo.less(b, a)) if or_equal else fo.less(a, b), FALSE
     return FALSE, TRUE
+
+
+def _have_order(left: Product, right: Product) -> bool:
+    are_tuples = is_a(left, tuple) and is_a(right, tuple)
+    return are_tuples or (left.cls is right.cls and "__lt__" in vars(left.cls))
+
+
+def _less_lists(left: ListValue, right: ListValue, or_equal: bool) -> tuple[Term, Term]:
+    shorter = fo.less(left.length, right.length)
+    result, error = not_(fo.less(right.length, left.length)) if or_equal else shorter, FALSE
+    pairs = zip(as_container(left).cases, as_container(right).cases, strict=False)
+    for a, b in reversed([*pairs]):
+        decides = and_(a.condition, b.condition, not_(equal(a.item, b.item)))
+        smaller, fails = less(a.item, b.item)
+        result, error = if_(decides, smaller, result), if_(decides, fails, error)
+    return result, error
 
 
 def _lexicographic(
@@ -523,16 +592,18 @@ def matched(case: Case, item: Value) -> Case:
                 conditions.append(or_(*(condition for condition, _ in sets)))
                 conditions.append(subset(merged, listing(set, (flag.item for flag in flags))))
             case Product(cls, items):
+                fits = FALSE
                 for condition, part in branches(value):
-                    if isinstance(part, Product) and (part.cls, len(part.items)) == (
-                        cls,
-                        len(items),
-                    ):
-                        conditions.append(condition)
-                        for pair in zip(items, part.items, strict=True):
-                            visit(*pair)
-                        return
-                conditions.append(FALSE)
+                    if not (isinstance(part, Product) and len(part.items) == len(items)):
+                        continue
+                    if part.cls is not cls:
+                        _check_unequal(pattern, part)
+                        continue
+                    conditions.append(fits := condition)
+                    for pair in zip(items, part.items, strict=True):
+                        visit(*pair)
+                if fits is FALSE:
+                    conditions.append(FALSE)
             case _:
                 unmatched.append((pattern, value))
 
