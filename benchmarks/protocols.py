@@ -45,7 +45,7 @@ PROTOCOLS = (
         OWN_SPECS / "go_back_n.py", "GoBackN", {}, {"messages": 8, "window": 3, "capacity": 4}
     ),
     Protocol(OWN_SPECS / "snapshot.py", "Snapshot", {"Bank": 3}, {"coins": 5, "capacity": 2}),
-    Protocol(SPECS / "paxos.py", "Paxos", {"Acceptor": 3, "Ballot": 4, "Value": 2}),
+    Protocol(SPECS / "paxos.py", "Paxos", {"Acceptor": 3, "Ballot": 3, "Value": 2}),
     Protocol(SPECS / "raft_election.py", "RaftElection", {"Node": 3, "Term": 4}),
     Protocol(SPECS / "chain.py", "Chain", {"Server": 9, "Update": 3}),
     Protocol(SPECS / "primary_backup.py", "PrimaryBackup", {"Server": 4, "View": 5, "Write": 2}),
