@@ -4,9 +4,11 @@ from random import Random
 
 import pytest
 
+from quorate.checker.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.decide import Checker
 from quorate.checker.inferred import LemmaFinder, OneSize
 from quorate.checker.portfolio import Engines, Unbounded
+from quorate.engines.inference.atoms import Vocabulary
 from quorate.engines.inference.instance import Instance
 from quorate.engines.inference.samples import Simulator
 from quorate.engines.inference.search import Inference
@@ -58,6 +60,55 @@ def test_an_election_in_which_half_suffices_gets_no_proposal():
 def test_without_time_there_is_no_proposal():
     system, claim = without_lemmas()
     assert not list(Inference(system, [claim]).proposals(claim, {}, lambda: 0.0))
+
+
+def test_a_claim_that_an_inferred_lemma_implies_is_left_out_of_the_invariant():
+    armed, fired = (Symbol(name, (), fo.Truth()) for name in ("armed", "fired"))
+    fire = Transition("fire", (), armed(), {fired: fo.TRUE})
+    disarm = Transition("disarm", (), fo.TRUE, {armed: fo.FALSE})
+    start = fo.not_(fo.or_(armed(), fired()))
+    system = FirstOrderSystem("trap", (NODE,), (armed, fired), start, (fire, disarm))
+    claim = Invariant("safe", fo.not_(fo.and_(armed(), fired())))
+    proof, engine = AnySizeProver(AnySizeModel(system, {"safe": claim}), plenty).prove(claim)
+    assert engine == "inference"
+    assert [lemma.formula for lemma in proof.invariant] == [fo.not_(armed())]
+
+
+def atoms_of(system, level):
+    return {fo.generalized(atom.formula) for atom in Vocabulary(system, []).level(level)}
+
+
+def test_an_axiom_that_some_node_beats_all_gives_the_atom_that_a_node_beats_all():
+    beats = Symbol("beats", (NODE, NODE), fo.Truth())
+
+    def is_best(node):
+        return fo.forall(NODE, lambda other: beats(node, other))
+
+    system = FirstOrderSystem("ranks", (NODE,), (beats,), fo.exists(NODE, is_best), ())
+    assert fo.generalized(is_best(fo.fresh(NODE))) in atoms_of(system, 1) - atoms_of(system, 0)
+
+
+def test_a_guard_that_a_quorum_has_voted_gives_the_atoms_that_one_has_and_that_one_still_can():
+    quorums = fo.Members("Quorum")
+    member = Symbol("member", (NODE, quorums), fo.Truth())
+    voted, left = (Symbol(name, (NODE,), fo.Truth()) for name in ("voted", "left"))
+    done, [x] = Symbol("done", (), fo.Truth()), voted.parameters
+    node, quorum = Symbol("node", (), NODE), Symbol("quorum", (), quorums)
+
+    def all_of(members, condition):
+        return fo.forall(NODE, lambda n: fo.implies(member(n, members), condition(n)))
+
+    actions = (
+        Transition(
+            "vote", (node,), fo.not_(left(node())), {voted: fo.or_(voted(x), fo.equal(x, node()))}
+        ),
+        Transition("decide", (quorum,), all_of(quorum(), voted), {done: fo.TRUE}),
+    )
+    variables = (member, voted, left, done)
+    atoms = atoms_of(FirstOrderSystem("poll", (NODE, quorums), variables, fo.TRUE, actions), 0)
+    still_can = all_of(fo.fresh(quorums), lambda n: fo.or_(voted(n), fo.not_(left(n))))
+    assert fo.generalized(still_can) in atoms
+    assert fo.exists(quorums, lambda members: all_of(members, voted)) in atoms
 
 
 def test_tickets_from_an_unbounded_counter_differ_for_any_size():

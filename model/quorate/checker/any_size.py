@@ -20,6 +20,7 @@ from quorate.system.first_order import (
     Invariant,
     Sizes,
     Term,
+    not_,
 )
 from quorate.system.free_solver import Solver, Unsatisfiable
 from quorate.system.free_sorts import UntranslatableError
@@ -28,6 +29,7 @@ from quorate.system.spec.compiler import CompiledSpec
 INDUCTION = "induction"
 
 _HOUDINI_ATTEMPTS = 5
+_IMPLICATION_ATTEMPTS = 4
 
 
 @dataclass(frozen=True, eq=False)
@@ -68,7 +70,9 @@ class AnySizeProver:
         objections: dict[tuple[Term, ...], EvidenceError] = {}
         try:
             for lemmas, engine, seconds in self._proposals(claim):
-                invariant = _distinct((*lemmas, *own))
+                # z3 shows far sooner that a claim follows than that each step keeps it.
+                follows = engine == INFERENCE and all(self._imply(lemmas, x) for x in own)
+                invariant = _distinct(lemmas if follows else (*lemmas, *own))
                 key = tuple(lemma.formula for lemma in invariant)
                 if key in objections:
                     continue
@@ -107,6 +111,12 @@ class AnySizeProver:
     def _half_the_time(self) -> Callable[[], float]:
         kept = self.remaining_seconds() / 2
         return lambda: self.remaining_seconds() - kept
+
+    def _imply(self, lemmas: Sequence[Invariant], claim: Invariant) -> bool:
+        solver = Solver(self.model.first_order.sorts, self.model.fixed)
+        formulas = (not_(claim.formula), *(lemma.formula for lemma in lemmas))
+        answer = solver.check(formulas, self.remaining_seconds() / 4, _IMPLICATION_ATTEMPTS)
+        return isinstance(answer, Unsatisfiable)
 
     def _inductive(self, lemmas: Sequence[Invariant]) -> tuple[Invariant, ...]:
         """Houdini: drops lemmas until the rest is inductive."""

@@ -56,6 +56,9 @@ def quantifier_solver(context: Any, attempt: int) -> Any:
     solver.set("rlimit", EFFORT << attempt)
     solver.set("random_seed", attempt)
     solver.set("ematching", attempt % 2 == 0)
+    if attempt % 4 == 2:
+        # Outside EPR, one instance for each model can follow an endless chain of new terms.
+        solver.set("mbqi.max_cexs", 5)
     return solver
 
 

@@ -126,12 +126,19 @@ def conjuncts(formula: Term) -> list[Term]:
     return [formula]
 
 
+def axioms(system: FirstOrderSystem) -> list[Term]:
+    """What the start says about the constants."""
+    changing = {symbol for action in system.actions for symbol in action.updates}
+    return [part for part in conjuncts(system.initial) if part.symbols.isdisjoint(changing)]
+
+
 class Vocabulary:
     """The atoms of a system and its properties, in `levels` that each extend the one before.
 
     The first has the variables, comparisons of their values, and the system's comparisons of sums,
-    such as majorities, said of every set in the state. The second adds the system's own quantified
-    formulas, and the third new ones. Solvers decide lemmas of the lower levels more reliably.
+    such as majorities, said of every set in the state; also that some quorum has acted, and that
+    one still can. The second adds the quantified formulas of the system, and the third new ones.
+    Solvers decide lemmas of the lower levels more reliably.
     """
 
     def __init__(self, system: FirstOrderSystem, properties: Sequence[Term]) -> None:
@@ -204,6 +211,24 @@ class Vocabulary:
         for term in self._terms:
             if term.op in (Op.EQUAL, Op.LESS) and term.height:
                 self._count_other_sets(term)
+        for action in self._system.actions:
+            for condition in _witnessed(action):
+                self._add(condition, 1)
+        for term in self._terms:
+            if self._is_atomic(term) and term.height == 1:
+                self._add_still_possible(term)
+
+    def _add_still_possible(self, condition: Term) -> None:
+        """For "a quorum has voted", adds "a quorum has voted or may still vote"."""
+        for binder in filter(_is_of_quorum, subterms([condition])):
+            bound, body = binder.arguments
+            member = fo.fresh(bound.domain)
+            body = fo.substituted(body, {bound: member})
+            for fact, action in product(body.arguments, self._system.actions):
+                if (allowed := _guard_about(member, fact, action)) is not fo.TRUE:
+                    parts = (fo.or_(fact, allowed) if x is fact else x for x in body.arguments)
+                    wider = fo.bind(binder.op, member, fo.rebuilt(body, tuple(parts)))
+                    self._add(_replaced(condition, binder, wider), 1)
 
     def _is_atomic(self, term: Term) -> bool:
         is_formula = isinstance(term.domain, Truth) and not term.symbols.isdisjoint(self._state)
@@ -261,7 +286,9 @@ class Vocabulary:
             yield from ((v, formula) for v in names.values() if isinstance(v.domain, Members))
 
     def _add_own_quantified(self) -> None:
-        for term in self._terms:
+        # An axiom such as "some node has the highest id" describes a member that lemmas may need.
+        descriptions = (axiom for axiom in axioms(self._system) if axiom.op is Op.EXISTS)
+        for term in (*self._terms, *subterms(descriptions)):
             if self._is_atomic(term) and not _is_simple(term):
                 self._add(term, 2)
 
@@ -279,6 +306,50 @@ class Vocabulary:
                 for both in (fo.and_(formula, shared), fo.and_(formula, fo.not_(shared))):
                     if both.symbols & self._changing and len(both.free) <= _MOST_PARAMETERS:
                         self._add(fo.bind(Op.EXISTS, member, both), 4)
+
+
+def _is_of_quorum(term: Term) -> bool:
+    """It counts the members that have done something, or says that all members of a set have."""
+    if term.op not in (Op.SUM, Op.FORALL):
+        return False
+    body = term.arguments[1]
+    if term.op is Op.SUM:
+        return body.op is Op.IF
+    return body.op is Op.OR and len(body.arguments) == 2
+
+
+def _witnessed(action: fo.Transition) -> Iterator[Term]:
+    """What the guard says of a quorum, for some value of a parameter that the action does not
+    store: "there is a ballot in which a majority has voted"."""
+    stored = {symbol for update in action.updates.values() for symbol in update.symbols}
+    for witness in action.parameters:
+        if witness in stored or witness.arguments:
+            continue
+        about = fo.and_(*(part for part in conjuncts(action.guard) if witness in part.symbols))
+        # With more quantifiers, a lemma may hold only by induction over a finite order, which z3
+        # cannot do.
+        if about.height == 1 and any(map(_is_of_quorum, subterms([about]))):
+            bound = fo.fresh(witness.result)
+            yield fo.bind(Op.EXISTS, bound, fo.substituted(about, {}, {witness: bound}))
+
+
+def _guard_about(member: Term, fact: Term, action: fo.Transition) -> Term:
+    """What the action requires of the member, without quantifiers, to make the fact true. TRUE if
+    it requires nothing, or does not add such facts."""
+    if fact.op is not Op.APPLY or fact.data not in action.updates:
+        return fo.TRUE
+    update = action.updates[fact.data]
+    places = dict(zip(fact.data.parameters, fact.arguments, strict=True))
+    arguments: dict[Symbol, Term] = {}
+    for equation in (term for term in subterms([update]) if term.op is Op.EQUAL):
+        for place, value in permutations(equation.arguments):
+            if place in places and value.data in action.parameters and not value.arguments:
+                arguments[value.data] = places[place]
+    if fo.substituted(update, places, arguments) is not fo.TRUE:
+        return fo.TRUE
+    parts = (fo.substituted(part, {}, arguments) for part in conjuncts(action.guard))
+    own = (part for part in parts if member in part.free and not part.height)
+    return fo.and_(*(part for part in own if part.symbols.isdisjoint(action.parameters)))
 
 
 def _free(term: Term) -> tuple[Term, ...]:

@@ -17,7 +17,7 @@ from quorate.engines.inference.atoms import (
     Atom,
     Cube,
     Vocabulary,
-    conjuncts,
+    axioms,
     formulas,
     subterms,
     violation,
@@ -83,10 +83,7 @@ class Inference:
         for claim in properties:
             terms += [claim.formula] if isinstance(claim, Invariant) else claim.formulas.values()
         self.system, self._vocabulary = system, Vocabulary(system, terms)
-        changing = {symbol for action in system.actions for symbol in action.updates}
-        axioms = (c for c in conjuncts(system.initial) if c.symbols.isdisjoint(changing))
-        self.axioms = [*map(violation, axioms)]
-        """What the start says about the constants."""
+        self.axioms = [*map(violation, axioms(system))]
         self.lemmas = [*self.axioms, *(violation(lemma.formula) for lemma in system.lemmas)]
         self._sizes: dict[tuple[int, ...], _Size] = {}
         self._remaining_seconds: Remaining = float
