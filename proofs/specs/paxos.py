@@ -1,4 +1,7 @@
-"""Single-decree Paxos. Messages stay in the network, so they may be late, lost or repeated."""
+"""Single-decree Paxos. Messages stay in the network, so they may be late, lost or repeated.
+
+The lemmas only save time: without them, quorate infers others.
+"""
 
 from dataclasses import dataclass
 
@@ -6,15 +9,15 @@ import quorate as q
 
 
 class Acceptor(q.Sort):
-    sizes = (3,)
+    sizes = (3, q.ANY)
 
 
 class Ballot(q.OrderedSort):
-    sizes = (3,)
+    sizes = (3, q.ANY)
 
 
 class Value(q.Sort):
-    sizes = (2,)
+    sizes = (2, q.ANY)
 
 
 @dataclass(frozen=True)
@@ -40,6 +43,9 @@ class Paxos(q.Spec):
     def may_vote(self, acceptor: Acceptor, ballot: Ballot) -> bool:
         promised = self.promised[acceptor]
         return promised is None or promised <= ballot
+
+    def voters(self, ballot: Ballot) -> set[Acceptor]:
+        return {a for a in Acceptor if Vote(a, ballot) in self.network}
 
     @q.action
     def promise(self, acceptor: Acceptor, ballot: Ballot) -> None:
@@ -70,7 +76,7 @@ class Paxos(q.Spec):
     @q.action
     def learn(self, ballot: Ballot, value: Value) -> None:
         q.require(self.proposal.get(ballot) == value)
-        q.require(q.majority({a for a in Acceptor if Vote(a, ballot) in self.network}))
+        q.require(q.majority(self.voters(ballot)))
         self.chosen.add(value)
 
     @q.always
@@ -80,6 +86,50 @@ class Paxos(q.Spec):
     @q.sometimes
     def chooses(self, value: Value) -> bool:
         return value in self.chosen
+
+    @q.lemma
+    def votes_are_remembered(self, acceptor: Acceptor, ballot: Ballot) -> bool:
+        """An acceptor knows its highest vote, and has promised that ballot or a higher one."""
+        last, promised = self.last_vote[acceptor], self.promised[acceptor]
+        if Vote(acceptor, ballot) not in self.network:
+            return last != ballot
+        if last is None or promised is None:
+            return False
+        return ballot in self.proposal and ballot <= last <= promised
+
+    @q.lemma
+    def promises_are_kept(self, acceptor: Acceptor, ballot: Ballot, last: Ballot | None) -> bool:
+        """A promise names the sender's highest vote below its ballot, and no such vote follows."""
+        if Promise(acceptor, ballot, last) not in self.network:
+            return True
+        promised = self.promised[acceptor]
+        if promised is None or promised < ballot:
+            return False
+        votes = {b for b in Ballot if b < ballot and Vote(acceptor, b) in self.network}
+        if last is None:
+            return not votes
+        return last in votes and all(b <= last for b in votes)
+
+    @q.lemma
+    def proposals_are_safe(self, earlier: Ballot, later: Ballot) -> bool:
+        """No other value than a proposed one can be chosen in an earlier ballot."""
+        if later <= earlier or later not in self.proposal:
+            return True
+        possible = self.voters(earlier) | {a for a in Acceptor if self.may_vote(a, earlier)}
+        return self.proposal.get(earlier) == self.proposal[later] or not q.majority(possible)
+
+    @q.lemma
+    def majorities_agree(self, a: Ballot, b: Ballot) -> bool:
+        """Ballots in which a majority has voted have the same value."""
+        both = q.majority(self.voters(a)) and q.majority(self.voters(b))
+        return not both or self.proposal.get(a) == self.proposal.get(b)
+
+    @q.lemma
+    def chosen_by_a_majority(self, value: Value) -> bool:
+        """A majority has voted for a chosen value in one ballot."""
+        return value not in self.chosen or any(
+            self.proposal.get(b) == value and q.majority(self.voters(b)) for b in Ballot
+        )
 
 
 class BreaksPromises(Paxos, violates="agreement"):

@@ -116,6 +116,12 @@ def test_the_printed_lemmas_of_an_example_compile_to_a_proof_for_any_size(name):
     assert AnySizeChecker(spec.system).check(claim, invariant, lambda: 60.0)
 
 
+def test_the_written_lemmas_of_paxos_prove_agreement_for_any_size():
+    spec = compile_spec(SpecInstance(load_specs(FOLDER / "paxos.py")[0]))
+    claim = spec.properties["agreement"]
+    assert AnySizeChecker(spec.system).check(claim, [*spec.system.lemmas, claim], lambda: 120.0)
+
+
 @pytest.mark.parametrize("name", ["alternating_bit", "fencing_tokens", "raft_election"])
 def test_every_atom_of_an_example_means_the_same_when_it_is_printed(name):
     spec = compile_spec(SpecInstance(load_specs(FOLDER / f"{name}.py")[0]))
