@@ -129,7 +129,8 @@ _MODULES = (
 def __getattr__(name: str) -> Any:
     for module in map(import_module, _MODULES if name in __all__ else ()):
         if hasattr(module, name):
-            return getattr(module, name)
+            # A spec looks up `q.require` in every step.
+            return globals().setdefault(name, getattr(module, name))
     raise AttributeError(f"module 'quorate' has no attribute {name!r}")
 
 

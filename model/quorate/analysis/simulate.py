@@ -7,7 +7,7 @@ from typing import Any
 
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
 from quorate.checker.drawing.state_graph import state_graph_picture
-from quorate.checker.python_model import PythonModel
+from quorate.checker.python_model import PythonModel, why_unbounded
 from quorate.checker.spec_explanation import SpecExplanation, explain_run, subject_of
 from quorate.engines.python.search import EVERY_STATE, Search
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, InputError
@@ -150,8 +150,6 @@ def state_graph(
     """Every reachable state. Raises `InputError` if there are more than `most`."""
     instance = instance_of(spec, name, sizes, constants)
     model = PythonModel(instance)
-    for text in model.tried:
-        raise InputError(f"{text} only; bound each int with q.Range", place_of(instance.spec))
     model.refuse_unlisted()
     try:
         return _explored(model.instance, most)
@@ -162,22 +160,24 @@ def state_graph(
 
 def _explored(instance: SpecInstance, most: int) -> StateGraph:
     search, debugger = Search(instance, [EVERY_STATE]), Debugger(instance)
-    search.run(lambda: len(search.states) <= most)
+    search.run(lambda: len(search.states) <= most and not search.at_edge)
+    if edge := search.at_edge:
+        raise InputError(why_unbounded(edge), place_of(edge.method.function))
     if len(search.states) > most:
         raise _too_many(instance, most, "drawn" if most == MOST_DRAWN else "counted")
     states = tuple(map(search.calls.decoded, search.states))
-    invariants = [c for method in instance.with_role(Role.ALWAYS) for c in search.calls_of(method)]
+    invariants = search.tree(instance.with_role(Role.ALWAYS), lambda _, leaf: [leaf is True])
     edges: dict[tuple[int, int], list[SpecStep]] = {}
     unsafe = {}
     for source, state in enumerate(search.states):
         steps, raises = search.steps(state)
         if raises:
             list(debugger.steps(states[source]))  # A plain call raises the error, with its text.
-        is_safe = all(search.calls.leaf(call, state) is True for call in invariants)
+        is_safe = all(invariants.results(state))
         if not is_safe and (violation := debugger.unsafe([states[source]])):
             unsafe[source] = violation.name
         for call, after in steps:
-            if (target := search.numbers[after]) != source:
+            if (target := search.states.index(after)) != source:
                 step = SpecStep(call.method.name, call.arguments, states[target])
                 edges.setdefault((source, target), []).append(step)
     return StateGraph(instance, states, search.starts, edges, unsafe)

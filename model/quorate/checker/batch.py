@@ -31,19 +31,20 @@ from quorate.system.spec.compiler import NotCompiled
 
 @dataclass
 class Clock:
-    """Counts the seconds that a query may still take."""
+    """Counts the CPU seconds that a query may still take, and the wall time that it has taken."""
 
     seconds: float
     started: float = field(default_factory=time.monotonic)
+    started_on_cpu: float = field(default_factory=time.process_time)
 
     def restart(self) -> None:
-        self.started = time.monotonic()
+        self.started, self.started_on_cpu = time.monotonic(), time.process_time()
 
     def elapsed(self) -> float:
         return time.monotonic() - self.started
 
     def remaining(self) -> float:
-        return self.seconds - self.elapsed()
+        return self.seconds - (time.process_time() - self.started_on_cpu)
 
 
 def decide_batch(

@@ -19,15 +19,16 @@ from quorate.checker.spec_files import SpecScenario
 from quorate.checker.specs import PropertyOf, SpecModel
 from quorate.engines.python.search import ENGINE
 from quorate.system import Refuted, Unknown
+from quorate.system.cpu_time import countdown
 from quorate.system.spec.debugger import NO_DEADLOCK
 
 FIRST_SECONDS = 6.0
-"""The symbolic engines get this long before the search has its turn."""
+"""The symbolic engines get this long before the search."""
 SHARE = 1 / 3
 """Of the time of one query, which the search gets for all queries about a compiled spec."""
 CHECKING, WARNING, SHORTENING = 500, 2000, 20_000
-"""The calls or states of a search that checks a proof, that looks for a deadlock to warn of, and
-that looks for a shorter run. A variant that is broken on purpose gets only `WARNING` for that."""
+"""The calls of a search that checks a proof, that looks for a deadlock to warn of, and
+that looks for a shorter run."""
 
 
 @dataclass
@@ -38,7 +39,7 @@ class ExplicitBatch:
     seconds: float
     begins: Callable[[], object]
     certify: bool
-    _has_had_turn: bool = False
+    _has_searched: bool = False
 
     @classmethod
     def of(
@@ -56,9 +57,9 @@ class ExplicitBatch:
             return None
         if not (isinstance(model, SpecModel | PythonModel) and all(map(_name, queries))):
             return None
-        promised = [_name(q) for q in queries if q.expectation is Expectation.HOLDS]
+        decisive = [_name(q) for q in queries if _is_decisive(q)]
         python = model.python if isinstance(model, SpecModel) else model
-        checker = PythonChecker(python, [*map(_name, queries)], promised)
+        checker = PythonChecker(python, [*map(_name, queries)], decisive)
         return cls(checker, seconds, begins, certify)
 
     def decide(self, query: Query, symbolic: Callable[[float], Result] | None) -> Result:
@@ -69,15 +70,15 @@ class ExplicitBatch:
 
     def _decided(self, query: Query, symbolic: Callable[[float], Result] | None) -> Result:
         if symbolic is None:
-            return self._after_turn(query, self.seconds)
+            return self._searched_once(query, self.seconds)
         if _name(query) == NO_DEADLOCK:
             if query.claim.is_warning:
                 return self._searched(query, self.seconds, WARNING)
-            return self._after_turn(query, self.seconds)
-        is_first = not (self.certify or self._has_had_turn) and self.seconds > 3 * FIRST_SECONDS
+            return self._searched_once(query, self.seconds)
+        is_first = not (self.certify or self._has_searched) and self.seconds > 3 * FIRST_SECONDS
         result = symbolic(FIRST_SECONDS if is_first else self.seconds)
         if result.is_undecided and result.answer.engine != MODEL:
-            searched = self._after_turn(query, SHARE * self.seconds)
+            searched = self._searched_once(query, SHARE * self.seconds)
             if not searched.is_undecided:
                 return searched
             if is_first:
@@ -103,8 +104,7 @@ class ExplicitBatch:
             and is_finite
             and not (answer.shortest or query.is_about_reaching)
         ):
-            most = WARNING if result.as_expected else SHORTENING
-            found = self._searched(query, SHARE * self.seconds, most)
+            found = self._searched(query, SHARE * self.seconds, SHORTENING)
             if found.trace is not None and not self.python.model.tried:
                 is_shorter = len(found.trace) < len(answer.trace)
                 return (
@@ -112,17 +112,16 @@ class ExplicitBatch:
                 )
         return result
 
-    def _after_turn(self, query: Query, seconds: float) -> Result:
-        """The search has one long turn for all queries."""
-        if self._has_had_turn:
+    def _searched_once(self, query: Query, seconds: float) -> Result:
+        """There is one long search for all queries."""
+        if self._has_searched:
             return self._result(query)
-        self._has_had_turn = True
+        self._has_searched = True
         return self._searched(query, seconds)
 
     def _searched(self, query: Query, seconds: float, most_calls: int | None = None) -> Result:
         self.begins()
-        until = time.monotonic() + seconds
-        self.python.search(lambda: until - time.monotonic(), most_calls)
+        self.python.search(countdown(seconds), most_calls)
         self.begins()
         return self._result(query)
 
@@ -148,6 +147,12 @@ def with_small_sizes(
     started = time.monotonic()
     answer = model.refutation(_name(result.query), SHARE * seconds) or result.answer
     return replace(result, answer=answer, seconds=result.seconds + time.monotonic() - started)
+
+
+def _is_decisive(query: Query) -> bool:
+    """Whether a run for it settles the result of the spec: as a failure, or in a broken variant."""
+    is_broken = query.expectation is Expectation.REFUTED and not query.claim.is_sometimes
+    return is_broken or query.expectation is Expectation.HOLDS
 
 
 def _name(query: Query) -> str:

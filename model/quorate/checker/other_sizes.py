@@ -1,6 +1,5 @@
 """A spec for any size, and the small sizes that tell more about it than a proof or its failure."""
 
-import time
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -10,6 +9,7 @@ from quorate.checker.any_size import AnySizeModel
 from quorate.checker.model import Context, Explanation
 from quorate.checker.python_model import PythonChecker, PythonModel
 from quorate.system import Refuted, Trace
+from quorate.system.cpu_time import countdown
 from quorate.system.free_solver import Solver, Unsatisfiable
 from quorate.system.spec.instance import SpecInstance
 
@@ -45,13 +45,13 @@ class AnySizeSpecModel(AnySizeModel):
 
     def refutation(self, method: str, seconds: float) -> Refuted | None:
         """By a brief search of each small size, the smallest first."""
-        until = time.monotonic() + seconds
+        remaining = countdown(seconds)
         for row in sorted(product(SMALL_SIZES, repeat=len(self._free[:4])), key=sum):
-            if time.monotonic() > until:
+            if remaining() <= 0:
                 break
             sizes = dict.fromkeys(self._free, row[-1]) | dict(zip(self._free, row, strict=False))
             checker = PythonChecker(self.at(sizes), [method], [method])
-            checker.search(lambda: until - time.monotonic(), _MOST_CALLS)
+            checker.search(remaining, _MOST_CALLS)
             if isinstance(found := checker.verdict(method), Refuted):
                 initial = {**found.trace.initial, **{_SIZE + n: size for n, size in sizes.items()}}
                 # A larger size may have a shorter run.

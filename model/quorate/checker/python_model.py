@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import islice
@@ -12,6 +13,7 @@ import psutil
 from quorate.checker.model import Context, Explanation
 from quorate.checker.parallel.race import announce
 from quorate.checker.spec_explanation import ShownMethod, explain
+from quorate.engines.python.calls import Call
 from quorate.engines.python.outside import watchdog
 from quorate.engines.python.search import ENGINE, Found, Search
 from quorate.errors import EvidenceError, InputError
@@ -20,7 +22,7 @@ from quorate.system import Refuted, Step, Trace, Unknown
 from quorate.system.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER, states_of
 from quorate.system.spec.instance import MISSING, SpecInstance, place_of
 from quorate.system.spec.interpreter import Interpreter, SpecError, SpecRun, SpecStep
-from quorate.system.spec.language import Role
+from quorate.system.spec.language import OrderedSort, Role
 from quorate.system.spec.sampling import count
 from quorate.system.spec.types import UnsupportedType, exact, values_of
 from quorate.system.spec.values import call
@@ -29,6 +31,8 @@ from quorate.text import number_of
 MOST_CHOICES = 100_000
 """Of the parameters of one method, and of the first state."""
 MOST_MEGABYTES = 4000
+_BEFORE_GUESSING = 30_000
+"""The calls after which a search is interrupted for one that assumes symmetry."""
 
 _START, _CHOICE = "number of the start", "number of the choice"
 """A trace has no values of attributes, only these places in the interpreter's lists."""
@@ -59,7 +63,7 @@ class PythonModel:
     def tried(self) -> list[str]:
         """The parameters of which only some values are tried, in words."""
         return [
-            f"{name} of {method.name} is tried from {tried[0]} to {tried[-1]}"
+            f"{name} of {method.name} is tried {tried}"
             for method in self.instance.methods
             for name, tried in method.tried.items()
         ]
@@ -164,6 +168,13 @@ class PythonModel:
         return explain(self.instance, self.run(trace), context, method)
 
 
+def why_unbounded(edge: Call) -> str:
+    return (
+        f"{call(edge.method.name, edge.arguments)} is possible, and ints beyond that were not "
+        "tried; bound the parameter with q.require or q.Range"
+    )
+
+
 @dataclass(frozen=True)
 class Exhausted:
     """No run is what was wanted. The search has seen all `states`, or with `symmetry` one of each
@@ -174,42 +185,36 @@ class Exhausted:
 
 
 class PythonChecker:
-    """One search for all the `wanted` of a model. Once one of the `promised` is refuted, the user
+    """One search for all the `wanted` of a model. Once one of the `decisive` is refuted, the user
     should not wait long for the others."""
 
     def __init__(
-        self, model: PythonModel, wanted: Sequence[str], promised: Collection[str]
+        self, model: PythonModel, wanted: Sequence[str], decisive: Collection[str]
     ) -> None:
-        self.model, self._wanted, self._promised = model, wanted, promised
+        self.model, self._wanted, self._decisive = model, wanted, decisive
         self._search: Search | None = None
         self._refusal = self._why_stopped = ""
-        self._most_states: int | None = None
+        self._most_work: int | None = None
+        self._guessed: Mapping[str, Found] = {}
 
     def search(self, remaining_seconds: Callable[[], float], most_calls: int | None = None) -> None:
         """Goes on from where it has stopped. With `most_calls`, it stops after so many calls of
-        Python, or so many states, on any machine."""
-        model, shown_at = self.model, time.monotonic()
-
-        def may_go_on() -> bool:
-            nonlocal shown_at
-            if time.monotonic() > shown_at + 1:
-                shown_at = time.monotonic()
-                announce(f"{ENGINE}, {len(search.states):,} states, depth {search.depth}")
-            self._why_stopped = self._limit(search, remaining_seconds(), most_calls)
-            return not self._why_stopped
-
-        if self._refusal or (most_calls is not None and model.ways_to_start > most_calls):
+        Python on any machine; four states count as one."""
+        if self._refusal or (most_calls is not None and self.model.ways_to_start > most_calls):
             return
         try:
             if self._search is None:
-                model.refuse_unlisted()
-            search = self._search = self._search or Search(
-                model.instance,
-                self._wanted,
-                is_compiled=model.is_compiled,
-                is_symmetric=model.is_symmetric,
-            )
-            search.run(may_go_on)
+                self.model.refuse_unlisted()
+                self._search = Search(
+                    self.model.instance,
+                    self._wanted,
+                    is_compiled=self.model.is_compiled,
+                    is_symmetric=self.model.is_symmetric,
+                )
+            if most_calls is None and self._may_guess_symmetry:
+                self._run(self._search, remaining_seconds, _BEFORE_GUESSING)
+                self._guess_symmetry(self._search, remaining_seconds)
+            self._run(self._search, remaining_seconds, most_calls)
         except InputError as error:
             self._refusal = f"{error.place.relative()}: {error.reason}"
         except SpecError as error:
@@ -217,14 +222,58 @@ class PythonChecker:
         except RecursionError:
             self._refusal = "a value in the state is nested too deeply; bound its depth"
 
+    @property
+    def _may_guess_symmetry(self) -> bool:
+        sorts = self.model.instance.members.items()
+        has_alike = any(len(own) > 2 and not issubclass(sort, OrderedSort) for sort, own in sorts)
+        return has_alike and not self.model.is_compiled
+
+    def _guess_symmetry(self, search: Search, remaining_seconds: Callable[[], float]) -> None:
+        """Nothing shows that a spec that is not compiled treats members alike. A search that
+        assumes it proves nothing, but gets to a deep failure sooner, and runs are replayed."""
+        responses = {method.name for method in self.model.instance.with_role(Role.LEADS_TO)}
+        wanted = [name for name in self._decisive if name not in responses]
+        if search.is_complete or not wanted or self._has_failure(search):
+            return
+        guess = Search(self.model.instance, wanted, is_compiled=True, is_symmetric=True)
+        kept = remaining_seconds() / 3
+        with suppress(InputError, SpecError, LookupError, RecursionError):
+            self._run(guess, lambda: remaining_seconds() - kept, None, is_guess=True)
+        self._guessed = guess.found
+
+    def _has_failure(self, search: Search) -> bool:
+        return any(name in search.found or name in self._guessed for name in self._decisive)
+
+    def _run(
+        self,
+        search: Search,
+        remaining_seconds: Callable[[], float],
+        most_calls: int | None,
+        *,
+        is_guess: bool = False,
+    ) -> None:
+        shown_at = time.monotonic()
+
+        def may_go_on() -> bool:
+            nonlocal shown_at
+            if time.monotonic() > shown_at + 1:
+                shown_at = time.monotonic()
+                announce(f"{ENGINE}, {len(search.states):,} states, depth {search.depth}")
+            if is_guess and search.found:
+                return False
+            self._why_stopped = self._limit(search, remaining_seconds(), most_calls)
+            return not self._why_stopped
+
+        search.run(may_go_on)
+
     def _limit(self, search: Search, seconds: float, most_calls: int | None) -> str:
         """The one that is reached, if any."""
-        states = len(search.states)
-        if self._most_states is None and not search.found.keys().isdisjoint(self._promised):
-            self._most_states = 2 * states + 20_000
-        if self._most_states is not None and states > self._most_states:
+        work = search.calls.count // 2 + search.done // 4
+        if self._most_work is None and self._has_failure(search):
+            self._most_work = work + max(work // 2, 20_000)
+        if self._most_work is not None and work > self._most_work:
             return "the search stopped soon after a failure"
-        if most_calls is not None and max(search.calls.count // 2, search.done) > most_calls:
+        if most_calls is not None and work > most_calls:
             return "only a brief search was made"
         if psutil.Process().memory_info().rss > MOST_MEGABYTES << 20:
             return f"the search needed more than {MOST_MEGABYTES} MB"
@@ -234,7 +283,7 @@ class PythonChecker:
         search = self._search
         if search is None or self._refusal:
             return Unknown(self._refusal or "there are too many starts for a brief search", ENGINE)
-        if found := search.found.get(name):
+        if found := search.found.get(name) or self._guessed.get(name):
             try:
                 trace = self.model.trace(found)
                 self.model.confirm(trace, name)
@@ -244,19 +293,12 @@ class PythonChecker:
                     "the spec depends on nothing but its state, and on no order of a set"
                 )
                 return Unknown(reason, ENGINE)
-            return Refuted(
-                trace, ENGINE, shortest=found.loop_start is None and not self.model.tried
-            )
+            is_shortest = name in search.found and found.loop_start is None
+            return Refuted(trace, ENGINE, shortest=is_shortest and not self.model.tried)
         if not search.rules_out(name):
             return Unknown(self._why_open(search), ENGINE)
         if edge := search.at_edge:
-            reason = (
-                f"{call(edge.method.name, edge.arguments)} is possible, and ints beyond that were "
-                "not tried; bound the parameter with q.require or q.Range"
-            )
-            return Unknown(reason, ENGINE)
-        if self.model.is_compiled and self.model.tried:
-            return Unknown("not every int can be tried", ENGINE)
+            return Unknown(why_unbounded(edge), ENGINE)
         return Exhausted(len(search.states), search.is_symmetric)
 
     def _why_open(self, search: Search) -> str:
@@ -265,7 +307,8 @@ class PythonChecker:
             return f"{self._why_stopped} while loops among its {states} were looked for"
         name, values = search.growing()
         depth = number_of(max(0, search.depth - 1), "step")
+        remedy = "bound it or use smaller sizes" if self.model.instance.sorts else "bound it"
         return (
             f"{self._why_stopped}, with {states} and all runs of up to {depth}; {name} varies "
-            f"most, with {values:,} values in the latest states, so bound it or use smaller sizes"
+            f"most, with {values:,} values in the latest states, so {remedy}"
         )

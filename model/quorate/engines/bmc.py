@@ -60,7 +60,7 @@ def search(
     patience: float = math.inf,
 ) -> Refuted | HoldsTo | Unknown:
     """See `Searcher`. No further depth is begun after `patience` seconds."""
-    last_start = time.monotonic() + patience
+    last_start = time.process_time() + patience
     try:
         return _in_bits_or_integers(
             lambda unrolling: _searched(unrolling, depth_bound, remaining_seconds, last_start),
@@ -94,7 +94,7 @@ def _searched(
         if answer == z3.unknown or remaining_seconds() <= 0:
             break
         finished = depth
-        if time.monotonic() > last_start:
+        if time.process_time() > last_start:
             break
     if finished < 0:
         return Unknown("the time given was not enough for the initial states", ENGINE)

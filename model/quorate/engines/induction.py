@@ -21,6 +21,7 @@ from quorate.engines.contract import Remaining
 from quorate.system import Action, Always, Formula, Lemma, Proved, System, Unknown, expanded
 from quorate.system.connectives import And, Not
 from quorate.system.counting.bit_laws import Counts, needs_laws
+from quorate.system.cpu_time import solved
 from quorate.system.steps import after
 from quorate.system.transforms.splitting import in_parts
 
@@ -113,12 +114,11 @@ def _implied(
 ) -> Iterator[bool]:
     """For each stage, whether the lemmas so far imply the property, with defined functions left
     uninterpreted."""
-    solver, left = _solver(remaining_seconds()), in_parts(claim.formula, _AT_ONCE)
+    solver, left = z3.SimpleSolver(), in_parts(claim.formula, _AT_ONCE)
     solver.add(And(*(instance.formula for instance in claim.instances)))
 
     def follows(part: Formula) -> bool:
-        _limit(solver, remaining_seconds())
-        return _contradicts(solver, Not(part))
+        return _contradicts(solver, remaining_seconds, Not(part))
 
     for lemmas in stages:
         solver.add(And(*(lemma.formula for lemma in lemmas)))
@@ -131,7 +131,7 @@ def _implied_by_laws(
 ) -> bool:
     if not any(lemma.counts for lemma in known):
         return False
-    solver = _solver(remaining_seconds())
+    solver = z3.SimpleSolver()
     solver.add(*(lemma.formula for lemma in known), Not(claim.formula))
     return bool(_check_by_laws(system, solver, remaining_seconds) == z3.unsat)
 
@@ -143,15 +143,15 @@ def _check_by_laws(system: System, solver: Any, remaining_seconds: Remaining) ->
 def _initially(
     system: System, offered: Sequence[Lemma], remaining_seconds: Remaining
 ) -> list[Lemma]:
-    solver = _solver(remaining_seconds())
+    solver = z3.SimpleSolver()
     solver.add(And(*(expanded(system.definitions, part) for part in system.full_initial)))
     formulas = [expanded(system.definitions, lemma.formula) for lemma in offered]
-    if _contradicts(solver, Not(And(*formulas))):
+    if _contradicts(solver, remaining_seconds, Not(And(*formulas))):
         return list(offered)
     return [
         lemma
         for lemma, formula in zip(offered, formulas, strict=True)
-        if _contradicts(solver, Not(formula))
+        if _contradicts(solver, remaining_seconds, Not(formula))
     ]
 
 
@@ -183,7 +183,7 @@ class _Step:
             *(lemma.reads for lemma in (*invariants, *kept)),
             *(self.action.reads_after(lemma.reads) for lemma in candidates),
         )
-        solver = _solver(remaining_seconds())
+        solver = z3.SimpleSolver()
         solver.add(And(*before))
         solver.add(And(*(self._expanded(stage, part) for part in self.action.guard_about(known))))
         instances = self.action.instances_about(known)
@@ -192,7 +192,7 @@ class _Step:
         while left:
             solver.push()
             solver.add(Not(And(*left.values())))
-            answer = solver.check()
+            answer = solved(solver, remaining_seconds())
             if answer == z3.sat and self.by_laws:
                 answer = _check_by_laws(self.system, solver, remaining_seconds)
             broken = _broken(solver, left) if answer == z3.sat else []
@@ -201,7 +201,9 @@ class _Step:
                 return lost
             if not broken:
                 broken = [
-                    lemma for lemma, then in left.items() if not _contradicts(solver, Not(then))
+                    lemma
+                    for lemma, then in left.items()
+                    if not _contradicts(solver, remaining_seconds, Not(then))
                 ]
                 return [*lost, *broken]
             lost += broken
@@ -226,20 +228,10 @@ def _broken(solver: Any, left: dict[Lemma, Any]) -> list[Lemma]:
     ]
 
 
-def _contradicts(solver: Any, *formulas: Any) -> bool:
+def _contradicts(solver: Any, remaining_seconds: Remaining, *formulas: Any) -> bool:
     """Whether the formulas contradict what `solver` knows."""
     solver.push()
     solver.add(*formulas)
-    answer = solver.check()
+    answer = solved(solver, remaining_seconds())
     solver.pop()
     return bool(answer == z3.unsat)
-
-
-def _solver(seconds: float) -> Any:
-    solver = z3.SimpleSolver()
-    _limit(solver, seconds)
-    return solver
-
-
-def _limit(solver: Any, seconds: float) -> None:
-    solver.set("timeout", max(1, int(seconds * 1000)))

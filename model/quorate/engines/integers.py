@@ -28,6 +28,7 @@ from quorate.system import (
     expanded,
 )
 from quorate.system.connectives import And, Not, concatenated, replaced
+from quorate.system.cpu_time import solved
 from quorate.system.terms import TermNode
 
 K_INDUCTION, SPACER = "k-induction", "spacer"
@@ -84,7 +85,6 @@ def spacer(
     holds = z3.Function("!invariant", *(term.sort() for term in model.state), z3.BoolSort())
     before, claimed = And(holds(*model.state), model.assumed), model.formula(claim.formula)
     solver = z3.SolverFor("HORN")
-    solver.set("timeout", _milliseconds(remaining_seconds))
     # Without global guidance it does not generalize from x + y >= 0, x + 2y >= 0 and so on.
     solver.set("fp.spacer.global", True)
     # These transformations would put quantifiers into the invariant.
@@ -95,7 +95,7 @@ def spacer(
     for inputs, guard, values in model.steps:
         step = z3.Implies(And(before, guard), holds(*values))
         solver.add(z3.ForAll([*model.state, *inputs], step))
-    answer = solver.check()
+    answer = solved(solver, remaining_seconds())
     if answer == z3.sat:
         invariant = And(claimed, solver.model().eval(holds(*model.state)))
         return Proved(model.lemmas(invariant, SPACER), SPACER)
@@ -178,7 +178,7 @@ def _for_all(inputs: Sequence[Term], formula: Formula, remaining_seconds: Remain
     """Without quantifiers. Raises `z3.Z3Exception` if z3 does not find that in time."""
     if not inputs:
         return formula
-    eliminate = z3.TryFor(z3.Tactic("qe2"), _milliseconds(remaining_seconds))
+    eliminate = z3.TryFor(z3.Tactic("qe2"), max(1, int(1000 * remaining_seconds())))
     return Not(eliminate(z3.Exists(inputs, Not(formula))).as_expr())
 
 
@@ -194,10 +194,5 @@ def _size(formula: Formula) -> float:
 
 def _check(remaining_seconds: Remaining, *formulas: Formula) -> Any:
     solver = z3.SimpleSolver()
-    solver.set("timeout", _milliseconds(remaining_seconds))
     solver.add(*formulas)
-    return solver.check()
-
-
-def _milliseconds(remaining_seconds: Remaining) -> int:
-    return max(1, int(1000 * remaining_seconds()))
+    return solved(solver, remaining_seconds())

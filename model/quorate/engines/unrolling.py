@@ -21,6 +21,7 @@ from quorate.system import (
     expanded,
 )
 from quorate.system.connectives import And, If, Not, Or, equal, replaced
+from quorate.system.cpu_time import solved
 from quorate.system.interpreter import given_values
 from quorate.system.terms import TermNode
 from quorate.system.transforms.bits import Application, InBits, Translation, together
@@ -99,8 +100,8 @@ class IsolatedSolver:
 
     def check(self, assumed: Iterable[Formula], seconds: float) -> Any:
         """Whether all that was added can be true together with what is `assumed`."""
-        self._solver.set("timeout", max(1, int(seconds * 1000)))
-        return self._solver.check(*map(self._own if _ASSUMES_FORMULAS else self._switch, assumed))
+        literals = map(self._own if _ASSUMES_FORMULAS else self._switch, assumed)
+        return solved(self._solver, seconds, *literals)
 
     def _switch(self, formula: Formula) -> Formula:
         """A constant that makes the formula hold while it is assumed."""

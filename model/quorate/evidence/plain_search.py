@@ -24,7 +24,7 @@ class PlainSearch:
         self._python, self._until = Interpreter(instance), math.inf
 
     def _may_go_on(self) -> bool:
-        return time.monotonic() < self._until
+        return time.process_time() < self._until
 
     @cached_property
     def _graph(self) -> tuple[list[SpecState], list[list[Edge]]]:
@@ -55,7 +55,7 @@ class PlainSearch:
     def check(self, name: str, seconds: float) -> None:
         """Raises `EvidenceError` if a run refutes the property of this name, or reaches it, and
         `TimeoutError` after so many `seconds`."""
-        self._until = time.monotonic() + seconds
+        self._until = time.process_time() + seconds
         states, edges = self._graph
         if any(edge.action.is_at_edge(edge.arguments) for own in edges for edge in own):
             raise EvidenceError("a step is possible with the last of the ints that are tried")

@@ -21,6 +21,7 @@ from quorate.evidence.obligation import Discharged, Obligation, Role
 from quorate.system import Bits, Definition, Formula, Term
 from quorate.system.connectives import And, Not, Or, equal
 from quorate.system.counting.bit_laws import Counts
+from quorate.system.cpu_time import solved
 from quorate.system.terms import TermNode, functions, identity, symbols
 from quorate.system.transforms.bits import Application, InBits, Translation, together
 from quorate.system.transforms.small_sets import AmongFew
@@ -326,6 +327,5 @@ def _blasted(role: Role) -> Any:
 
 
 def _ask(solver: Any, formulas: Iterable[Formula], seconds: float) -> Any:
-    solver.set("timeout", max(1, int(seconds * 1000)))
     solver.add(And(*formulas))
-    return solver.check()
+    return solved(solver, seconds)

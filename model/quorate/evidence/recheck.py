@@ -1,7 +1,6 @@
 """Asks fresh solvers of obligations, from their files alone: z3 and, where installed, cvc5."""
 
 import importlib.util
-import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -10,6 +9,7 @@ import z3
 
 from quorate.errors import EvidenceError
 from quorate.evidence.first_order import FIRST_ORDER
+from quorate.system.cpu_time import countdown, solved
 from quorate.system.free_solver import ATTEMPTS, quantifier_solver
 
 Z3, CVC5 = "z3", "cvc5"
@@ -61,20 +61,19 @@ def _ask_z3(path: Path, script: str, seconds: float) -> str:
     if not _is_first_order(script):
         solver = z3.Then("simplify", "propagate-values", "solve-eqs", "smt").solver()
         return _ask_z3_once(path, script, seconds, solver)
-    answer, deadline = "unknown", time.monotonic() + seconds
+    answer, remaining = "unknown", countdown(seconds)
     for attempt in range(ATTEMPTS):
-        if answer == "unknown" and (left := deadline - time.monotonic()) > 0:
+        if answer == "unknown" and (left := remaining()) > 0:
             answer = _ask_z3_once(path, script, left, quantifier_solver(z3.Context(), attempt))
     return answer
 
 
 def _ask_z3_once(path: Path, script: str, seconds: float, solver: Any) -> str:
-    solver.set("timeout", max(1, int(seconds * 1000)))
     try:
         solver.from_string(script)
     except z3.Z3Exception as error:
         raise EvidenceError(f"{path}: this is not an SMT-LIB 2 file") from error
-    return str(solver.check())
+    return str(solved(solver, seconds))
 
 
 def _ask_cvc5(path: Path, script: str, seconds: float) -> str:

@@ -17,6 +17,7 @@ from typing import Any, Generic, Self, TypeAlias, TypeVar
 from quorate.checker.parallel.processes import (
     Pipe,
     at_once,
+    cpu_seconds,
     ended,
     heard,
     how_it_ended,
@@ -74,6 +75,9 @@ class _Worker(Generic[_Task]):
     started_at: float
     heard_at: float
     is_ready: bool = False
+    cpu_when_heard: float = 0.0
+    last_look: tuple[float, float] | None = None
+    """The time, and the CPU seconds with descendants, when it was last found to be late."""
 
 
 class Pool(Generic[_Task, _Message]):
@@ -81,8 +85,9 @@ class Pool(Generic[_Task, _Message]):
     all workers.
 
     Each worker calls `setup` once to get its handler. Where processes are spawned, `setup` is
-    pickled. A worker is killed if it sends nothing for `seconds`. It goes on with the first task
-    that is `related` to its last one, or else with the first of all.
+    pickled. A worker is killed if it sends nothing for `seconds`, unless it is still working and
+    has had less CPU time than that. It goes on with the first task that is `related` to its last
+    one, or else with the first of all.
     """
 
     def __init__(
@@ -135,7 +140,7 @@ class Pool(Generic[_Task, _Message]):
         for worker in list(self._workers):
             if worker.pipe in ready:
                 yield from self._receive(worker)
-            elif monotonic() >= self._deadline(worker) and not worker.pipe.poll():
+            elif self._is_overdue(worker) and not worker.pipe.poll():
                 reason = (
                     f"no answer within {self._seconds:g} seconds"
                     if worker.is_ready
@@ -144,7 +149,20 @@ class Pool(Generic[_Task, _Message]):
                 yield worker.task, self._lose(worker, reason, timed_out=True)
 
     def _deadline(self, worker: _Worker[_Task]) -> float:
+        if worker.last_look:
+            return worker.last_look[0] + TICK
         return worker.heard_at + (self._seconds + GRACE if worker.is_ready else START)
+
+    def _is_overdue(self, worker: _Worker[_Task]) -> bool:
+        """The engines that a worker has started are its own to limit."""
+        if monotonic() < self._deadline(worker):
+            return False
+        pid = worker.process.pid or 0
+        used = cpu_seconds(pid, with_descendants=False) - worker.cpu_when_heard
+        total, before = cpu_seconds(pid, with_descendants=True), worker.last_look
+        worker.last_look = monotonic(), total
+        is_asleep = before is not None and before[1] == total
+        return not worker.is_ready or used >= self._seconds + GRACE or is_asleep
 
     def _receive(self, worker: _Worker[_Task]) -> Iterator[tuple[_Task, _Message | NoResult]]:
         try:
@@ -161,7 +179,8 @@ class Pool(Generic[_Task, _Message]):
         else:
             yield worker.task, message
         if not isinstance(message, News):
-            worker.heard_at = monotonic()
+            worker.heard_at, worker.last_look = monotonic(), None
+            worker.cpu_when_heard = cpu_seconds(worker.process.pid or 0, with_descendants=False)
 
     def _assign(self, worker: _Worker[_Task]) -> None:
         """Workers are reused, since similar systems share most of their terms and obligations."""

@@ -12,10 +12,12 @@ import signal
 import sys
 import threading
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from multiprocessing.connection import wait
 from multiprocessing.process import BaseProcess
 from typing import Any, Protocol
+
+import psutil
 
 from quorate.errors import InputError
 
@@ -217,3 +219,22 @@ def _without_error_stream(method: StartMethod) -> Iterator[None]:
     finally:
         os.dup2(kept, errors)
         os.close(kept)
+
+
+def tree_of(pid: int) -> list[Any]:
+    """The process, which is ours and not yet waited for, and its descendants."""
+    try:
+        process = psutil.Process(pid)
+        return [process, *process.children(recursive=True)]
+    except psutil.Error:
+        return []
+
+
+def cpu_seconds(pid: int, *, with_descendants: bool) -> float:
+    """Those that the process has used so far. What has ended counts as 0."""
+    seconds = 0.0
+    with suppress(psutil.Error):
+        for process in tree_of(pid) if with_descendants else [psutil.Process(pid)]:
+            times = process.cpu_times()
+            seconds += times.user + times.system
+    return seconds

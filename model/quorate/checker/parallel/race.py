@@ -21,6 +21,9 @@ from contextvars import ContextVar
 from dataclasses import replace
 from typing import Any
 
+import psutil
+
+from quorate.checker.parallel.processes import cpu_seconds, tree_of
 from quorate.engines.contract import Remaining, Searcher
 from quorate.system import Always, Lemma, Proved, System, Unknown, Verdict
 from quorate.system.serialization import (
@@ -47,8 +50,8 @@ serve()
 _TICK = 0.2
 """Seconds between two looks at the clock."""
 
-_MEMORY_TICK = 1.0
-"""Seconds between two looks at the memory. Each reads the list of all processes."""
+_USAGE_TICK = 1.0
+"""Seconds between two looks at what is used. Each reads the list of all processes."""
 
 _SHARE = 0.9
 """Of the time, engines are told this share, so that they can still say how far they got."""
@@ -74,12 +77,15 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
     if not engines or remaining_seconds() <= 0:
         return
     data = system_data(replace(system, lemmas=())), property_data(claim), lemmas_data(known)
-    deadline = time.time() + _SHARE * remaining_seconds()
+    # Each gets the CPU time that it would have on this machine if nothing else ran.
+    seconds = remaining_seconds() * min(1, (os.cpu_count() or 1) / len(engines))
     answers = queue.SimpleQueue[tuple[str, bytes]]()
     running: dict[str, _Process] = {}
     try:
         for name, engine in engines.items():
-            task = pickle.dumps((name, engine, data, system.symmetries, depth_bound, deadline))
+            task = pickle.dumps(
+                (name, engine, data, system.symmetries, depth_bound, _SHARE * seconds)
+            )
             try:
                 running[name] = _Process(name, task, answers)
             except OSError as error:
@@ -88,10 +94,11 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
         announce(*running)
         measured = time.monotonic()
         while running and remaining_seconds() > 0:
-            if time.monotonic() > measured + _MEMORY_TICK:
-                for name in [name for name in running if running[name].megabytes() > megabytes]:
-                    running.pop(name).end()
-                    yield Unknown(f"{name} needed more than {megabytes} MB of memory", name)
+            if time.monotonic() > measured + _USAGE_TICK:
+                for name in [*running]:
+                    if reason := running[name].exceeded(seconds, megabytes):
+                        running.pop(name).end()
+                        yield Unknown(f"{name} {reason}", name)
                 measured = time.monotonic()
             try:
                 name, answer = answers.get(timeout=_TICK)
@@ -144,6 +151,7 @@ class _Process:
             target=lambda: answers.put((name, self._exchange(task))), daemon=True
         )
         self._thread.start()
+        self._looked_at, self._cpu, self._asleep = time.monotonic(), 0.0, 0.0
 
     def _exchange(self, task: bytes) -> bytes:
         assert self._process.stdin is not None
@@ -153,37 +161,32 @@ class _Process:
             self._process.stdin.flush()
         return self._process.stdout.read()
 
-    def megabytes(self) -> float:
-        """The memory of the process and of the programs that it has started."""
-        import psutil  # noqa: PLC0415 - most runs start no engine
+    def exceeded(self, seconds: float, megabytes: int) -> str:
+        """The limit that it is past, in words. Sleep counts, but not waiting for a core."""
+        now, cpu = time.monotonic(), cpu_seconds(self._process.pid, with_descendants=True)
+        if cpu == self._cpu:
+            self._asleep += now - self._looked_at
+        self._looked_at, self._cpu = now, cpu
+        if self._megabytes() > megabytes:
+            return f"needed more than {megabytes} MB of memory"
+        return "had no answer in time" if cpu + self._asleep > seconds else ""
 
+    def _megabytes(self) -> float:
+        """The memory of the process and of the programs that it has started."""
         try:
-            return float(sum(x.memory_info().rss for x in _tree(self._process.pid)) / 2**20)
+            return float(sum(x.memory_info().rss for x in tree_of(self._process.pid)) / 2**20)
         except psutil.Error:
             return 0.0
 
     def end(self) -> None:
-        _kill(_tree(self._process.pid))
+        _kill(tree_of(self._process.pid))
         self._thread.join()
         with contextlib.suppress(OSError):
             self._process.communicate()
         shutil.rmtree(self._folder, ignore_errors=True)
 
 
-def _tree(pid: int) -> list[Any]:
-    """The process, which is ours and not yet waited for, and its descendants."""
-    import psutil  # noqa: PLC0415 - most runs start no engine
-
-    try:
-        process = psutil.Process(pid)
-        return [process, *process.children(recursive=True)]
-    except psutil.Error:
-        return []
-
-
 def _kill(processes: Sequence[Any]) -> None:
-    import psutil  # noqa: PLC0415 - most runs start no engine
-
     for process in processes:
         with contextlib.suppress(psutil.Error):
             process.kill()
@@ -195,7 +198,7 @@ def serve() -> None:
     # What an engine prints must not get into the answer.
     pipe = os.fdopen(os.dup(1), "wb")
     os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
-    name, engine, data, symmetries, depth_bound, deadline = pickle.load(sys.stdin.buffer)
+    name, engine, data, symmetries, depth_bound, seconds = pickle.load(sys.stdin.buffer)
     system = replace(system_of(data[0]), symmetries=symmetries)
     claim, known = property_of(data[1], system), lemmas_of(data[2], system)
     # On Windows, loading a library blocks while another thread reads from the standard input.
@@ -204,7 +207,7 @@ def serve() -> None:
     threading.Thread(target=_end_with_input, args=(parent, folder), daemon=True).start()
     found: list[object] = []
     try:
-        verdict = engine(system, claim, depth_bound, lambda: deadline - time.time(), known)
+        verdict = engine(system, claim, depth_bound, lambda: seconds - time.process_time(), known)
         if isinstance(verdict, Proved):
             places = {id(lemma): place for place, lemma in enumerate(known)}
             found = [
@@ -221,7 +224,7 @@ def serve() -> None:
 def _end_with_input(parent: int, folder: str) -> None:
     """The solvers let other threads run while they work."""
     os.read(parent, 1)
-    _kill(_tree(os.getpid())[1:])
+    _kill(tree_of(os.getpid())[1:])
     _end(folder)
 
 

@@ -1,8 +1,6 @@
-"""Calls the methods of a spec on states that are tuples of numbers, and remembers the results.
+"""Calls the methods of a spec on states that are tuples of numbers, and notes what each call reads.
 
-A state has a field for each attribute, or for each entry of a `q.each` dict. A method with its
-arguments has a decision tree: the fields that its calls have read, in order, and at each leaf what
-came of it. A state that agrees with a path needs no call. LTSmin caches transitions likewise.
+A state has a field for each attribute, or for each entry of a `q.each` dict.
 """
 
 import enum
@@ -15,11 +13,12 @@ from quorate.engines.python.values import Lazy, Maker, Numbering, Unsupported, c
 from quorate.errors import InputError
 from quorate.system.spec.instance import Method, SpecInstance, place_of
 from quorate.system.spec.interpreter import RUNNING, Arguments, SpecState
-from quorate.system.spec.language import MEMBERS, Disabled, Each, Role, mirrored
+from quorate.system.spec.language import MEMBERS, Disabled, Each, Role, with_other_hash
 from quorate.system.spec.types import DictType, Type, has_type, values_of
 from quorate.system.spec.values import call as call_text
 
 State: TypeAlias = tuple[int, ...]
+_ALWAYS_REPEATED, _SELDOM = 10_000, 32
 
 
 class Outcome(enum.Enum):
@@ -29,8 +28,7 @@ class Outcome(enum.Enum):
 
 Leaf: TypeAlias = Any
 """`Outcome.RAISES`; for an action, False or a tuple of fields with their new numbers; for a
-property, its truth, or that of its trigger and its goal. An inner node is a list of a field and a
-dict of its children."""
+property, its truth, or that of its trigger and its goal."""
 
 
 class KeysChange(Exception):
@@ -44,12 +42,11 @@ class OrderMatters(Exception):
     """A result may depend on the order of a dict, so that must be part of the state."""
 
 
-@dataclass(slots=True)
+@dataclass(frozen=True, slots=True, eq=False)
 class Call:
     method: Method
     arguments: Arguments
     numbers: Mapping[str, int]
-    tree: Any = None
 
 
 class _Entries(dict[Any, Any], Lazy):
@@ -152,8 +149,12 @@ class Calls:
         self._seen, self._alive = set[int](), list[Any]()
         """The ids of what the calls for one leaf have stored, and what keeps these ids in use."""
         self.maker = Maker(self.numbering, instance.members)
-        other = {sort: tuple(map(mirrored, every)) for sort, every in instance.members.items()}
-        self._mirror = Maker(self.numbering, other, reverses=self.maker) if checks_order else None
+        other = {
+            sort: tuple(map(with_other_hash, every)) for sort, every in instance.members.items()
+        }
+        self._reversing = (
+            Maker(self.numbering, other, reverses=self.maker) if checks_order else None
+        )
         self.count = 0
         """Of the calls that have begun and of those that have ended, so it is odd during one."""
         self.names: list[str] = []
@@ -237,51 +238,45 @@ class Calls:
     def call(self, method: Method, arguments: Arguments) -> Call:
         return Call(method, arguments, {name: self.number(v) for name, v in arguments.items()})
 
-    def leaf(self, call: Call, state: State) -> Leaf:
-        """For `each_step`, `state` has the fields before the step and then those after it."""
-        node = call.tree
-        while type(node) is list:
-            node = node[1].get(state[node[0]])
-        return self.learn(call, state) if node is None else node
-
-    def learn(self, call: Call, state: State) -> Leaf:
-        """Runs the method, and adds a path to its tree."""
+    def run(self, call: Call, state: State, known: tuple[int, ...]) -> tuple[Leaf, tuple[int, ...]]:
+        """What comes of the call, and the fields that it reads, in order. Earlier calls have shown
+        that they must begin with the `known` ones."""
         self.count += 1
         self._seen, self._alive = set(self._shared), []
         leaf, read = self._run(call, state, self.maker)
-        for other, more in self._mirrored(call, state):
+        for other, more in self._in_other_orders(call, state, read):
             read |= more
+            if other == leaf:
+                continue
             if self._changes(leaf, call, state) != self._changes(other, call, state):
                 if not self.numbering.keeps_order:
                     raise OrderMatters
                 raise self._unrepeatable(call, state)
-            if type(leaf) is tuple and call.method.role is not Role.LEADS_TO:
-                # Each call may have written a value that the other has only read, or not even that.
-                read |= {field: None for field, _ in set(leaf) ^ set(other)}
+            # Each call may have written a value that the other has only read, or not even that.
+            read |= {field: None for field, _ in set(leaf) ^ set(other)}
         self.count += 1
-        path = [*read]
-        if not path:
-            call.tree = leaf
-            return leaf
-        node = call.tree = call.tree or [path[0], {}]
-        for field, following in zip(path, [*path[1:], None], strict=True):
-            if type(node) is not list or node[0] != field:
-                raise self._unrepeatable(call, state)
-            node = node[1].setdefault(state[field], leaf if following is None else [following, {}])
-        if node is not leaf:
+        path = tuple(read)
+        if path[: len(known)] != known:
             raise self._unrepeatable(call, state)
-        return leaf
+        return leaf, path
 
-    def _mirrored(self, call: Call, state: State) -> Iterator[tuple[Leaf, dict[int, Any]]]:
+    def _in_other_orders(
+        self, call: Call, state: State, read: Collection[int]
+    ) -> Iterator[tuple[Leaf, dict[int, Any]]]:
         """With all in another order. A call may compare the orders of two dicts, so then each is
         left as it is once."""
-        if (mirror := self._mirror) is None:
+        if (maker := self._reversing) is None:
             return
-        mirror.dicts = mirror.spared = 0
-        yield self._run(call, state, mirror)
-        for spared in range(1, mirror.dicts + 1) if mirror.dicts > 1 else ():
-            mirror.dicts, mirror.spared = 0, spared
-            yield self._run(call, state, mirror)
+        given = (*(state[field] for field in read), *call.numbers.values())
+        has_order = self.instance.members or not self.numbering.unordered.isdisjoint(given)
+        # Some calls are repeated in any case, to notice a result that varies.
+        if not has_order and self.count > _ALWAYS_REPEATED and self.count % _SELDOM > 1:
+            return
+        maker.dicts = maker.spared = 0
+        yield self._run(call, state, maker)
+        for spared in range(1, maker.dicts + 1) if maker.dicts > 1 else ():
+            maker.dicts, maker.spared = 0, spared
+            yield self._run(call, state, maker)
 
     def _changes(self, leaf: Leaf, call: Call, state: State) -> Any:
         if type(leaf) is not tuple or call.method.role is Role.LEADS_TO:
@@ -359,7 +354,7 @@ class Calls:
             return [(fields[key], part) for key, part in dict.items(value)]
         # The compiler refuses a spec that depends on the order of keys; no other is known not to.
         has_keys = type(value) in (dict, _Entries) and (
-            [*value] == [*fields] if self._mirror else value.keys() == fields.keys()
+            [*value] == [*fields] if self._reversing else value.keys() == fields.keys()
         )
         if not has_keys:
             raise KeysChange(name)

@@ -1,14 +1,27 @@
 """Breadth-first search of the states of a spec, for all its properties at once."""
 
+import gc
 from array import array
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TypeAlias
+from operator import itemgetter
+from struct import Struct
+from typing import Any, TypeAlias, TypeVar
 
-from quorate.engines.python.calls import Call, Calls, KeysChange, OrderMatters, Outcome, State
+from quorate.engines.python.calls import (
+    Call,
+    Calls,
+    KeysChange,
+    Leaf,
+    OrderMatters,
+    Outcome,
+    State,
+)
 from quorate.engines.python.outside import Globals, watchdog
-from quorate.engines.python.symmetry import representative
+from quorate.engines.python.symmetry import Representatives
+from quorate.engines.python.trees import CallTree
 from quorate.system.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
 from quorate.system.spec.instance import Method, SpecInstance
 from quorate.system.spec.interpreter import Arguments, Interpreter
@@ -20,7 +33,10 @@ ENGINE = "python"
 EVERY_STATE = "every state"
 """If this is wanted, the search goes on to its end."""
 
+_Result = TypeVar("_Result")
 _Step: TypeAlias = tuple[Call, State]
+_Effect: TypeAlias = tuple[Call, Leaf]
+"""Of an action that is possible, or raises an error."""
 _BETWEEN_LOOKS = 200
 """States between two looks at the limits."""
 
@@ -32,6 +48,34 @@ class Found:
     start: int
     steps: tuple[tuple[Method, Arguments], ...]
     loop_start: int | None = None
+
+
+class States:
+    """The states that were found, by their numbers. They are packed, to take half the memory."""
+
+    def __init__(self, fields: int) -> None:
+        layout = Struct(f"{fields}I")
+        self.pack, self._unpack = layout.pack, layout.unpack
+        self.numbers: dict[bytes, int] = {}
+        self.parents = array("i")
+        self._packed: list[bytes] = []
+
+    def __len__(self) -> int:
+        return len(self._packed)
+
+    def __getitem__(self, number: int) -> State:
+        return self._unpack(self._packed[number])
+
+    def __iter__(self) -> Iterator[State]:
+        return map(self._unpack, self._packed)
+
+    def index(self, state: State) -> int:
+        return self.numbers[self.pack(*state)]
+
+    def add(self, packed: bytes, parent: int) -> None:
+        self.numbers[packed] = len(self._packed)
+        self._packed.append(packed)
+        self.parents.append(parent)
 
 
 class Search:
@@ -71,25 +115,56 @@ class Search:
             shared=outside.changeable if outside else (),
         )
         self.found: dict[str, Found] = {}
-        self.states: list[State] = []
+        self.states = States(len(self.calls.names))
         self.done = self.depth = self._level_end = 0
         """The first `done` states have been looked at, which includes all nearer than `depth`."""
         self.at_edge: Call | None = None
         """A step that was possible with the first or last of the ints that are tried."""
         self._answered: set[str] = set()
-        self.numbers: dict[State, int] = {}
-        self._parents = array("l")
         self._starts: dict[int, tuple[int, State]] = {}
-        self._chosen = representative(self.calls) if self.is_symmetric else None
-        self._known: dict[object, list[Call]] = {}
-        self._by_arguments: dict[object, Call] = {}
-        fixed = [action for action in self._instance.actions if not action.sources]
-        self._fixed = [call for action in fixed for call in self.calls_of(action)]
-        self._varying = [action for action in self._instance.actions if action.sources]
+        symmetry = Representatives(self.calls) if self.is_symmetric else None
+        self._chosen = symmetry.of if symmetry and not symmetry.is_trivial else None
+        instance = self._instance
+        self._actions = self.tree([a for a in instance.actions if not a.sources], self._effects_of)
+        self._varying = [
+            _VaryingAction(self.calls, action, self._effects_of)
+            for action in instance.actions
+            if action.sources
+        ]
+        asked = [method for method in instance.methods if self._is_asked(method)]
+        of_steps = [method for method in asked if method.role is Role.EACH_STEP]
+        self._of_states = self.tree([m for m in asked if m not in of_steps], _shown_by)
+        self._of_steps = self.tree(of_steps, _shown_by) if of_steps else None
+        self._ends = self.tree(instance.ends, lambda _, leaf: [leaf])
+        self._unseen = {action.name for action in instance.actions} & self._wanted
+
+    def _is_asked(self, method: Method) -> bool:
+        if method.role in (Role.INIT, Role.ACTION, Role.FAULT):
+            return False
+        name = TRIGGER + method.name if method.role is Role.LEADS_TO else method.name
+        return name in self._wanted or NO_ERRORS in self._wanted
+
+    def tree(
+        self, methods: Iterable[Method], results_of: Callable[[Call, Leaf], Iterable[_Result]]
+    ) -> CallTree[_Result]:
+        """For all values of the parameters."""
+        calls = [call for method in methods for call in self._calls_of(method)]
+        return CallTree(self.calls, calls, results_of)
+
+    def _calls_of(self, method: Method) -> list[Call]:
+        choices = Interpreter(self._instance).choices(method)
+        return [self.calls.call(method, arguments) for arguments in choices]
+
+    def _effects_of(self, call: Call, leaf: Leaf) -> Sequence[_Effect]:
+        if leaf is False:
+            return ()
+        if leaf is not Outcome.RAISES and call.method.is_at_edge(call.arguments):
+            self.at_edge = self.at_edge or call
+        return [(call, leaf)]
 
     def run(self, may_go_on: Callable[[], bool]) -> None:
         """Goes on until all that is wanted is decided, or `may_go_on` says no."""
-        with watchdog(lambda: self.calls.count):
+        with watchdog(lambda: self.calls.count), _collecting_seldom():
             while True:
                 try:
                     self._explore(may_go_on)
@@ -124,171 +199,123 @@ class Search:
 
     def growing(self) -> tuple[str, int]:
         """The attribute with most values among the last states, and their number."""
-        last, counts = self.states[-10_000:], Counter[str]()
+        count, counts = len(self.states), Counter[str]()
+        last = [self.states[number] for number in range(max(0, count - 10_000), count)]
         for field, name in enumerate(self.calls.names):
             counts[name] = max(counts[name], len({state[field] for state in last}))
         return counts.most_common(1)[0] if counts else ("", 0)
 
-    def calls_of(self, method: Method, state: State = ()) -> list[Call]:
-        """`state` matters only if the values of a parameter come from an attribute."""
-        names = set(method.sources.values())
-        fields = (n for n, name in enumerate(self.calls.names) if name in names)
-        key = (method.name, *(state[field] for field in fields)) if names else method.name
-        if key not in self._known:
-            values = self.calls.decoded(state, names) if names else None
-            choices = Interpreter(self._instance).choices(method, values)
-            calls = (self.calls.call(method, arguments) for arguments in choices)
-            self._known[key] = [
-                self._by_arguments.setdefault((method.name, *call.numbers.values()), call)
-                for call in calls
-            ]
-        return self._known[key]
+    def _effects(self, state: State) -> list[_Effect]:
+        effects = self._actions.results(state)
+        for action in self._varying:
+            effects += action.effects(state)
+        return effects
 
     def steps(self, state: State) -> tuple[list[_Step], bool]:
         """The steps from the state, and whether an action raises an error there."""
-        calls, steps, raises = self._fixed, [], False
-        for action in self._varying:
-            calls = calls + self.calls_of(action, state)
-        for call in calls:
-            # This is `Calls.leaf`, without the cost of calling it.
-            node = call.tree
-            while type(node) is list:
-                node = node[1].get(state[node[0]])
-            if node is False:
-                continue
-            if node is None and (node := self.calls.learn(call, state)) is False:
-                continue
-            if node is Outcome.RAISES:
-                raises = True
-                continue
-            after = [*state]
-            for field, number in node:
-                after[field] = number
-            steps.append((call, tuple(after)))
-        return steps, raises
+        effects = self._effects(state)
+        steps = _steps(state, effects)
+        return steps, len(steps) < len(effects)
 
     def _add_starts(self) -> None:
         self.calls.count += 1  # The watchdog takes each start for a call.
         for place, values in enumerate(Interpreter(self._instance).initial_states()):
             self.calls.count += 2
             state = self.calls.encoded(values)
-            chosen = self._chosen(state) if self._chosen else state
-            if chosen not in self.numbers:
+            packed = self.states.pack(*(self._chosen(state) if self._chosen else state))
+            if packed not in self.states.numbers:
                 self._starts[len(self.states)] = place, state
-                self._add(chosen, -1)
+                self.states.add(packed, -1)
         self.calls.count += 1
         self._level_end = len(self.states)
-
-    def _add(self, state: State, parent: int) -> None:
-        self.numbers[state] = len(self.states)
-        self.states.append(state)
-        self._parents.append(parent)
 
     def _explore(self, may_go_on: Callable[[], bool]) -> None:
         if not self.states:
             self._add_starts()
-        states, numbers, chosen = self.states, self.numbers, self._chosen
-        tries_ints = any(action.tried for action in self._instance.actions)
-        looked_at = self.calls.count
-        while self.done < len(states) and not self._wanted <= self.found.keys():
+        states, looked_at = self.states, self.calls.count
+        while self.done < self._level_end and len(self.found) < len(self._wanted):
             if self.done % _BETWEEN_LOOKS == 0 or self.calls.count > looked_at + 2 * _BETWEEN_LOOKS:
                 looked_at = self.calls.count
                 if not may_go_on():
                     return
             state = states[self.done]
-            steps, raises = self.steps(state)
-            for name, _ in [*self._findings(state, steps, raises=raises)]:
-                if name not in self.found:
+            effects = self._effects(state)
+            raises = self._add_successors(state, effects)
+            for name, _ in self._findings(state, effects, raises=raises):
+                if name in self._wanted and name not in self.found:
                     self.found[name] = self._run_to(name)
-            for call, after in steps:
-                if after not in numbers:
-                    other = chosen(after) if chosen else after
-                    if other not in numbers:
-                        self._add(other, self.done)
-                if tries_ints and call.method.is_at_edge(call.arguments):
-                    self.at_edge = self.at_edge or call
+                    self._unseen.discard(name)
             self.done += 1
             if self.done == self._level_end:
                 self.depth, self._level_end = self.depth + 1, len(states)
 
-    def _findings(
-        self, state: State, steps: Sequence[_Step], *, raises: bool
-    ) -> Iterator[tuple[str, Call | None]]:
-        """What is wanted and shows in this state, each with the step from it that is needed."""
-        wanted, leaf = self._wanted - self.found.keys(), self.calls.leaf
-        asks_errors = NO_ERRORS in wanted
-        for method in self._instance.methods:
-            role, name = method.role, method.name
-            if role in (Role.ACTION, Role.FAULT):
-                if name in wanted:
-                    yield from ((name, call) for call, _ in steps if call.method is method)
-            elif role is Role.LEADS_TO and TRIGGER + name in wanted:
-                pairs = {leaf(call, state) for call in self.calls_of(method)}
-                raises |= Outcome.RAISES in pairs
-                if pairs & {(True, False), (True, True)}:
-                    yield TRIGGER + name, None
-            elif role is Role.INIT or not (asks_errors or (name in wanted and role in _OF_STATES)):
-                continue
-            elif role is Role.EACH_STEP:
-                for step, after in steps:
-                    results = {leaf(call, state + after) for call in self.calls_of(method)}
-                    raises |= Outcome.RAISES in results
-                    if name in wanted and results - {True}:
-                        yield name, step
-            else:
-                results = {leaf(call, state) for call in self.calls_of(method)}
-                raises |= Outcome.RAISES in results
-                is_shown = True in results if role is Role.SOMETIMES else bool(results - {True})
-                if name in wanted and role in _OF_STATES and is_shown:
-                    yield name, None
-        if raises and asks_errors:
-            yield NO_ERRORS, None
-        if NO_DEADLOCK in wanted and self._is_stuck(state, steps):
-            ends = (call for end in self._instance.ends for call in self.calls_of(end))
-            if not any(leaf(call, state) is True for call in ends):
-                yield NO_DEADLOCK, None
+    def _add_successors(self, state: State, effects: Sequence[_Effect]) -> bool:
+        """Whether an action raises an error. This is the inner loop, so it makes no `_Step`."""
+        states, chosen, raises = self.states, self._chosen, False
+        known, pack, error = states.numbers, states.pack, Outcome.RAISES
+        for _, writes in effects:
+            if writes is error:
+                raises = True
+            elif writes:
+                after = [*state]
+                for field, number in writes:
+                    after[field] = number
+                packed = pack(*(chosen(tuple(after)) if chosen else after))
+                if packed not in known:
+                    states.add(packed, self.done)
+        return raises
 
-    def _is_stuck(self, state: State, steps: Sequence[_Step]) -> bool:
-        """An action that raises an error is a matter of `NO_ERRORS`."""
-        if any(call.method.role is Role.ACTION for call, _ in steps):
-            return False
-        actions = self._instance.with_role(Role.ACTION)
-        return all(
-            self.calls.leaf(c, state) is False for a in actions for c in self.calls_of(a, state)
-        )
+    def _findings(
+        self, state: State, effects: Sequence[_Effect], *, raises: bool
+    ) -> list[tuple[str, Call | None]]:
+        """What shows in this state, each with the step from it that is needed."""
+        findings: list[tuple[str, Call | None]] = [(NO_ERRORS, None)] if raises else []
+        if shown := self._of_states.results(state):
+            findings += [(name, None) for name in shown]
+        if self._unseen:
+            for call, writes in effects:
+                if call.method.name in self._unseen and writes is not Outcome.RAISES:
+                    findings.append((call.method.name, call))
+        if self._of_steps:
+            for call, after in _steps(state, effects):
+                names = self._of_steps.results(state + after)
+                findings += [(name, None if name == NO_ERRORS else call) for name in names]
+        if _is_stuck(effects) and NO_DEADLOCK in self._wanted:
+            may_end = any(leaf is True for leaf in self._ends.results(state))
+            findings += [] if may_end else [(NO_DEADLOCK, None)]
+        return findings
 
     def _path_to(self, number: int) -> tuple[int, list[Call], State]:
         """The place of the initial state, the steps, and their last state. Under symmetry that is
-        one of those that the state with this number stands for."""
+        one of those that the state with this number stands for. Raises `LookupError` if the spec is
+        not symmetric after all."""
         path = [number]
-        while self._parents[path[-1]] >= 0:
-            path.append(self._parents[path[-1]])
+        while self.states.parents[path[-1]] >= 0:
+            path.append(self.states.parents[path[-1]])
         (start, state), calls = self._starts[path.pop()], []
         for goal in (self.states[number] for number in reversed(path)):
-            call, state = next(
+            call, state = [
                 (call, after)
                 for call, after in self.steps(state)[0]
                 if (self._chosen(after) if self._chosen else after) == goal
-            )
+            ].pop(0)
             calls.append(call)
         return start, calls, state
 
     def _run_to(self, name: str) -> Found:
         start, calls, state = self._path_to(self.done)
-        steps, raises = self.steps(state)
-        last = next(
-            call for own, call in self._findings(state, steps, raises=raises) if own == name
-        )
+        findings = self._findings(state, self._effects(state), raises=self.steps(state)[1])
+        last = dict(reversed(findings))[name]
         return _found(start, [*calls, last] if last else calls)
 
     def _look_for_lasso(self, method: Method, may_go_on: Callable[[], bool]) -> None:
         def edges(number: int) -> list[Edge]:
             steps = self.steps(self.states[number])[0]
-            return [Edge(c.method, c.arguments, self.numbers[after]) for c, after in steps]
+            return [Edge(c.method, c.arguments, self.states.index(after)) for c, after in steps]
 
-        for call in self.calls_of(method):
-            pairs = (self.calls.leaf(call, state) for state in self.states)
-            truths = [(False, False) if pair is Outcome.RAISES else pair for pair in pairs]
+        for call in self._calls_of(method):
+            tree = CallTree(self.calls, [call], _trigger_and_goal)
+            truths = [tree.results(state)[0] for state in self.states]
             try:
                 lasso = fair_lasso(truths, edges, may_go_on)
             except TimeoutError:
@@ -304,8 +331,80 @@ class Search:
         self._answered.add(method.name)
 
 
-_OF_STATES = (Role.ALWAYS, Role.LEMMA, Role.SOMETIMES, Role.EACH_STEP)
-"""The properties that one state, or one step from it, decides."""
+@contextmanager
+def _collecting_seldom() -> Iterator[None]:
+    """The garbage collector would walk the growing trees again and again."""
+    usual = gc.get_threshold()
+    gc.set_threshold(200_000, 50, 50)
+    try:
+        yield
+    finally:
+        gc.set_threshold(*usual)
+
+
+class _VaryingAction:
+    """An action whose parameters take their values from the state."""
+
+    def __init__(
+        self, calls: Calls, action: Method, effects_of: Callable[[Call, Leaf], Iterable[_Effect]]
+    ) -> None:
+        self._calls, self._action, self._effects_of = calls, action, effects_of
+        self._names = set(action.sources.values())
+        fields = [field for field, name in enumerate(calls.names) if name in self._names]
+        self._sources: Callable[[State], Any] = itemgetter(*fields) if fields else len
+        self._by_sources: dict[Any, list[CallTree[_Effect]]] = {}
+        self._by_arguments: dict[tuple[int, ...], CallTree[_Effect]] = {}
+
+    def effects(self, state: State) -> list[_Effect]:
+        key = self._sources(state)
+        if key not in self._by_sources:
+            values = self._calls.decoded(state, self._names)
+            choices = Interpreter(self._calls.instance).choices(self._action, values)
+            self._by_sources[key] = [*map(self._tree, choices)]
+        return [effect for tree in self._by_sources[key] for effect in tree.results(state)]
+
+    def _tree(self, arguments: Arguments) -> CallTree[_Effect]:
+        call = self._calls.call(self._action, arguments)
+        new = CallTree(self._calls, [call], self._effects_of)
+        return self._by_arguments.setdefault(tuple(call.numbers.values()), new)
+
+
+def _steps(state: State, effects: Iterable[_Effect]) -> list[_Step]:
+    steps = []
+    for call, writes in effects:
+        if writes is not Outcome.RAISES:
+            after = [*state]
+            for field, number in writes:
+                after[field] = number
+            steps.append((call, tuple(after)))
+    return steps
+
+
+def _is_stuck(effects: Iterable[_Effect]) -> bool:
+    """An action that raises an error is a matter of `NO_ERRORS`."""
+    for call, _ in effects:  # noqa: SIM110 - a generator would take longer than the loop
+        if call.method.role is Role.ACTION:
+            return False
+    return True
+
+
+def _shown_by(call: Call, leaf: Leaf) -> Iterator[str]:
+    """The names for which the result of a property is the end of a run."""
+    role, name = call.method.role, call.method.name
+    if leaf is Outcome.RAISES:
+        yield NO_ERRORS
+    if role is Role.LEADS_TO:
+        if _trigger_and_goal(call, leaf)[0][0]:
+            yield TRIGGER + name
+    elif role is Role.SOMETIMES:
+        if leaf is True:
+            yield name
+    elif role is not Role.END and leaf is not True:
+        yield name
+
+
+def _trigger_and_goal(_: Call, leaf: Leaf) -> list[tuple[bool, bool]]:
+    return [(False, False) if leaf is Outcome.RAISES else leaf]
 
 
 def _found(start: int, calls: Sequence[Call]) -> Found:

@@ -31,7 +31,7 @@ class Lazy:
 
 
 def _backwards(order: Sequence[Any], items: list[Any]) -> Iterator[Any]:
-    """`order` is that of the set as it was made. After a change, the other hashes of mirrored
+    """`order` is that of the set as it was made. After a change, the other hashes of the
     members have reversed the `items` already."""
     if len(order) == len(items) and {*items}.issuperset(order):
         return iter(order)
@@ -87,16 +87,25 @@ class Numbering:
         self.keeps_order = keeps_order
         self.keys: list[_Key] = []
         self._numbers: dict[_Key, int] = {}
+        self.by_identity: dict[int, int] = {}
+        """The numbers of unchangeable values by their ids. A `Maker` keeps those alive."""
+        self.unordered: set[int] = set()
+        """The numbers of the values with a set or a dict in them."""
 
     def number(self, value: Any, seen: set[int]) -> int:
         """`seen` has the ids of the changeable objects that are stored elsewhere, and gets those in
         this value. Raises `Unsupported`."""
+        number = self.by_identity.get(id(value))
+        if number is not None:
+            return number
         cls = type(value)
         key = (cls, value, ()) if cls in _SCALARS else self._key(value, seen)
         number = self._numbers.get(key)
         if number is None:
             number = self._numbers[key] = len(self.keys)
             self.keys.append(key)
+            if key[0] in _SETS or key[0] in _DICTS or not self.unordered.isdisjoint(key[2]):
+                self.unordered.add(number)
         return number
 
     def _key(self, value: Any, seen: set[int]) -> _Key:
@@ -141,7 +150,8 @@ def check_unshared(value: Any, seen: set[int]) -> None:
 
 class Maker:
     """Makes values with these `members` of the sorts. Sets and dicts give their items in the order
-    opposite to those of the maker that this `reverses`."""
+    opposite to those of the maker that this `reverses`. One that `renames` has the members in
+    another order."""
 
     def __init__(
         self,
@@ -149,7 +159,9 @@ class Maker:
         members: Mapping[type, tuple[Any, ...]],
         *,
         reverses: "Maker | None" = None,
+        renames: bool = False,
     ) -> None:
+        self._by_identity = {} if renames else numbering.by_identity
         self.members, self._keys, self._reverses = members, numbering.keys, reverses
         self._reverses_dicts = reverses is not None and not numbering.keeps_order
         self.dicts = self.spared = 0
@@ -173,7 +185,9 @@ class Maker:
         elif is_changeable(cls):
             self._recipes[number] = lambda: assemble(items)
         else:
-            return self.unchangeable.setdefault(number, assemble(items))
+            value = self.unchangeable[number] = assemble(items)
+            self._by_identity[id(value)] = number
+            return value
         return assemble(items)
 
     def _assembler(self, cls: Any, detail: Any) -> Callable[[list[Any]], Any]:

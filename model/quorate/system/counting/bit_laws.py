@@ -31,6 +31,7 @@ from quorate.system.connectives import And, Not, Or
 from quorate.system.counting.laws import Observed, Rule, violations
 from quorate.system.counting.sets import at_most_one, empty, has, some
 from quorate.system.counting.votes import number, total
+from quorate.system.cpu_time import solved
 from quorate.system.terms import TermNode
 
 _AT_ONCE = 16
@@ -97,8 +98,7 @@ class Counts:
         uses, new = list[Use](), list[Use]()
         while True:
             solver.add(*(instance.formula for instance in self.instances(new)))
-            solver.set("timeout", max(1, int(remaining_seconds() * 1000)))
-            answer = solver.check()
+            answer = solved(solver, remaining_seconds())
             new = [*self._violated(solver.model(), {*uses})] if answer == z3.sat else []
             if not new:
                 return answer, uses

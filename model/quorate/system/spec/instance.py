@@ -48,12 +48,13 @@ from quorate.system.spec.types import (
     with_ints,
     within,
 )
+from quorate.text import enumerated
 
 MISSING: Any = object()
 """The start of an attribute that may begin with any value of its type."""
 
 
-_LARGEST_TRIED = 30
+_LARGEST_USUAL, _MOST_LARGE = 30, 8
 
 
 @dataclass(frozen=True)
@@ -65,6 +66,24 @@ class Late:
 
     def __repr__(self) -> str:
         return self.source
+
+
+@dataclass(frozen=True)
+class Tried:
+    """The values for an int without bounds: the `usual` ones, and those around each of the `large`
+    numbers that a spec names, so that a guard such as `n == 100` is noticed."""
+
+    usual: range
+    large: tuple[int, ...]
+
+    @property
+    def values(self) -> tuple[int, ...]:
+        around = (number + step for number in self.large for step in (-1, 0, 1))
+        return tuple(dict.fromkeys((*self.usual, *around)))
+
+    def __str__(self) -> str:
+        around = f", and around {enumerated([*map(str, self.large)])}" if self.large else ""
+        return f"from {self.usual[0]} to {self.usual[-1]}{around}"
 
 
 @dataclass(frozen=True)
@@ -91,7 +110,7 @@ class Method:
     function: Callable[..., Any]
     is_fair_to_each: bool = False
     sources: Mapping[str, str] = field(default_factory=dict, hash=False)
-    tried: Mapping[str, range] = field(default_factory=dict, hash=False)
+    tried: Mapping[str, Tried] = field(default_factory=dict, hash=False)
     is_process: bool = False
     is_refinement: bool = False
 
@@ -101,9 +120,9 @@ class Method:
         return self.name, *(exact(arguments[name]) for name in names)
 
     def is_at_edge(self, arguments: Mapping[str, Any]) -> bool:
-        """Whether an argument has the first or the last of the ints that are tried."""
+        """Whether an argument has an int beside one that is not tried."""
         return any(
-            type(value) is int and value in (tried[0], tried[-1])
+            type(value) is int and value not in tried.usual[1:-1]
             for name, tried in self.tried.items()
             for value in within(arguments[name])
         )
@@ -206,22 +225,23 @@ class SpecInstance:
         sources = {p: own for p, own in required if p in endless and own in self._annotations}
         tried = dict.fromkeys(endless - sources.keys(), self._ints) if endless else {}
         parameters = tuple(
-            (name, with_ints(type_, tried[name]) if name in tried else type_)
+            (name, with_ints(type_, tried[name].values) if name in tried else type_)
             for name, type_ in method.parameters
         )
         return replace(method, parameters=parameters, sources=sources, tried=tried)
 
     @cached_property
-    def _ints(self) -> range:
-        """From -2 to two above the largest small number that the spec names."""
+    def _ints(self) -> Tried:
+        """The usual ones go from -2 to two above the largest small number that the spec names."""
         named = [*self.constants.values(), *self.sizes.values()]
         named += (value for _, value in class_values(self.spec))
         for function in functions_of(self.spec):
             named += (value for _, value in named_by(function))
             named += (code.co_consts for code in codes_of(function))
         values = (v.stop if isinstance(v, range) else v for v in within(named))
-        small = (value for value in values if type(value) is int and value <= _LARGEST_TRIED)
-        return range(-2, max((2, *small)) + 3)
+        numbers = sorted({value for value in values if type(value) is int}, key=abs)
+        usual = range(-2, max((2, *(n for n in numbers if n <= _LARGEST_USUAL))) + 3)
+        return Tried(usual, tuple(n for n in numbers if n not in usual)[:_MOST_LARGE])
 
     def with_role(self, *roles: Role) -> tuple[Method, ...]:
         return tuple(method for method in self.methods if method.role in roles)

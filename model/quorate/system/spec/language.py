@@ -86,7 +86,7 @@ class Sort(metaclass=_SortType):
         return self
 
 
-def mirrored(member: Sort) -> Sort:
+def with_other_hash(member: Sort) -> Sort:
     """An equal member with another hash, so that sets of such members have the reverse order."""
     other = type(member)(member.index, member.name)
     object.__setattr__(other, "_hash_mask", 1023)

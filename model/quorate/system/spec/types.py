@@ -430,6 +430,7 @@ def exact(value: Any, *, keeps_order: bool = False) -> Hashable:
     return cls, tuple(map(inner, value)) if isinstance(value, list | tuple | deque) else value
 
 
+@functools.lru_cache(maxsize=1024)
 def is_changeable(cls: Any) -> bool:
     if hasattr(cls, "__dataclass_params__"):
         return not cls.__dataclass_params__.frozen
@@ -461,10 +462,9 @@ def rewritten(type_: Type, rewrite: Callable[[Type], Type]) -> Type:
     return rewrite(type_)
 
 
-def with_ints(type_: Type, tried: range) -> Type:
+def with_ints(type_: Type, tried: tuple[int, ...]) -> Type:
     """The type with these values for each int that has no bounds."""
-    bounded = IntType(tried[0], tried[-1])
-    return rewritten(type_, lambda part: bounded if part == IntType() else part)
+    return rewritten(type_, lambda part: EnumType(tried) if part == IntType() else part)
 
 
 def is_text(type_: Type) -> bool:
