@@ -80,7 +80,7 @@ def test_a_claim_that_is_not_answered_in_its_time_costs_no_other_claim(tmp_path:
     file = claim_file(tmp_path, "named('bad', hangs), SOUND")
     answers = claims(found(file, seconds=2.0))
     assert why(answers["bad"]) == "no answer within 2 seconds"
-    assert answers["bad"].seconds == pytest.approx(3.0, abs=1.0)
+    assert answers["bad"].seconds == pytest.approx(4.0, abs=1.5)
     assert answers["one-client-writes"].as_expected
 
 

@@ -97,8 +97,8 @@ def test_ordinary_python_is_searched_and_one_line_says_why(run):
         "is-short PROVED for 2 Node; other sizes were not checked",
         "no-errors PROVED for 2 Node; other sizes were not checked",
         "Searched all 9 states for 2 Node.",
-        "Run as plain Python. A proof for any size needs a change: spec.py:10: line: list is not "
-        "compiled; use a set, or a dict from a bounded position to the item.",
+        "Run as plain Python. A proof for any size needs a change: spec.py:10: line: a list needs a "
+        "bound of up to 16; write Annotated[list[...], q.Length(3)].",
     ]
     assert result.returncode == 0
 
@@ -125,7 +125,9 @@ def test_recheck_repeats_a_search_and_notices_a_changed_spec(run, tmp_path):
 def test_graph_and_simulate_take_ordinary_python(run):
     assert "9 distinct states" in run(QUEUE, "--size", "Node=2", command="graph").stdout
     assert run(PETERSON, command="simulate").returncode == 0
-    assert "is not compiled" in refused(run(QUEUE, "-o", "out", command="export"))
+    assert "only a compiled spec can be exported" in refused(
+        run(QUEUE, "-o", "out", command="export")
+    )
 
 
 @pytest.mark.parametrize(
@@ -260,3 +262,65 @@ def test_the_examples_pass_without_a_warning(name):
     result = quorate("check", FOLDER / f"{name}.py")
     assert "Warning" not in result.stdout
     assert result.returncode == 0
+
+
+BOUNDED_QUEUE = """\
+from collections import deque
+from typing import NamedTuple
+
+
+class Job(NamedTuple):
+    owner: Node
+    state: str
+
+
+class Jobs(q.Spec):
+    idle: set[Node] = set(Node)
+    line: Annotated[deque[Job], q.Length(2)] = deque()
+
+    @q.action
+    def submit(self, node: Node) -> None:
+        q.require(node in self.idle and len(self.line) < 2)
+        self.idle.remove(node)
+        self.line.append(Job(node, "new"))
+
+    @q.action
+    def finish(self) -> None:
+        q.require(self.line)
+        self.idle.add(self.line.popleft().owner)
+
+    @q.always
+    def owners_wait(self) -> bool:
+        return all(job.owner not in self.idle for job in self.line)
+"""
+
+
+def test_a_bounded_queue_of_named_tuples_is_proved_for_any_size(run):
+    done = run(BOUNDED_QUEUE, "--size", "Node=2,any")
+    assert done.returncode == 0
+    assert "owners-wait PROVED for any number of Node" in lines(done)
+
+
+def test_a_queue_that_outgrows_its_bound_is_an_error(run):
+    done = run(BOUNDED_QUEUE.replace(" and len(self.line) < 2", ""), "--size", "Node=3")
+    assert done.returncode == 1
+    assert "no-errors REFUTED in 3 steps for 3 Node" in lines(done)
+
+
+def test_a_spec_that_is_too_large_for_formulas_is_searched(run):
+    done = run(
+        """\
+class Tickets(q.Spec):
+    sold: set[Annotated[int, q.Range(0, 10**6)]] = set()
+
+    @q.action
+    def sell(self) -> None:
+        self.sold.add(min(len(self.sold), 2) * 1000)
+
+    @q.always
+    def few(self) -> bool:
+        return len(self.sold) <= 3
+"""
+    )
+    assert done.returncode == 0
+    assert "Searched all 4 states." in lines(done)

@@ -1,12 +1,14 @@
 """The search that runs a spec's own Python, against plain calls and the symbolic engines."""
 
 import textwrap
+from dataclasses import replace
 from random import Random
 
 import pytest
 from hypothesis import given, note, reject
 from hypothesis import strategies as st
 
+from quorate.checker import python_model
 from quorate.checker.batch import decide_batch
 from quorate.checker.python_model import Exhausted, PythonChecker, PythonModel
 from quorate.checker.query import ProofFound, Query, QueryKind
@@ -175,7 +177,7 @@ def test_a_dict_that_loses_a_key_is_kept_whole():
         ("self.line = remembered()", "also kept elsewhere"),
         ("import random as r\nself.x = int(r.random() < 1e-9)", "uses random"),
         ("type(self).tries = self.x", "sets tries of the class"),
-        ("self.any = self.any, 0", "nested too deeply"),
+        ("self.any = self.any, 0", "any varies most"),
         ("self.logs[n] = self.logs[m]", "also kept elsewhere"),
         ("self.box.items = self.logs[n]", "also kept elsewhere"),
         ("self.line = SEEN", "also kept elsewhere"),
@@ -196,7 +198,12 @@ def test_what_a_state_cannot_represent_is_never_proved(body, reason, monkeypatch
 
 @pytest.mark.parametrize(
     ("guard", "expected"),
-    [("0 <= i < 3", Exhausted), ("i >= 0", Unknown), ("i in self.box.items", Exhausted)],
+    [
+        ("0 <= i < 3", Exhausted),
+        ("i >= 0", Unknown),
+        ("i in self.box.items", Exhausted),
+        ("i == 100", Unknown),
+    ],
 )
 def test_an_int_parameter_needs_a_bound(guard, expected):
     spec = instance(action(f"q.require({guard})\nself.x = i % 2", parameters="i: int"))
@@ -287,3 +294,21 @@ def test_liveness_agrees_with_the_symbolic_engines(seed):
     assert symbolic.answer.engine != "python"
     expected = {ProofFound: Exhausted, Refuted: Refuted}[type(symbolic.answer)]
     assert type(verdict(spec, "live")) is expected
+
+
+@pytest.mark.parametrize(
+    ("guard", "expected"), [("True", Refuted), ("n == next(iter(Node))", Exhausted)]
+)
+def test_a_guess_of_symmetry_finds_runs_but_proves_nothing(guard, expected, monkeypatch):
+    monkeypatch.setattr(python_model, "_BEFORE_GUESSING", 0)
+    spec = instance(
+        action(f"q.require({guard})\nself.term[n] = min(2, self.term[n] + 1)"),
+        action("return min(self.term.values()) < 2", "low", decorator="q.always"),
+    )
+    spec = replace(spec, sizes={"Node": 3})
+    checker = PythonChecker(PythonModel(spec), ["low"], ["low"])
+    checker.search(lambda: 60)
+    answer = checker.verdict("low")
+    assert (
+        answer == Exhausted(3, symmetry=False) if expected is Exhausted else len(answer.trace) == 6
+    )

@@ -9,6 +9,7 @@ from quorate.engines.circuit import Circuit, aiger
 from quorate.errors import InputError
 from quorate.report.formats.tla import tla
 from quorate.system import Always, EachStep
+from quorate.system.spec.compiler import NotCompiled
 from quorate.system.spec.debugger import SAFETY
 from quorate.system.spec.instance import place_of
 
@@ -25,8 +26,13 @@ def export(
     if to not in ("tla", "aiger"):
         raise InputError(f"there is no format {to!r}; use tla or aiger")
     model = SpecModel(instance_of(spec, name, sizes, constants))
+    try:
+        compiled = model.compiled
+    except NotCompiled as refusal:
+        reason = f"only a compiled spec can be exported, and {refusal.reason}"
+        raise InputError(reason, refusal.place) from None
     if to == "tla":
-        return {file: text.encode() for file, text in tla(model.compiled).items()}
+        return {file: text.encode() for file, text in tla(compiled).items()}
     return {f"{model.instance.spec.__name__}.aig": _aiger(model)}
 
 

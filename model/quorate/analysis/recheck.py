@@ -427,9 +427,8 @@ def _repeated(
         return replace(about, objections=(str(error),))
     except TimeoutError:
         return replace(about, search={name: f"{UNKNOWN}, the time was up; raise --seconds"})
-    return replace(
-        about, qualifications=(f"{search.states:,} states were searched by plain calls",)
-    )
+    searched = f"{search.states:,} states were searched by plain calls"
+    return replace(about, qualifications=(searched, *python.tried))
 
 
 @lru_cache(maxsize=1)

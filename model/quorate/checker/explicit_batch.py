@@ -22,9 +22,9 @@ from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
 from quorate.system.spec.debugger import NO_DEADLOCK
 
-FIRST_SECONDS = 6.0
+FIRST_SECONDS = 4.0
 """The symbolic engines get this long before the search."""
-SHARE = 1 / 3
+SHARE = 1 / 2
 """Of the time of one query, which the search gets for all queries about a compiled spec."""
 CHECKING, WARNING, SHORTENING = 500, 2000, 20_000
 """The calls of a search that checks a proof, that looks for a deadlock to warn of, and
@@ -129,7 +129,8 @@ class ExplicitBatch:
         verdict = self.python.verdict(_name(query))
         if not isinstance(verdict, Exhausted):
             return Result(query, verdict, 0.0, {})
-        proof = ProofFound((), ENGINE, states=verdict.states, symmetry=verdict.symmetry)
+        tried = tuple(self.python.model.tried)
+        proof = ProofFound((), ENGINE, (), verdict.states, verdict.symmetry, tried)
         is_certified = self.certify and query.expectation is not Expectation.OPEN
         return Result(
             query, proof, 0.0, search_files(query, verdict.states) if is_certified else {}

@@ -163,13 +163,15 @@ def queries_about(claim: Claim, *, thorough: bool) -> tuple[Query, ...]:
 class ProofFound:
     """A proof without its formulas: the names of the lemmas that it uses. Those that were
     `inferred` for a spec are there as the text of methods too. An explicit search has no
-    lemmas, but has seen all `states`; with `symmetry`, one of those that differ only in names."""
+    lemmas, but has seen all `states`; with `symmetry`, one of those that differ only in names.
+    It says in words which values it has `tried` for ints without bounds."""
 
     lemmas: tuple[str, ...]
     engine: str
     inferred: tuple[str, ...] = ()
     states: int | None = None
     symmetry: bool = False
+    tried: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -515,6 +515,13 @@ JSON_KEYS = (
         "The states that an explicit search has seen; under symmetry, their classes.",
         lambda r: getattr(r.answer, "states", None) is not None,
     ),
+    JsonKey(
+        "tried",
+        {"type": "array", "items": {"type": "string"}},
+        lambda r: [*getattr(r.answer, "tried", ())],
+        "The values that this search has tried for ints without bounds.",
+        lambda r: bool(getattr(r.answer, "tried", ())),
+    ),
     JsonKey("seconds", {"type": "number", "minimum": 0}, lambda r: round(r.seconds, 3)),
     JsonKey(
         "trace",

@@ -258,11 +258,22 @@ class SpecScenario:
     def not_compiled(self) -> NotCompiled | None:
         """What the compiler does not take of a spec of one size, which CPython then runs. Raises
         `InputError` for a mistake in the spec."""
+        if self.is_for_any_size:
+            return None
         try:
-            if not self.is_for_any_size:
-                compiled(self.instance, self.without)
+            compiled(self.instance, self.without)
         except NotCompiled as refusal:
             return refusal
+        return None if self.errors or self.without else self._too_large()
+
+    def _too_large(self) -> NotCompiled | None:
+        """Large types may still have few values that a run reaches."""
+        try:
+            _ = self._model.grounding
+        except InputError as error:
+            with suppress(InputError):
+                self._python.refuse_unlisted()
+                return NotCompiled(error.reason, error.place)
         return None
 
     def model(self) -> Model:

@@ -16,6 +16,7 @@ import z3
 
 from quorate.system import first_order as fo
 from quorate.system.counting.laws import Law, Observed, Rule, scaled, violations
+from quorate.system.cpu_time import solved
 from quorate.system.first_order import Domain, Interpretation, Op, Scalar, Sizes, Symbol, Term
 from quorate.system.first_order_evaluation import evaluate, rows
 from quorate.system.free_sorts import RESERVED, Translation, leaves, skolemized
@@ -183,7 +184,7 @@ class Solver:
         self, formulas: Sequence[Term], seconds: float, attempts: int = ATTEMPTS
     ) -> Unsatisfiable | Model | Undecided:
         """Each further attempt may take twice the effort. Raises `UntranslatableError`."""
-        deadline, formulas = time.monotonic() + seconds, skolemized(formulas)
+        deadline, formulas = time.process_time() + seconds, skolemized(formulas)
         sums = set(self.translation.needs(formulas)[1])
         laws = [law for law in self._useful if sums.issuperset(self._sums_in(law))]
         small = (self._small_model(formulas, size, deadline) for size in _SMALL)
@@ -196,7 +197,7 @@ class Solver:
                 return next(filter(None, small), answer)
             if answer := answer or (next(small, None) if attempt else None):
                 return answer
-            if time.monotonic() >= deadline:
+            if time.process_time() >= deadline:
                 return Undecided("the time ran out")
         return Undecided("z3 reached its resource limit")
 
@@ -259,8 +260,7 @@ class Solver:
             for term in terms[len(labels) :]:
                 labels.append(z3.Bool(len(labels), self._context))
                 solver.add(z3.Implies(labels[-1], self._formula(term)))
-            solver.set("timeout", max(1, int(1000 * (deadline - time.monotonic()))))
-            answer = solver.check(*labels)
+            answer = solved(solver, deadline - time.process_time(), *labels)
             if answer == z3.unknown:
                 return None
             if answer == z3.unsat:

@@ -217,12 +217,15 @@ class Search:
         steps = _steps(state, effects)
         return steps, len(steps) < len(effects)
 
+    def _representative(self, state: State) -> State:
+        return self._chosen(state) if self._chosen else state
+
     def _add_starts(self) -> None:
         self.calls.count += 1  # The watchdog takes each start for a call.
         for place, values in enumerate(Interpreter(self._instance).initial_states()):
             self.calls.count += 2
             state = self.calls.encoded(values)
-            packed = self.states.pack(*(self._chosen(state) if self._chosen else state))
+            packed = self.states.pack(*self._representative(state))
             if packed not in self.states.numbers:
                 self._starts[len(self.states)] = place, state
                 self.states.add(packed, -1)
@@ -294,11 +297,9 @@ class Search:
             path.append(self.states.parents[path[-1]])
         (start, state), calls = self._starts[path.pop()], []
         for goal in (self.states[number] for number in reversed(path)):
-            call, state = [
-                (call, after)
-                for call, after in self.steps(state)[0]
-                if (self._chosen(after) if self._chosen else after) == goal
-            ].pop(0)
+            steps = reversed(self.steps(state)[0])
+            by_goal = {self._representative(after): (call, after) for call, after in steps}
+            call, state = by_goal[goal]
             calls.append(call)
         return start, calls, state
 

@@ -12,6 +12,7 @@ from quorate.checker.results import Outcome, Result
 from quorate.checker.spec_files import SpecScenario, sizes_in_words
 from quorate.checker.specs import SpecModel, summary
 from quorate.report.text.table import flowing
+from quorate.system import Refuted
 from quorate.system.spec.instance import SpecInstance
 from quorate.system.spec.language import Role
 from quorate.system.spec.types import IntType
@@ -169,6 +170,11 @@ def _is_unseen(result: Result) -> bool:
     return not result.is_promised and result.claim.is_sometimes and result.trace is None
 
 
+def _may_be_shorter(result: Result) -> bool:
+    is_shown = result.is_promised and not result.claim.is_sometimes
+    return is_shown and isinstance(result.answer, Refuted) and not result.answer.shortest
+
+
 def _is_deadlock(result: Result) -> bool:
     return result.claim.is_warning and result.run is not None
 
@@ -183,11 +189,13 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
     for sizes, states, symmetry in searched:
         alike = ", counting those once that differ only in names" if symmetry else ""
         yield f"Searched all {states:,} states{sizes}{alike}."
+    proofs = [result.answer for result in results if isinstance(result.answer, ProofFound)]
+    for text in dict.fromkeys(text for proof in proofs for text in proof.tried):
+        yield f"Assumed: {text}."
     scenario = _scenario(results[0])
     if any(result.is_promised and isinstance(result.answer, ProofFound) for result in results):
         yield from _ranges(scenario.instance)
     if (refusal := scenario.not_compiled) and not scenario.instance.spec.__violates__:
-        yield from (f"Assumed: {text}." for text in PythonModel(scenario.instance).tried)
         why = f"{refusal.place.relative()}: {refusal.reason}"
         if scenario.sizes and not any(_scenario(result).is_for_any_size for result in results):
             yield f"Run as plain Python. A proof for any size needs a change: {why}."
@@ -239,6 +247,8 @@ def _deadlock(result: Result) -> str:
 def _remarks(results: Sequence[Result]) -> Iterator[str]:
     instance = _scenario(results[0]).instance
     yield from _coverage(results)
+    if longer := [result.claim.name for result in results if _may_be_shorter(result)]:
+        yield f"A shorter run may refute {enumerated([*dict.fromkeys(longer)])}."
     yield from map(_deadlock, filter(_is_deadlock, results))
     if all(result.claim.is_warning and result.is_undecided for result in results):
         yield "A brief search found no deadlock. With a @q.end, all states are searched."

@@ -18,8 +18,12 @@ def is_users(owner: Any) -> bool:
 
 
 def codes_of(function: FunctionType) -> list[CodeType]:
+    return codes_in(function.__code__)
+
+
+def codes_in(outer: CodeType) -> list[CodeType]:
     """With those of its lambdas, comprehensions and inner functions."""
-    codes = [function.__code__]
+    codes = [outer]
     for code in codes:
         codes += filter(inspect.iscode, code.co_consts)
     return codes

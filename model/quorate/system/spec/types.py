@@ -430,7 +430,6 @@ def exact(value: Any, *, keeps_order: bool = False) -> Hashable:
     return cls, tuple(map(inner, value)) if isinstance(value, list | tuple | deque) else value
 
 
-@functools.lru_cache(maxsize=1024)
 def is_changeable(cls: Any) -> bool:
     if hasattr(cls, "__dataclass_params__"):
         return not cls.__dataclass_params__.frozen

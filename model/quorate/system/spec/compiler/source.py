@@ -5,7 +5,6 @@ import dataclasses
 import inspect
 import linecache
 import os
-from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import lru_cache
 from types import CodeType, FunctionType
@@ -14,6 +13,7 @@ from typing import Any
 from quorate.errors import InputError, Place
 from quorate.system.spec.instance import place_of
 from quorate.system.spec.language import OrderedSort, Sort, Spec
+from quorate.system.spec.reading import codes_in
 
 
 class NotCompiled(InputError):
@@ -72,12 +72,6 @@ def _parsed(text: str) -> tuple[tuple[str, ...], dict[_Key, ast.FunctionDef], di
     }
     codes = {(c.co_name, c.co_firstlineno): _fingerprint(c) for c in codes_in(code)}
     return tuple(text.split("\n")), trees, codes
-
-
-def codes_in(code: CodeType) -> Iterator[CodeType]:
-    yield code
-    for constant in filter(inspect.iscode, code.co_consts):
-        yield from codes_in(constant)
 
 
 def _fingerprint(code: CodeType) -> list[Any]:
