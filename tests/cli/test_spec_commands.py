@@ -119,7 +119,7 @@ def test_a_graph_marks_unsafe_states_and_is_refused_if_large(tmp_path):
         quorate("graph", TWO_PHASE, "--spec", "Hasty", "--size", "RM=2", "-o", path).returncode == 1
     )
     assert "consistent FAILS" in path.read_text(encoding="utf-8")
-    with pytest.raises(q.InputError, match=r"offer\(.* is possible, .* bound the parameter"):
+    with pytest.raises(q.InputError, match=r"accept has more than 100,000 choices"):
         q.state_graph(Auction)
 
 

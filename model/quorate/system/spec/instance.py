@@ -223,7 +223,7 @@ class SpecInstance:
         endless = {name for name, type_ in method.parameters if any(map(_is_endless, parts(type_)))}
         required = required_in(method.function) if endless else ()
         sources = {p: own for p, own in required if p in endless and own in self._annotations}
-        tried = {name: self._ints for name in endless - sources.keys()}
+        tried = dict.fromkeys(endless - sources.keys(), self._ints) if endless else {}
         types = (type_ for name, type_ in method.parameters if name in tried)
         if [part for type_ in types for part in parts(type_)].count(IntType()) > 2:
             # Their combinations would be too many.
