@@ -16,16 +16,16 @@ from quorate.analysis.spec_input import instance_of
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.claim import Claim
 from quorate.checker.decide import Checker
-from quorate.checker.specs import SpecModel
+from quorate.checker.specs.model import SpecModel
 from quorate.engines import ic3, integers
 from quorate.engines.circuit import Circuit, aiger
 from quorate.engines.contract import Remaining, Searcher
 from quorate.families.windows.catalogue import claims_about
 from quorate.families.windows.importers import read_cluster
+from quorate.spec.language import Role
 from quorate.system import Always, Lemma, Proved, Refuted, System, Unknown, Verdict
-from quorate.system.spec.language import Role
+from quorate.system.first_order.vmt import read_vmt
 from quorate.system.transforms.cone import cone
-from quorate.system.vmt import read_vmt
 
 PROVED, REFUTED, UNDECIDED = "proved", "refuted", "undecided"
 

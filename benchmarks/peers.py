@@ -31,9 +31,9 @@ from benchmarks.run import PAGE, ROOT, replaced
 from quorate.analysis.spec_input import instance_of
 from quorate.checker.claim import Expectation
 from quorate.engines import abc
+from quorate.spec.interpreter import Interpreter
+from quorate.spec.language import Role
 from quorate.system import Always, EachStep
-from quorate.system.spec.interpreter import Interpreter
-from quorate.system.spec.language import Role
 
 _COST = ("answer", "CPU s", "wall s", "peak MB")
 

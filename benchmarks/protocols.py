@@ -7,7 +7,7 @@ from pathlib import Path
 from benchmarks.run import ROOT
 from quorate.analysis.spec_input import instance_of
 from quorate.checker.claim_files import load_specs
-from quorate.checker.spec_files import SpecScenario
+from quorate.checker.specs.files import SpecScenario
 
 SPECS = ROOT / "proofs" / "specs"
 OWN_SPECS = ROOT / "benchmarks" / "specs"

@@ -9,7 +9,7 @@ import sys
 from pathlib import Path, PurePosixPath
 
 from quorate.checker.query import COVER
-from quorate.evidence.contents import NAME, Contents, contents_of, is_manifest
+from quorate.evidence.certificates.contents import NAME, Contents, contents_of, is_manifest
 
 
 def claim_name(title):

@@ -7,7 +7,7 @@ from quorate.checker.explanation import Heading, Outline, OutlineStep
 from quorate.checker.query import NeverHappens, ProofFound, Query, QueryKind
 from quorate.checker.results import Outcome, Result, Run
 from quorate.checker.selection import Selection
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.family import Windows
 from quorate.families.windows.importers import Imported
 from quorate.families.windows.membership.claims.catalogue import split_brain

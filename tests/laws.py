@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import combinations
 from xml.etree import ElementTree
 
-from quorate.checker.drawing.metrics import DEJAVU, DEJAVU_BOLD, HELVETICA, HELVETICA_BOLD
-from quorate.checker.drawing.shapes import Block, Box, Line, Shape, Words
+from quorate.drawing.metrics import DEJAVU, DEJAVU_BOLD, HELVETICA, HELVETICA_BOLD
+from quorate.drawing.shapes import Block, Box, Line, Shape, Words
 from tests.pictured import SVG
 
 FONTS: Mapping[str, Mapping[bool, Mapping[str, int]]] = {

@@ -4,9 +4,9 @@ import runpy
 from functools import cache
 from pathlib import Path
 
-from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.interpreter import Interpreter, SpecRun, SpecStep
-from quorate.system.spec.values import from_json
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import Interpreter, SpecRun, SpecStep
+from quorate.spec.values import from_json
 
 FOLDER = Path(__file__).resolve().parents[1] / "proofs" / "specs"
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.system.spec import language
+from quorate.spec import language
 
 DOCS = Path(__file__).parents[1] / "docs"
 PAGE = (DOCS / "api.md").read_text(encoding="utf-8")

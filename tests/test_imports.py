@@ -17,7 +17,8 @@ FILES = {
 
 LAYERS = [
     {"errors", "text", "version"},
-    {"system"},
+    {"system", "drawing"},
+    {"spec"},
     {"engines", "evidence"},
     {"checker"},
     {"report"},

@@ -19,7 +19,7 @@ import jsonschema
 import pytest
 
 from quorate.checker.claim_files import load_claims
-from quorate.checker.family import families
+from quorate.checker.installed import families
 from quorate.cli import main
 from tests.cli.running import in_a_process, quorate, refused
 

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from quorate.checker.parallel.run import Limits
     from quorate.checker.results import Outcome, Result
     from quorate.errors import InputError, QuorateError
-    from quorate.system.spec.language import (
+    from quorate.spec.language import (
         ANY,
         Const,
         Length,
@@ -47,9 +47,9 @@ if TYPE_CHECKING:
         require,
         sometimes,
     )
-    from quorate.system.spec.network import Network
-    from quorate.system.spec.processes import at
-    from quorate.system.spec.relations import enabled, refines
+    from quorate.spec.network import Network
+    from quorate.spec.processes import at
+    from quorate.spec.refinement import enabled, refines
 
 from quorate import _compat
 
@@ -106,10 +106,10 @@ __all__ = [
 
 _MODULES = (
     "quorate.errors",
-    "quorate.system.spec.language",
-    "quorate.system.spec.network",
-    "quorate.system.spec.processes",
-    "quorate.system.spec.relations",
+    "quorate.spec.language",
+    "quorate.spec.network",
+    "quorate.spec.processes",
+    "quorate.spec.refinement",
     "quorate.analysis.check",
     "quorate.analysis.audit",
     "quorate.analysis.review",

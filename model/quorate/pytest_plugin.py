@@ -129,7 +129,8 @@ class _Finder:
         """By each of their paths, as `check` groups them."""
         if not any(_looks_like_cluster(path) for path in self._named if path.suffix != ".toml"):
             return {}
-        from quorate.checker.family import families, head_of  # noqa: PLC0415
+        from quorate.checker.family import head_of  # noqa: PLC0415
+        from quorate.checker.installed import families  # noqa: PLC0415
 
         *others, default = families().values()
         rest, clusters = self._named, dict[Path, _Found]()
@@ -172,7 +173,7 @@ class _Finder:
 
     def _clusters_in(self, folder: Path, with_default: bool) -> dict[Path, _Found]:
         """By each of their files, as `audit` finds them."""
-        from quorate.checker.family import families  # noqa: PLC0415
+        from quorate.checker.installed import families  # noqa: PLC0415
 
         *others, default = families().values()
         rest, clusters = sorted(filter(os.path.isfile, folder.glob("[!.]*"))), dict[Path, _Found]()

@@ -10,8 +10,8 @@ import quorate as q
 from benchmarks.peer_runs import Bench, missing
 from benchmarks.protocols import OWN_SPECS, PROTOCOLS, SPECS, is_compiled
 from quorate.analysis.spec_input import instance_of
-from quorate.system.spec.interpreter import Interpreter
-from quorate.system.spec.language import Role
+from quorate.spec.interpreter import Interpreter
+from quorate.spec.language import Role
 
 SMALL = {
     "RaftLog": ({"Server": 3}, {}),

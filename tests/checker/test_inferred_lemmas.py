@@ -11,16 +11,16 @@ from quorate.checker.claim_files import load_specs
 from quorate.checker.decide import Checker
 from quorate.checker.inferred import LemmaFinder
 from quorate.checker.portfolio import Engines
-from quorate.checker.specs import SpecModel
+from quorate.checker.specs.model import SpecModel
 from quorate.engines.inference.atoms import Cube, Literal, Vocabulary
 from quorate.evidence.first_order import AnySizeChecker
+from quorate.spec.compiler import compile_spec
+from quorate.spec.instance import SpecInstance
+from quorate.spec.printing import lemma_source
 from quorate.system import Proved
-from quorate.system import first_order as fo
-from quorate.system.first_order import Invariant
-from quorate.system.free_solver import Solver, Unsatisfiable
-from quorate.system.spec.compiler import compile_spec
-from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.printing import lemma_source
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.solver import Solver, Unsatisfiable
+from quorate.system.first_order.terms import Invariant
 from tests.cli.running import quorate
 from tests.spec_examples import FOLDER
 

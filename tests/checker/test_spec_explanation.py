@@ -6,9 +6,9 @@ import pytest
 
 import quorate as q
 from quorate.checker.model import Context
-from quorate.checker.spec_events import events
-from quorate.checker.spec_explanation import explain
-from quorate.system.spec.values import changes, from_json, to_json
+from quorate.checker.specs.events import events
+from quorate.checker.specs.explanation import explain
+from quorate.spec.values import changes, from_json, to_json
 from tests.spec_examples import played
 
 

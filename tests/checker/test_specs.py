@@ -9,10 +9,11 @@ import quorate as q
 from quorate.checker.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind, queries_about
 from quorate.checker.results import MODEL, Result, complete_results
-from quorate.checker.spec_files import Settings, spec_claims
-from quorate.checker.specs import SpecModel, SpecMutant, spec_claim
+from quorate.checker.specs.claims import SpecMutant, spec_claim
+from quorate.checker.specs.files import Settings, spec_claims
+from quorate.checker.specs.model import SpecModel
+from quorate.spec.instance import SpecInstance
 from quorate.system import Unknown
-from quorate.system.spec.instance import SpecInstance
 
 
 class Node(q.Sort):

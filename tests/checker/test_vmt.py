@@ -9,7 +9,7 @@ from quorate.analysis.check import check
 from quorate.checker.parallel.run import Limits
 from quorate.errors import InputError
 from quorate.evidence.first_order import check_well_formed
-from quorate.system.vmt import read_vmt
+from quorate.system.first_order.vmt import read_vmt
 
 LOCK = """
 (declare-sort node 0)

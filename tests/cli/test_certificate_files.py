@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from quorate.errors import Ended
-from quorate.evidence.contents import audit
+from quorate.evidence.certificates.contents import audit
 from quorate.report.files import certificates
 from quorate.report.files.writing import write
 from tests.cli.running import CLUSTERS, quorate

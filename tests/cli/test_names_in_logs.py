@@ -11,10 +11,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.checker.drawing.dot import dot_source
-from quorate.checker.drawing.shapes import Block, Box, Line
 from quorate.cli.streams import filtered_output
-from quorate.report.drawing.layout import svg
+from quorate.drawing.dot import dot_source
+from quorate.drawing.layout import svg
+from quorate.drawing.shapes import Block, Box, Line
 from quorate.text import inert
 from tests.cli.running import quorate
 

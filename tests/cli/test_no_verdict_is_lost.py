@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from quorate.cli import main
+from quorate.drawing.layout import LayoutError
 from quorate.families.windows.membership.explain.explanation import Explanation
-from quorate.report.drawing import renderer as drawer
-from quorate.report.drawing.layout import LayoutError
+from quorate.report.files import renderer as drawer
 from quorate.report.files import writing as files
 from tests.cli.running import CLUSTERS
 from tests.sweeping import more
@@ -140,7 +140,7 @@ def test_a_renderer_that_dies_costs_the_pictures_only(
         raise LayoutError("the process that draws has ended")
 
     monkeypatch.setattr(drawer, "installed", lambda: None)
-    monkeypatch.setattr("quorate.report.drawing.renderer._Drawer.draw", dead)
+    monkeypatch.setattr("quorate.report.files.renderer._Drawer.draw", dead)
     code, said, _ = run("check", CLUSTER, "--claim", FORCED, "-o", tmp_path / "out")
     assert code == 0
     assert "REFUTED in 2 steps" in said

@@ -13,7 +13,7 @@ import z3
 from quorate.checker.certify import Certifier, statement
 from quorate.checker.query import Query, QueryKind
 from quorate.evidence.binding import Bound
-from quorate.evidence.manifest import manifest_of
+from quorate.evidence.certificates.manifest import manifest_of
 from quorate.families.windows.catalogue import claims_about
 from quorate.families.windows.importers import read_cluster
 from quorate.system import Proved

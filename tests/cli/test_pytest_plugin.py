@@ -4,7 +4,7 @@ from importlib.metadata import entry_points
 
 import pytest
 
-from quorate.checker.family import family_named
+from quorate.checker.installed import family_named
 
 pytest_plugins = ("pytester",)
 

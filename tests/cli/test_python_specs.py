@@ -5,7 +5,7 @@ import json
 import pytest
 
 from quorate.checker.parallel.processes import start_method
-from quorate.system.spec.compiler import system as compiler
+from quorate.spec.compiler import system as compiler
 from tests.cli.running import quorate, refused
 from tests.cli.test_specs import COUNTER, HEAD, LOCK, lines, run
 from tests.spec_examples import FOLDER

@@ -12,8 +12,8 @@ import pytest
 
 from quorate.analysis.matching import Gap
 from quorate.analysis.recheck import Confirmation, code
-from quorate.evidence.manifest import manifest_of
-from quorate.evidence.texts import json_text
+from quorate.evidence.certificates.manifest import manifest_of
+from quorate.evidence.certificates.texts import json_text
 from tests.cli.running import CLUSTERS, quorate, refused
 from tests.evidence.forging import list_contents, redigest
 

@@ -8,7 +8,7 @@ import pytest
 import quorate as q
 from quorate.checker import selection
 from quorate.checker.parallel.processes import start_method
-from quorate.system.spec.interpreter import Interpreter
+from quorate.spec.interpreter import Interpreter
 from tests.cli.running import in_a_process, quorate, refused
 from tests.cli.test_pytest_plugin import PLUGIN
 
@@ -120,7 +120,7 @@ def test_a_finite_proof_names_its_sizes_and_a_broken_variant_passes(run):
 def test_checking_a_spec_imports_no_family(tmp_path):
     (tmp_path / "spec.py").write_text(HEAD + LOCK, encoding="utf-8")
     result = in_a_process("check", "spec.py", cwd=tmp_path, env={"PYTHONPROFILEIMPORTTIME": "1"})
-    assert "quorate.checker.specs" in result.stderr
+    assert "quorate.checker.specs.model" in result.stderr
     assert "quorate.families" not in result.stderr
 
 

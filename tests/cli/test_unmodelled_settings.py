@@ -10,7 +10,7 @@ from quorate.analysis.matching import Claims
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import ProofFound, QueryKind
 from quorate.errors import InputError
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import (
     Cluster,
     Dependency,

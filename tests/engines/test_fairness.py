@@ -11,7 +11,7 @@ import z3
 from quorate.checker.decide import Checker
 from quorate.errors import EvidenceError
 from quorate.evidence.binding import bound
-from quorate.evidence.rebuild import Proof
+from quorate.evidence.certificates.rebuild import Proof
 from quorate.evidence.replay import replay_refutation
 from quorate.system import (
     Action,

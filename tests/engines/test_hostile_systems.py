@@ -13,8 +13,8 @@ from hypothesis import strategies as st
 from quorate.checker.decide import Checker
 from quorate.engines import bmc, explicit
 from quorate.evidence.binding import Bound, bound
-from quorate.evidence.rebuild import Proof
-from quorate.evidence.recheck import Z3, recheck
+from quorate.evidence.certificates.rebuild import Proof
+from quorate.evidence.certificates.recheck import Z3, recheck
 from quorate.system import (
     Action,
     ActionKind,

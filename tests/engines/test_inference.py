@@ -15,10 +15,10 @@ from quorate.engines.inference.search import Inference
 from quorate.evidence.first_order import AnySizeChecker
 from quorate.families.windows.config import WindowsVersion
 from quorate.system import Always, Proved, Refuted
-from quorate.system import first_order as fo
-from quorate.system.first_order import FirstOrderSystem, Invariant, Symbol, Transition
-from quorate.system.first_order_evaluation import rows, successor
-from quorate.system.grounding import ground
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import rows, successor
+from quorate.system.first_order.grounding import ground
+from quorate.system.first_order.terms import FirstOrderSystem, Invariant, Symbol, Transition
 from tests.evidence.elections import NODE, election, every
 from tests.evidence.test_laws_in_bits import without_instances
 

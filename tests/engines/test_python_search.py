@@ -8,20 +8,20 @@ import pytest
 from hypothesis import given, note, reject
 from hypothesis import strategies as st
 
-from quorate.checker import python_model
 from quorate.checker.batch import decide_batch
-from quorate.checker.python_model import Exhausted, PythonChecker, PythonModel
 from quorate.checker.query import ProofFound, Query, QueryKind
-from quorate.checker.spec_files import claims_of
+from quorate.checker.specs import python_model
+from quorate.checker.specs.files import claims_of
+from quorate.checker.specs.python_model import Exhausted, PythonChecker, PythonModel
 from quorate.engines.python import outside
 from quorate.engines.python.search import EVERY_STATE, Search
 from quorate.errors import InputError
 from quorate.evidence.plain_search import PlainSearch
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import Interpreter, key
 from quorate.system import Refuted, Unknown
-from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.interpreter import Interpreter, key
+from tests.spec.compiler.agreement import module_of
 from tests.sweeping import examples
-from tests.system.spec.compiler.agreement import module_of
 
 HEAD = """
 import copy, functools, json, random, time

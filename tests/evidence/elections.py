@@ -1,7 +1,7 @@
 """Small first-order systems about majorities, with the lemmas that prove them."""
 
-from quorate.system import first_order as fo
-from quorate.system.first_order import FirstOrderSystem, Invariant, Symbol, Transition
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import FirstOrderSystem, Invariant, Symbol, Transition
 
 NODE, BOOL = fo.Members("Node"), fo.Truth()
 ZERO, ONE = fo.number(0), fo.number(1)

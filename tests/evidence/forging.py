@@ -7,10 +7,10 @@ from pathlib import Path
 from quorate.checker.certify import Certifier
 from quorate.errors import EvidenceError
 from quorate.evidence.binding import Bound
-from quorate.evidence.contents import NAME, SYSTEM_SUFFIX, Contents, audit, is_manifest
-from quorate.evidence.manifest import Statement
-from quorate.evidence.rebuild import Folder
-from quorate.evidence.texts import file_sha256, json_text
+from quorate.evidence.certificates.contents import NAME, SYSTEM_SUFFIX, Contents, audit, is_manifest
+from quorate.evidence.certificates.manifest import Statement
+from quorate.evidence.certificates.rebuild import Folder
+from quorate.evidence.certificates.texts import file_sha256, json_text
 from quorate.system import Lemma, Property, Proved, System
 
 SUBJECT = Statement("Städte", "a claim", "never is it so", ("nothing fails",), {"own": "a toy"})

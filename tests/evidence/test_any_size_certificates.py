@@ -11,10 +11,10 @@ from quorate.analysis.verify import verify
 from quorate.checker.parallel.run import Limits
 from quorate.errors import EvidenceError
 from quorate.evidence.binding import any_bound
+from quorate.evidence.certificates.rebuild import Folder
+from quorate.evidence.certificates.recheck import recheck as ask
+from quorate.evidence.certificates.texts import json_text
 from quorate.evidence.first_order_data import FirstOrderBound
-from quorate.evidence.rebuild import Folder
-from quorate.evidence.recheck import recheck as ask
-from quorate.evidence.texts import json_text
 from tests.evidence.elections import election
 
 LIMITS = Limits(15, 1)
@@ -24,7 +24,7 @@ from dataclasses import dataclass
 
 from quorate.checker.any_size import AnySizeModel
 from quorate.checker.claim import Claim
-from quorate.checker.specs import PropertyOf
+from quorate.checker.specs.claims import PropertyOf
 from tests.evidence.elections import election
 
 

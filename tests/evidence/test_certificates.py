@@ -10,6 +10,7 @@ import z3
 from quorate.engines import induction
 from quorate.errors import EvidenceError
 from quorate.evidence.binding import Obligations
+from quorate.evidence.certificates.recheck import recheck, solvers
 from quorate.evidence.invariants import (
     exemptions,
     step_obligations,
@@ -19,7 +20,6 @@ from quorate.evidence.invariants import (
 from quorate.evidence.liveness import progress_obligations
 from quorate.evidence.obligation import Exemption, Obligation, Role
 from quorate.evidence.proof_checker import ProofChecker
-from quorate.evidence.recheck import recheck, solvers
 from quorate.evidence.wellformed import WellFormed
 from quorate.families.windows.config import QUORUM_RULES
 from quorate.families.windows.membership import Membership

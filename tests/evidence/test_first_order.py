@@ -6,15 +6,15 @@ import pytest
 
 from quorate.errors import EvidenceError
 from quorate.evidence.first_order import AnySizeChecker, questions
-from quorate.system import first_order as fo
-from quorate.system.first_order import (
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.solver import Solver, Unsatisfiable
+from quorate.system.first_order.terms import (
     FirstOrderSystem,
     Invariant,
     StepInvariant,
     Symbol,
     Transition,
 )
-from quorate.system.free_solver import Solver, Unsatisfiable
 from tests.evidence.elections import NODE, ONE, ZERO, election, every, size
 
 

@@ -14,8 +14,8 @@ from quorate.checker.portfolio import searched
 from quorate.engines import explicit
 from quorate.errors import EvidenceError
 from quorate.evidence.binding import Bound, bound
-from quorate.evidence.contents import NAME
-from quorate.evidence.texts import json_text
+from quorate.evidence.certificates.contents import NAME
+from quorate.evidence.certificates.texts import json_text
 from quorate.system import (
     Action,
     ActionKind,

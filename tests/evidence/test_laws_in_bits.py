@@ -7,17 +7,17 @@ import z3
 
 from quorate.checker.certify import Certifier
 from quorate.checker.decide import Checker
+from quorate.evidence.certificates.rebuild import Folder
+from quorate.evidence.certificates.recheck import recheck
 from quorate.evidence.invariants import theorem_obligations
 from quorate.evidence.proof_checker import ProofChecker
-from quorate.evidence.rebuild import Folder
-from quorate.evidence.recheck import recheck
 from quorate.families.windows.config import Cluster, Node, NodeMajority, WindowsVersion
 from quorate.families.windows.membership.claims.catalogue import split_brain
 from quorate.system import Always, Proved
 from quorate.system.counting.bit_laws import Counts, Use
 from quorate.system.counting.laws import Rule
 from quorate.system.counting.votes import Votes
-from quorate.system.grounding import ground
+from quorate.system.first_order.grounding import ground
 from tests.evidence.elections import election
 from tests.evidence.forging import SUBJECT
 

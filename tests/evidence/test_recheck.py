@@ -6,10 +6,10 @@ from itertools import combinations
 import pytest
 
 from quorate.errors import EvidenceError
-from quorate.evidence import recheck as recheck_module
 from quorate.evidence.binding import Obligations
+from quorate.evidence.certificates import recheck as recheck_module
+from quorate.evidence.certificates.recheck import CVC5, Z3, recheck, solvers
 from quorate.evidence.invariants import claim_obligations, start_obligation
-from quorate.evidence.recheck import CVC5, Z3, recheck, solvers
 from tests.corpus.toys import both_three, equal, mutated
 
 SOLVERS = [

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.checker.family import families
+from quorate.checker.installed import families
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 import jsonschema
 import pytest
 
-from quorate.checker.family import families
+from quorate.checker.installed import families
 from tests.cli.running import in_a_process, quorate, refused
 
 ENTRY = "store = store:StoreFamily"

@@ -12,17 +12,17 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import replace
 
-from quorate.families.common.votequorum.cluster import Cluster, Device, Refused
-from quorate.families.common.votequorum.daemons import (
+from quorate.families.corosync.cluster import Cluster, Device, Refused
+from quorate.families.corosync.daemons import (
     NEVER,
     DaemonError,
     Layout,
     daemons,
     why_unavailable,
 )
-from quorate.families.common.votequorum.model import Simulation, standings
-from quorate.families.common.votequorum.steps import why_rings_are_open
-from quorate.system.spec.interpreter import key
+from quorate.families.corosync.model import Simulation, standings
+from quorate.families.corosync.steps import why_rings_are_open
+from quorate.spec.interpreter import key
 from tests.oracles.vqsim import random_settings
 
 STEPS = 10

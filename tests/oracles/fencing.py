@@ -17,9 +17,9 @@ from functools import cache
 from pathlib import Path
 
 import quorate
-from quorate.families.common.votequorum.cluster import Cluster, Node
-from quorate.families.common.votequorum.conf_file import conf_text
-from quorate.families.common.votequorum.daemons import DaemonError, Layout
+from quorate.families.corosync.cluster import Cluster, Node
+from quorate.families.corosync.conf_file import conf_text
+from quorate.families.corosync.daemons import DaemonError, Layout
 from quorate.families.pacemaker.daemons import pacemakers, why_unavailable
 from quorate.families.pacemaker.stand_ins import FENCE_AGENT, RESOURCE, Device, Level, StandIns
 

@@ -34,8 +34,8 @@ from quorate.families.pacemaker.ordering import INVERSE, RISING
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.simulation import Task, first_too_early, waits_for, wrongly_placed
+from quorate.spec.interpreter import Interpreter
 from quorate.system import Proved
-from quorate.system.spec.interpreter import Interpreter
 
 PATH = f"{os.environ.get('PATH', '')}{os.pathsep}/usr/sbin"
 PROGRAM = shutil.which("crm_simulate", path=PATH)

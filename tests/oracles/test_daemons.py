@@ -16,10 +16,10 @@ import quorate
 from quorate.checker.claim import Expectation
 from quorate.checker.claim_files import load_claims
 from quorate.checker.trace_lines import Families, Replayed
-from quorate.families.common.votequorum import reproduction
-from quorate.families.common.votequorum.cluster import Cluster, Device
-from quorate.families.common.votequorum.daemons import daemons, why_unavailable
-from quorate.families.common.votequorum.model import Simulation, instance_of
+from quorate.families.corosync import reproduction
+from quorate.families.corosync.cluster import Cluster, Device
+from quorate.families.corosync.daemons import daemons, why_unavailable
+from quorate.families.corosync.model import Simulation, instance_of
 from quorate.system.traces import from_line
 from tests.cli import running
 from tests.cli.test_reproduce_command import HOSTILE, PAIR, line_about, refutation
@@ -122,7 +122,7 @@ def assert_signal_leaves_nothing(name, line, programs):
             return False
 
     script = (
-        "from quorate.families.common.votequorum import reproduction as r\n"
+        "from quorate.families.corosync import reproduction as r\n"
         "r.make = lambda real, *_: (print(flush=True), real._ask('a', 'sleep 600'))\n"
         "import signal; signal.signal(signal.SIGINT, signal.default_int_handler)\n"
         "from quorate.cli import main; main()"

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.trace_lines import Families, Replayed
-from quorate.families.common.votequorum.daemons import DaemonError, Daemons
+from quorate.families.corosync.daemons import DaemonError, Daemons
 from quorate.families.pacemaker import daemons, reproduction
 from quorate.families.pacemaker.fencing.rules import Fencing
 from quorate.families.pacemaker.stand_ins import Device, StandIns

@@ -6,7 +6,7 @@ import random
 import pytest
 
 import quorate
-from quorate.families.common.names import StepError
+from quorate.families.kit.names import StepError
 from quorate.families.proxmox.config import NodeRule
 from quorate.families.proxmox.readers import ha
 from quorate.families.proxmox.readers.syntax import File, Report

@@ -9,7 +9,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from quorate.families.common.votequorum.conf_file import conf_text
+from quorate.families.corosync.conf_file import conf_text
 from quorate.families.pacemaker.placement import Key
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.simulation import Task

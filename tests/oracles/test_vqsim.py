@@ -2,8 +2,8 @@
 
 import pytest
 
-from quorate.families.common.votequorum import spec
-from quorate.families.common.votequorum.model import Simulation, instance_of
+from quorate.families.corosync import spec
+from quorate.families.corosync.model import Simulation, instance_of
 from tests.oracles import vqsim
 
 pytestmark = pytest.mark.skipif(bool(vqsim.missing()), reason=vqsim.missing())

@@ -21,11 +21,11 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from quorate.families.common.votequorum.cluster import Cluster, Device, Node, Refused
-from quorate.families.common.votequorum.conf_file import conf_text
-from quorate.families.common.votequorum.model import Simulation, standings
-from quorate.families.common.votequorum.steps import Situation, events_between
-from quorate.system.spec.interpreter import key
+from quorate.families.corosync.cluster import Cluster, Device, Node, Refused
+from quorate.families.corosync.conf_file import conf_text
+from quorate.families.corosync.model import Simulation, standings
+from quorate.families.corosync.steps import Situation, events_between
+from quorate.spec.interpreter import key
 
 PROGRAMS = ("corosync-vqsim", "cc")
 

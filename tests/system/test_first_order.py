@@ -2,8 +2,8 @@
 
 import pytest
 
-from quorate.system import first_order as fo
-from quorate.system.first_order_evaluation import evaluate, successor
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import evaluate, successor
 
 NODE = fo.Members("Node")
 EDGE = fo.Symbol("edge", (NODE, NODE), fo.Truth())

@@ -5,11 +5,11 @@ from random import Random
 
 import pytest
 
-from quorate.system import first_order as fo
 from quorate.system.counting.laws import Law, Rule, split
-from quorate.system.first_order import Op, Symbol
-from quorate.system.first_order_evaluation import evaluate, rows
-from quorate.system.free_solver import Model, Solver, Unsatisfiable
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import evaluate, rows
+from quorate.system.first_order.solver import Model, Solver, Unsatisfiable
+from quorate.system.first_order.terms import Op, Symbol
 from tests.sweeping import TIMES
 
 NODE, RANK = fo.Members("Node"), fo.Members("Rank", ordered=True)

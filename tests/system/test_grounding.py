@@ -6,10 +6,10 @@ import random
 import pytest
 
 from quorate.evidence.wellformed import WellFormed
-from quorate.system import first_order as fo
 from quorate.system.evaluate import evaluator
-from quorate.system.first_order import Op, Symbol
-from quorate.system.grounding import TooLarge, ground
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.grounding import TooLarge, ground
+from quorate.system.first_order.terms import Op, Symbol
 from quorate.system.interpreter import Interpreter
 
 TRUTH, NODE, BALLOT = fo.Truth(), fo.Members("Node"), fo.Members("Ballot", ordered=True)

@@ -8,9 +8,9 @@ import re
 from pathlib import Path, PurePath
 
 from quorate.errors import EvidenceError
-from quorate.evidence.manifest import Listed, Statement
+from quorate.evidence.certificates.manifest import Listed, Statement
+from quorate.evidence.certificates.texts import file_text, json_object, sha256
 from quorate.evidence.obligation import UNSAT, Role
-from quorate.evidence.texts import file_text, json_object, sha256
 
 # Within these characters, all solvers agree on where a comment, a symbol and a command end.
 _TOKEN = re.compile(

@@ -14,7 +14,8 @@ from typing import Any, TypeAlias
 from quorate.analysis.check import AnyPath, Show, ignore
 from quorate.checker.causes import replay_query
 from quorate.checker.failures import Failed, attempted
-from quorate.checker.family import ConfigFile, Family, Loaded, families
+from quorate.checker.family import ConfigFile, Family, Loaded
+from quorate.checker.installed import families
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query
 from quorate.checker.results import Outcome, Result

@@ -10,17 +10,18 @@ from typing import Any, TypeAlias
 from quorate.checker.advice import Advice, find_advice
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Comparison, Differences, by_title, changed_lines
-from quorate.checker.family import Loaded, default_family, families, head_of
-from quorate.checker.guards import unneeded_guards
+from quorate.checker.family import Family, Loaded, head_of
+from quorate.checker.installed import families
 from quorate.checker.model import Subject
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Result
 from quorate.checker.selection import Progress, Selection, VariantSelection, solve, solve_together
-from quorate.checker.spec_files import Settings, Sizes
+from quorate.checker.specs.files import Settings, Sizes
+from quorate.checker.specs.guards import unneeded_guards
 from quorate.errors import InputError, Place
-from quorate.report.drawing.renderer import renderer
 from quorate.report.files.labels import Called, always, labels
 from quorate.report.files.output import ArtifactWriter
+from quorate.report.files.renderer import renderer
 from quorate.report.reports import Checked, CheckReport
 from quorate.report.text.availability import Availability, Estimator
 
@@ -48,8 +49,8 @@ def load(
         return CLAIM_FILES.read(file, optional_path(supplement), settings)
     if settings:
         raise InputError("only a spec has sizes and constants; leave them out", Place.of(file))
-    family = next((f for f in families().values() if f.recognises(file, head)), default_family())
-    return family.read(file, optional_path(supplement))
+    names = (name for name, own in families().recognisers() if own.recognises(file, head))
+    return families()[next(names, families().default_name)].read(file, optional_path(supplement))
 
 
 def load_all(
@@ -61,11 +62,8 @@ def load_all(
         raise InputError("there is nothing to check; name a file")
     files, beside = [*map(Path, paths)], optional_path(supplement)
     readers = {n: partial(load, path, supplement, settings) for n, path in enumerate(paths)}
-    rest = [] if settings or len(files) == 1 else files
-    # A single file, such as a spec, need not wait for the families to be imported.
-    for family in families().values() if rest else ():
-        for group in [*family.together(rest)] if len(rest) > 1 else ():
-            rest = [file for file in rest if file not in group]
+    if not settings:
+        for family, group in _described_together(files):
             readers = {n: reader for n, reader in readers.items() if files[n] not in group}
             readers[min(map(files.index, group))] = partial(family.read_together, group, beside)
     if supplement is not None and len(readers) > 1:
@@ -73,6 +71,16 @@ def load_all(
             "a supplement belongs to a single export; check the others without it", str(supplement)
         )
     return _read_all(readers[n] for n in sorted(readers))
+
+
+def _described_together(files: Sequence[Path]) -> Iterator[tuple[Family[Any], Sequence[Path]]]:
+    """Each set of several files that describe one cluster."""
+    recognisers = families().recognisers()
+    while len(files) > 1 and (found := next(recognisers, None)):
+        name, recogniser = found
+        for group in [*recogniser.together(files)]:
+            files = [file for file in files if file not in group]
+            yield families()[name], group
 
 
 def _read_all(readers: Iterable[Callable[[], Loaded[Any]]]) -> list[Loaded[Any]]:

@@ -12,15 +12,15 @@ from random import Random
 from typing import Any, TypeAlias
 
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
-from quorate.checker.spec_explanation import SpecExplanation
+from quorate.checker.specs.explanation import SpecExplanation
 from quorate.errors import InputError
-from quorate.system.spec.debugger import Debugger
-from quorate.system.spec.instance import MISSING, Method, SpecInstance, place_of
-from quorate.system.spec.interpreter import Arguments, SpecRun, SpecState, SpecStep
-from quorate.system.spec.language import Disabled, Role
-from quorate.system.spec.sampling import Sampler
-from quorate.system.spec.types import Type, copied
-from quorate.system.spec.values import call, from_json, mismatches, named_json
+from quorate.spec.debugger import Debugger
+from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
+from quorate.spec.interpreter import Arguments, SpecRun, SpecState, SpecStep
+from quorate.spec.language import Disabled, Role
+from quorate.spec.sampling import Sampler
+from quorate.spec.types import Type, copied
+from quorate.spec.values import call, from_json, mismatches, named_json
 from quorate.text import enumerated
 
 Driver: TypeAlias = Callable[[dict[str, Any]], Any]

@@ -4,7 +4,8 @@ import ast
 from collections.abc import Mapping
 from pathlib import Path
 
-from quorate.checker.family import Example, families
+from quorate.checker.family import Example
+from quorate.checker.installed import families
 
 _INSTALLED = Path(__file__).parents[1] / "examples"
 _IN_CHECKOUT = Path(__file__).parents[3] / "proofs" / "specs"

@@ -4,14 +4,14 @@ from collections.abc import Mapping
 from typing import Any
 
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
-from quorate.checker.specs import SpecModel
+from quorate.checker.specs.model import SpecModel
 from quorate.engines.circuit import Circuit, aiger
 from quorate.errors import InputError
-from quorate.report.formats.tla import tla
+from quorate.spec.compiler import NotCompiled
+from quorate.spec.debugger import SAFETY
+from quorate.spec.instance import place_of
+from quorate.spec.tla import tla
 from quorate.system import Always, EachStep
-from quorate.system.spec.compiler import NotCompiled
-from quorate.system.spec.debugger import SAFETY
-from quorate.system.spec.instance import place_of
 
 
 def export(

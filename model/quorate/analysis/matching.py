@@ -20,19 +20,21 @@ from quorate.checker.any_size import AnySizeModel
 from quorate.checker.certify import statement
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.claim_files import CLAIM_FILES
-from quorate.checker.family import Loaded, families
+from quorate.checker.family import Loaded
+from quorate.checker.installed import families
 from quorate.checker.model import Model, Scenario
-from quorate.checker.python_model import PythonModel
 from quorate.checker.query import COVER, Query, QueryKind, queries_about
-from quorate.checker.spec_files import Settings, SpecScenario
-from quorate.checker.specs import PropertyOf, SpecModel
+from quorate.checker.specs.claims import PropertyOf
+from quorate.checker.specs.files import Settings, SpecScenario
+from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.symmetry import are_one
 from quorate.checker.trace_lines import SCENARIO_VERSION, Families
 from quorate.errors import InputError
 from quorate.evidence.binding import UNREADABLE, Bound
+from quorate.evidence.certificates.manifest import Manifest, Statement
+from quorate.evidence.certificates.texts import json_object, json_text
 from quorate.evidence.first_order_data import FirstOrderBound, claim_data
-from quorate.evidence.manifest import Manifest, Statement
-from quorate.evidence.texts import json_object, json_text
 from quorate.system import Bits, Single, System
 from quorate.system.serialization import property_data
 

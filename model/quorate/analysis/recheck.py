@@ -14,9 +14,9 @@ from quorate.analysis.check import AnyPath, optional_path
 from quorate.analysis.matching import Claims, Gap, Key, Match, RuleComparison, compare
 from quorate.checker.parallel.pool import NoResult, map_unordered
 from quorate.checker.parallel.run import Limits
-from quorate.checker.python_model import PythonModel
 from quorate.checker.query import COVER
-from quorate.checker.spec_files import Settings, Sizes
+from quorate.checker.specs.files import Settings, Sizes
+from quorate.checker.specs.python_model import PythonModel
 from quorate.errors import (
     ALL_AS_EXPECTED,
     NOT_AS_EXPECTED,
@@ -25,14 +25,14 @@ from quorate.errors import (
     EvidenceError,
     InputError,
 )
-from quorate.evidence.contents import Wrong, audit
-from quorate.evidence.manifest import SEARCH, Listed, Manifest
+from quorate.evidence.certificates.contents import Wrong, audit
+from quorate.evidence.certificates.manifest import SEARCH, Listed, Manifest
+from quorate.evidence.certificates.rebuild import Folder
+from quorate.evidence.certificates.recheck import recheck as ask_solver
+from quorate.evidence.certificates.recheck import solvers
+from quorate.evidence.certificates.texts import file_sha256
 from quorate.evidence.obligation import SAT, UNSAT
 from quorate.evidence.plain_search import PlainSearch
-from quorate.evidence.rebuild import Folder
-from quorate.evidence.recheck import recheck as ask_solver
-from quorate.evidence.recheck import solvers
-from quorate.evidence.texts import file_sha256
 from quorate.text import escaped, number_of
 
 UNKNOWN = "unknown"

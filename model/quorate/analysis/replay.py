@@ -10,16 +10,16 @@ from pathlib import Path
 from typing import Any, Literal
 
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
-from quorate.checker.spec_explanation import explain_run, subject_of
-from quorate.checker.spec_logs import Entry, read_log
+from quorate.checker.specs.explanation import explain_run, subject_of
+from quorate.checker.specs.logs import Entry, read_log
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED, InputError, Place
-from quorate.system.spec.debugger import SAFETY, Debugger, Violation, assignments
-from quorate.system.spec.instance import MISSING, Method, SpecInstance, place_of
-from quorate.system.spec.interpreter import Arguments, SpecError, SpecRun, SpecState, SpecStep, key
-from quorate.system.spec.language import Role
-from quorate.system.spec.sampling import count
-from quorate.system.spec.types import values_of
-from quorate.system.spec.values import call, mismatches
+from quorate.spec.debugger import SAFETY, Debugger, Violation, assignments
+from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
+from quorate.spec.interpreter import Arguments, SpecError, SpecRun, SpecState, SpecStep, key
+from quorate.spec.language import Role
+from quorate.spec.sampling import count
+from quorate.spec.types import values_of
+from quorate.spec.values import call, mismatches
 from quorate.text import enumerated, escaped, number_of, written
 
 MOST_STATES, MOST_TRIES = 10_000, 200_000

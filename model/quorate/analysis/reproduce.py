@@ -5,7 +5,7 @@ from collections.abc import Callable
 
 from quorate.analysis.check import AnyPath
 from quorate.analysis.show import line_of
-from quorate.checker.family import families
+from quorate.checker.installed import families
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.errors import InputError
 from quorate.report.text.reproduction import Reproducer, Reproduction

@@ -21,9 +21,9 @@ from quorate.checker.failures import Failed, Parts, attempted
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection
 from quorate.errors import InputError
-from quorate.report.drawing.renderer import Render, renderer
 from quorate.report.files.labels import labels
 from quorate.report.files.output import ArtifactWriter, as_far_as_possible
+from quorate.report.files.renderer import Render, renderer
 from quorate.report.files.writing import (
     json_text,
     refuse_foreign,

@@ -15,7 +15,7 @@ from quorate.checker.claim_files import load_claims
 from quorate.checker.explanation import Heading, Outline, Outlined, OutlineStep, outline_of
 from quorate.checker.files import read_bytes
 from quorate.checker.model import Explanation
-from quorate.checker.spec_files import Settings
+from quorate.checker.specs.files import Settings
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.system import Bits, Enumeration, Single, Sort, Value
 from quorate.system.traces import from_line, line_in

@@ -6,16 +6,16 @@ from random import Random
 from typing import Any
 
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
-from quorate.checker.drawing.state_graph import state_graph_picture
-from quorate.checker.python_model import PythonModel, why_unbounded
-from quorate.checker.spec_explanation import SpecExplanation, explain_run, subject_of
+from quorate.checker.specs.explanation import SpecExplanation, explain_run, subject_of
+from quorate.checker.specs.python_model import PythonModel, why_unbounded
+from quorate.checker.specs.state_graph import state_graph_picture
 from quorate.engines.python.search import EVERY_STATE, Search
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, InputError
-from quorate.system.spec.debugger import Debugger, Violation
-from quorate.system.spec.instance import SpecInstance, place_of
-from quorate.system.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep
-from quorate.system.spec.language import Role
-from quorate.system.spec.sampling import Sampler
+from quorate.spec.debugger import Debugger, Violation
+from quorate.spec.instance import SpecInstance, place_of
+from quorate.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep
+from quorate.spec.language import Role
+from quorate.spec.sampling import Sampler
 from quorate.text import number_of
 
 MOST_COUNTED, MOST_DRAWN = 100_000, 300

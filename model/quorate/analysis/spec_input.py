@@ -6,13 +6,13 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 from quorate.checker.claim_files import load_specs
-from quorate.checker.spec_files import Settings
+from quorate.checker.specs.files import Settings
 from quorate.errors import InputError, Place
-from quorate.system.spec.instance import MISSING, SpecInstance, place_of
-from quorate.system.spec.interpreter import Interpreter
-from quorate.system.spec.language import ANY, Spec
-from quorate.system.spec.slips import refuse_slips
-from quorate.system.spec.types import UnsupportedType
+from quorate.spec.instance import MISSING, SpecInstance, place_of
+from quorate.spec.interpreter import Interpreter
+from quorate.spec.language import ANY, Spec
+from quorate.spec.slips import refuse_slips
+from quorate.spec.types import UnsupportedType
 from quorate.text import enumerated
 
 SpecSource: TypeAlias = type[Spec] | str | Path

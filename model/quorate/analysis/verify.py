@@ -6,10 +6,10 @@ from typing import Any
 
 from quorate.analysis.check import AnyPath, Show, file_labels, ignore, optional_path, placed
 from quorate.checker.claim_files import CLAIM_FILES
-from quorate.checker.guards import unneeded_guards
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection, solve
-from quorate.checker.spec_files import Settings, Sizes
+from quorate.checker.specs.files import Settings, Sizes
+from quorate.checker.specs.guards import unneeded_guards
 from quorate.report.files.certificates import write_certificates
 from quorate.report.files.gallery import refuse_others_page, write_gallery
 from quorate.report.files.output import as_far_as_possible

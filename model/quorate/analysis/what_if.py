@@ -7,8 +7,8 @@ from itertools import count, takewhile
 from pathlib import Path
 
 from quorate.analysis.check import AnyPath, load_all
+from quorate.drawing.layout import svg
 from quorate.errors import InputError
-from quorate.report.drawing.layout import svg
 from quorate.report.files.labels import always
 from quorate.report.files.output import as_far_as_possible
 from quorate.report.files.pictures import Pictures

@@ -14,17 +14,17 @@ from quorate.engines.inference.search import ENGINE as INFERENCE
 from quorate.errors import EvidenceError
 from quorate.evidence.first_order import AnySizeChecker, AnySizeProof, invariant_goals
 from quorate.evidence.first_order_data import FirstOrderBound
+from quorate.spec.compiler import CompiledSpec
 from quorate.system import Unknown
-from quorate.system.first_order import (
+from quorate.system.first_order.solver import Solver, Unsatisfiable
+from quorate.system.first_order.terms import (
     FirstOrderSystem,
     Invariant,
     Sizes,
     Term,
     not_,
 )
-from quorate.system.free_solver import Solver, Unsatisfiable
-from quorate.system.free_sorts import UntranslatableError
-from quorate.system.spec.compiler import CompiledSpec
+from quorate.system.first_order.translation import UntranslatableError
 
 INDUCTION = "induction"
 

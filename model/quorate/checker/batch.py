@@ -10,23 +10,23 @@ from quorate.checker.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.certify import Certifier, any_size_files, manifest_path, statement
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
-from quorate.checker.explicit_batch import ExplicitBatch, with_small_sizes
 from quorate.checker.failures import what_and_where
 from quorate.checker.inferred import sources
 from quorate.checker.model import Model
 from quorate.checker.portfolio import ChoosesEngines, Engines
-from quorate.checker.python_model import PythonModel
 from quorate.checker.query import ProofFound, Query, QueryKind, answer
 from quorate.checker.results import MODEL, Result
-from quorate.checker.specs import SpecModel
+from quorate.checker.specs.explicit_batch import ExplicitBatch, with_small_sizes
+from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.python_model import PythonModel
 from quorate.engines import random_walks
 from quorate.errors import EvidenceError, TruthValueError
 from quorate.evidence.binding import Bound
 from quorate.evidence.obligation import Discharged
 from quorate.evidence.replay import replay_refutation
+from quorate.spec.compiler import NotCompiled
 from quorate.system import Always, EachStep, Property, Proved, Refuted, Sometimes, Unknown, Verdict
-from quorate.system.first_order import Invariant, StepInvariant
-from quorate.system.spec.compiler import NotCompiled
+from quorate.system.first_order.terms import Invariant, StepInvariant
 
 
 @dataclass

@@ -9,15 +9,15 @@ from quorate.checker.claim import Claim
 from quorate.checker.naming import digest, slug
 from quorate.checker.query import Query, QueryKind
 from quorate.evidence.binding import Bound
-from quorate.evidence.contents import SYSTEM_SUFFIX
+from quorate.evidence.certificates.contents import SYSTEM_SUFFIX
+from quorate.evidence.certificates.manifest import SEARCH, Listed, Manifest, Statement
+from quorate.evidence.certificates.rebuild import Proof
+from quorate.evidence.certificates.texts import json_text, sha256
 from quorate.evidence.first_order import AnySizeProof, Question, questions
 from quorate.evidence.first_order_data import FirstOrderBound, claim_data, hints_data
-from quorate.evidence.manifest import SEARCH, Listed, Manifest, Statement
 from quorate.evidence.obligation import Obligation
-from quorate.evidence.rebuild import Proof
-from quorate.evidence.texts import json_text, sha256
 from quorate.system import Property, Proved
-from quorate.system.first_order import Invariant, StepInvariant
+from quorate.system.first_order.terms import Invariant, StepInvariant
 from quorate.system.serialization import lemmas_data, property_data
 
 

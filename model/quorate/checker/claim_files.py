@@ -20,10 +20,16 @@ from quorate.checker.family import Family, Loaded
 from quorate.checker.model import Mutant
 from quorate.checker.naming import digest
 from quorate.checker.query import Query, queries_about
-from quorate.checker.spec_files import Settings, SpecScenario, place_of_claim, spec_claims, specs_in
+from quorate.checker.specs.files import (
+    Settings,
+    SpecScenario,
+    place_of_claim,
+    spec_claims,
+    specs_in,
+)
 from quorate.checker.vmt_files import VMT, vmt_claims
 from quorate.errors import Ended, InputError, Place, QuorateError
-from quorate.system.spec.language import Spec
+from quorate.spec.language import Spec
 from quorate.text import escaped
 
 _NO_CLAIMS = "CLAIMS is empty, so nothing would be decided"

@@ -4,7 +4,7 @@ A model may do that in its own words. Whatever it leaves out is made from the tr
 """
 
 import textwrap
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Protocol, assert_never, runtime_checkable
 
@@ -12,6 +12,7 @@ import graphviz
 
 from quorate._compat import protocol_method
 from quorate.checker.model import Context, Explanation, Model
+from quorate.drawing.heading import Heading as Heading  # noqa: PLC0414 - a public name
 from quorate.system import (
     Bits,
     Boolean,
@@ -30,43 +31,6 @@ START, END = "Start", "End"
 
 _WIDTH = 70
 """Of a line in the default picture, in characters."""
-
-
-@dataclass(frozen=True)
-class Heading:
-    """`title` says which claim is refuted, and in how many steps. `claim` is what it says and `why`
-    is why that matters, if that is known. `mutant` is the rule that is broken on purpose, and
-    `assuming` is a special assumption; empty if there is none."""
-
-    title: str
-    cluster: str
-    claim: str = ""
-    why: str = ""
-    mutant: str | None = None
-    assuming: str = ""
-    kind: str = "cluster"
-    """What the subject, `cluster`, is called."""
-
-    def lines(self) -> Iterator[tuple[str, str]]:
-        """The lines below the title, each as a label and a text. Nothing from the title is
-        repeated."""
-        yield self.kind, written(self.cluster)
-        if self.claim:
-            yield "claim", escaped(self.claim)
-        if self.why:
-            yield "why it matters", escaped(self.why)
-        yield from self.rules()
-
-    def rules(self) -> Iterator[tuple[str, str]]:
-        """The rules that the run follows."""
-        if self.mutant:
-            if self.mutant not in self.title:
-                yield "broken on purpose", written(self.mutant)
-        elif self.kind != "cluster":
-            yield from [("assumed", escaped(self.assuming))] if self.assuming else ()
-        else:
-            assumption = f", assuming that {escaped(self.assuming)}" if self.assuming else ""
-            yield "rules", f"unchanged{assumption}"
 
 
 def heading(frame: Context, subject: str, steps: int, loop_start: int | None) -> Heading:

@@ -3,27 +3,21 @@
 A family that is installed under the entry point group `quorate.families` gets every command.
 """
 
-from collections import Counter
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cache
-from importlib import import_module
-from importlib.metadata import EntryPoint, entry_points
 from pathlib import Path
 from typing import Any, Generic, Protocol, TypeVar
 
 from quorate.checker.claim import Acceptance, Claim
-from quorate.checker.failures import what_and_where
 from quorate.checker.model import Mutant, Scenario, Subject
 from quorate.checker.notes import Note
 from quorate.errors import InputError, Place, input_arguments
-
-ENTRY_POINTS = "quorate.families"
 
 HEAD = 16 * 1024
 """A family recognises a file by its name and this many bytes."""
 
 C = TypeVar("C", bound=Subject)
+C_contra = TypeVar("C_contra", bound=Subject, contravariant=True)
 
 
 @dataclass(frozen=True)
@@ -141,129 +135,36 @@ class Example:
     text: str | Mapping[str, str]
 
 
-class Family(Protocol[C]):
-    """`C` is the configuration: frozen, hashable, picklable, and with a `name`.
-
-    Derive from this class and write the first seven methods; the others have defaults. The
-    scenarios of the claims have an attribute `family` with the family's name, so that trace lines
-    and certificates can store them.
-    """
-
-    name: str
-    chapters: Sequence[Chapter] = ()
+class Recogniser(Protocol):
+    """Tells which files belong to a family. Every command asks it, so it should load quickly."""
 
     def recognises(self, path: Path, head: bytes) -> bool:
         """Whether the file is in one of the family's formats. `head` is empty for a folder."""
-
-    def read(self, path: Path, supplement: Path | None) -> Loaded[C]:
-        """Raises `InputError`, with the place and a remedy, for input that cannot be used."""
-
-    def claims(self, config: C) -> Iterable[Claim]:
-        """Every claim that applies, the most important first."""
-
-    def describe(self, config: C) -> str:
-        """One line, which begins with the name."""
-
-    def dump(self, config: C) -> str:
-        """The configuration as the lines of a file, for the diffs of compare and advise."""
-
-    def encode(self, scenario: Any) -> Mapping[str, Any]:
-        """A scenario as JSON values, for trace lines and certificates."""
-
-    def decode(self, data: Mapping[str, Any]) -> Scenario:
-        """The inverse of `encode`. Raises `InputError`, `KeyError`, `TypeError`, `ValueError` or
-        `AttributeError` for other data."""
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
         """Among the paths of one command, each set of several that describe one cluster. A family
         that is asked earlier may take files that a later one recognises."""
         return ()
 
+    def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
+        """The configurations among the `files` of one folder, for `audit`."""
+        return [ConfigFile(path) for path in files if self.recognises(path, head_of(path))]
+
+
+class Reader(Protocol[C]):
+    """Turns files into a configuration, and gives files to start from."""
+
+    name: str
+
+    def read(self, path: Path, supplement: Path | None) -> Loaded[C]:
+        """Raises `InputError`, with the place and a remedy, for input that cannot be used."""
+
     def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded[C]:
         """As `read`, for a set from `together`, or a `ConfigFile` with `others`."""
         raise InputError(f"the family {self.name!r} reads one file at a time", Place.of(paths[0]))
 
-    def why_unknown(self, config: C, claim: Claim) -> str | None:
-        """Why the claim must not be decided, if a setting that no model reads may affect it."""
-        return None
-
-    def claims_on_request(self, config: C) -> Iterable[Claim]:
-        """Claims that are decided only for users who name them."""
-        return ()
-
-    def promising(self, config: C, name: str) -> C | None:
-        """The configuration with the promise that a claim of this name checks, for `--claim`."""
-        return None
-
-    def acceptances(self, config: C) -> Sequence[Acceptance]:
-        """The refutations that the file accepts."""
-        return ()
-
-    def remedies(self, config: C, claims: Sequence[Claim]) -> Iterable[str]:
-        """Sentences that say what to do about these refuted claims of one question."""
-        return ()
-
-    def not_checked(self, config: C) -> Iterable[str]:
-        """What is asked by default but switched off, each with the setting that does so."""
-        return ()
-
-    def wording(self, config: C, text: str) -> str:
-        """A sentence about the configuration in the words of its users, for a plain `check`."""
-        return text
-
-    def claims_under(self, scenario: Scenario) -> Iterable[Claim]:
-        """At least the claims with this scenario, to check stored traces and certificates."""
-        config: Any = scenario.subject
-        return (*self.claims(config), *self.claims_on_request(config))
-
-    def has_claim(self, name: str) -> bool:
-        """Whether any configuration has a claim of this name, without its arguments. No certificate
-        of another claim may then bear it."""
-        return False
-
-    def mutant(self, scenario: Scenario, name: str) -> Mutant:
-        """The mutant that a trace line names. Raises `KeyError` if there is none."""
-        return {m.name: m for claim in self.claims_under(scenario) for m in claim.mutants}[name]
-
-    def edits(self, config: C) -> Iterable[Edit[C]]:
-        """The configurations that are one decision away, which `advise` tries."""
-        return ()
-
-    def variants(self, config: C) -> Iterable[Variant]:
-        """Other versions of the program, if the file does not say which one runs."""
-        return ()
-
-    def places(self, config: C, claims: Sequence[Claim]) -> Sequence[Place | None]:
-        """For each claim, the line of the file that it is about."""
-        return [None] * len(claims)
-
-    def remarks(self, config: C, claims: Sequence[Claim], *, complete: bool) -> Iterable[str]:
-        """Sentences below the verdicts of these claims; `complete` unless the user chose them."""
-        return ()
-
-    def transient(self, claim: Claim) -> Transient | None:
-        return None
-
-    def facts(self, config: C) -> Mapping[str, str]:
-        """A few short values by their names, as columns in the list of an audit."""
-        return {}
-
-    def json_keys(self, config: C) -> Mapping[str, Any]:
-        """More keys for the JSON of `check`."""
-        return {}
-
-    def json_schemas(self) -> Mapping[str, Any]:
-        """The JSON Schema of each of these keys."""
-        return {}
-
-    def symmetry_class(self, claim: Claim) -> Hashable | None:
-        """A key that is equal only for claims with the same answer, even about different
-        configurations, so that `audit` decides one for all."""
-        return None
-
-    def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
-        """The configurations among the `files` of one folder, for `audit`."""
-        return [ConfigFile(path) for path in files if self.recognises(path, head_of(path))]
+    def dump(self, config: C) -> str:
+        """The configuration as the lines of a file, for the diffs of compare and advise."""
 
     def convert(self, loaded: Loaded[C]) -> str:
         """The file that `quorate convert` writes."""
@@ -282,59 +183,123 @@ class Family(Protocol[C]):
         return {}
 
 
-_REQUIRED = ("recognises", "read", "claims", "describe", "dump", "encode", "decode")
+class ClaimSource(Protocol[C]):
+    """Says what is claimed about a configuration, and which others are worth trying."""
+
+    def claims(self, config: C) -> Iterable[Claim]:
+        """Every claim that applies, the most important first."""
+
+    def claims_on_request(self, config: C) -> Iterable[Claim]:
+        """Claims that are decided only for users who name them."""
+        return ()
+
+    def why_unknown(self, config: C, claim: Claim) -> str | None:
+        """Why the claim must not be decided, if a setting that no model reads may affect it."""
+        return None
+
+    def promising(self, config: C, name: str) -> C | None:
+        """The configuration with the promise that a claim of this name checks, for `--claim`."""
+        return None
+
+    def acceptances(self, config: C) -> Sequence[Acceptance]:
+        """The refutations that the file accepts."""
+        return ()
+
+    def variants(self, config: C) -> Iterable[Variant]:
+        """Other versions of the program, if the file does not say which one runs."""
+        return ()
+
+    def edits(self, config: C) -> Iterable[Edit[C]]:
+        """The configurations that are one decision away, which `advise` tries."""
+        return ()
+
+    def symmetry_class(self, claim: Claim) -> Hashable | None:
+        """A key that is equal only for claims with the same answer, even about different
+        configurations, so that `audit` decides one for all."""
+        return None
 
 
-@cache
-def families() -> Mapping[str, Family[Any]]:
-    """All families by name. The default one is last: it gets the files that no other recognises."""
-    built_in = import_module(ENTRY_POINTS).BUILT_IN
-    entries = [
-        *(entry for entry in entry_points(group=ENTRY_POINTS) if entry.name not in built_in),
-        *(EntryPoint(name, value, ENTRY_POINTS) for name, value in built_in.items()),
-    ]
-    for name, count in Counter(entry.name for entry in entries).items():
-        if count > 1:
-            raise InputError(f"{count} packages have a family {name!r}; uninstall all but one")
-    return {entry.name: _load(entry) for entry in entries}
+class Storage(ClaimSource[C], Protocol[C]):
+    """Keeps scenarios in trace lines and certificates, and finds their claims again."""
+
+    def encode(self, scenario: Any) -> Mapping[str, Any]:
+        """A scenario as JSON values, for trace lines and certificates."""
+
+    def decode(self, data: Mapping[str, Any]) -> Scenario:
+        """The inverse of `encode`. Raises `InputError`, `KeyError`, `TypeError`, `ValueError` or
+        `AttributeError` for other data."""
+
+    def claims_under(self, scenario: Scenario) -> Iterable[Claim]:
+        """At least the claims with this scenario, to check stored traces and certificates."""
+        config: Any = scenario.subject
+        return (*self.claims(config), *self.claims_on_request(config))
+
+    def has_claim(self, name: str) -> bool:
+        """Whether any configuration has a claim of this name, without its arguments. No certificate
+        of another claim may then bear it."""
+        return False
+
+    def mutant(self, scenario: Scenario, name: str) -> Mutant:
+        """The mutant that a trace line names. Raises `KeyError` if there is none."""
+        return {m.name: m for claim in self.claims_under(scenario) for m in claim.mutants}[name]
 
 
-def _load(entry: EntryPoint) -> Family[Any]:
-    """Going on without a family could have its files misread by another one."""
+class Reporter(Protocol[C_contra]):
+    """Gives the words and the data of reports."""
 
-    def refusal(why: str) -> InputError:
-        remedy = "repair or uninstall its package"
-        return InputError(f"the family {entry.name!r} cannot be loaded ({why}); {remedy}")
+    chapters: Sequence[Chapter] = ()
 
-    try:
-        family: Family[Any] = entry.load()()
-    except Exception as error:
-        raise refusal(what_and_where(error)) from error
-    kind = type(family)
-    if Family not in kind.__mro__:
-        raise refusal("its class is not derived from Family")
-    if missing := [name for name in _REQUIRED if getattr(kind, name) is getattr(Family, name)]:
-        raise refusal(f"it lacks {', '.join(missing)}")
-    if getattr(family, "name", None) != entry.name:
-        raise refusal("its attribute name must be the name of its entry point")
-    return family
+    def describe(self, config: C_contra) -> str:
+        """One line, which begins with the name."""
+
+    def remedies(self, config: C_contra, claims: Sequence[Claim]) -> Iterable[str]:
+        """Sentences that say what to do about these refuted claims of one question."""
+        return ()
+
+    def not_checked(self, config: C_contra) -> Iterable[str]:
+        """What is asked by default but switched off, each with the setting that does so."""
+        return ()
+
+    def wording(self, config: C_contra, text: str) -> str:
+        """A sentence about the configuration in the words of its users, for a plain `check`."""
+        return text
+
+    def places(self, config: C_contra, claims: Sequence[Claim]) -> Sequence[Place | None]:
+        """For each claim, the line of the file that it is about."""
+        return [None] * len(claims)
+
+    def remarks(
+        self, config: C_contra, claims: Sequence[Claim], *, complete: bool
+    ) -> Iterable[str]:
+        """Sentences below the verdicts of these claims; `complete` unless the user chose them."""
+        return ()
+
+    def transient(self, claim: Claim) -> Transient | None:
+        return None
+
+    def facts(self, config: C_contra) -> Mapping[str, str]:
+        """A few short values by their names, as columns in the list of an audit."""
+        return {}
+
+    def json_keys(self, config: C_contra) -> Mapping[str, Any]:
+        """More keys for the JSON of `check`."""
+        return {}
+
+    def json_schemas(self) -> Mapping[str, Any]:
+        """The JSON Schema of each of these keys."""
+        return {}
 
 
-def default_family() -> Family[Any]:
-    """Also the family of stored data that names none."""
-    return [*families().values()][-1]
+class Family(Recogniser, Reader[C], Storage[C], Reporter[C], Protocol[C]):
+    """`C` is the configuration: frozen, hashable, picklable, and with a `name`.
+
+    Derive from this class and write the `REQUIRED` methods; the others have defaults. The scenarios
+    of the claims have an attribute `family` with the family's name, so that trace lines and
+    certificates can store them.
+    """
 
 
-def family_named(name: str) -> Family[Any]:
-    if name not in families():
-        raise InputError(f"the family {name!r} is not installed; install its package")
-    return families()[name]
-
-
-def family_of(scenario: Scenario) -> Family[Any] | None:
-    """None for a scenario that only a claim file knows."""
-    name = getattr(scenario, "family", "")
-    return families().get(name) if name else None
+REQUIRED = ("recognises", "read", "claims", "describe", "dump", "encode", "decode")
 
 
 def head_of(path: Path) -> bytes:

@@ -14,8 +14,12 @@ from quorate.engines.contract import Houdini, Remaining
 from quorate.engines.inference.atoms import constants, formulas, subterms
 from quorate.engines.inference.search import ENGINE, Inference
 from quorate.engines.inference.sets import reading_everything
+from quorate.spec.compiler import CompiledSpec
+from quorate.spec.language import Role
+from quorate.spec.printing import lemma_source
 from quorate.system import Always, EachStep, Lemma, Property, Proved, System, Unknown
-from quorate.system.first_order import (
+from quorate.system.first_order.grounding import Grounding, TooLarge
+from quorate.system.first_order.terms import (
     FirstOrderSystem,
     Invariant,
     Numbers,
@@ -23,10 +27,6 @@ from quorate.system.first_order import (
     Sizes,
     StepInvariant,
 )
-from quorate.system.grounding import Grounding, TooLarge
-from quorate.system.spec.compiler import CompiledSpec
-from quorate.system.spec.language import Role
-from quorate.system.spec.printing import lemma_source
 
 Safety: TypeAlias = Invariant | StepInvariant
 

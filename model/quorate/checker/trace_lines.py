@@ -16,13 +16,14 @@ from quorate._compat import trace_lines as first_release
 from quorate.checker.causes import because
 from quorate.checker.claim import Claim
 from quorate.checker.explanation import explanation_of
-from quorate.checker.family import default_family, family_named, family_of
+from quorate.checker.installed import default_family, families, family_named, family_of
 from quorate.checker.model import Causes, Context, Explanation, Mutant, Scenario
-from quorate.checker.other_sizes import AnySizeSpecModel, sizes_of
-from quorate.checker.python_model import PythonModel, is_python_trace
 from quorate.checker.query import Query, QueryKind
-from quorate.checker.spec_files import SpecScenario
-from quorate.checker.specs import PropertyOf, SpecModel
+from quorate.checker.specs.claims import PropertyOf
+from quorate.checker.specs.files import SpecScenario
+from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
+from quorate.checker.specs.python_model import PythonModel, is_python_trace
 from quorate.errors import EvidenceError, InputError
 from quorate.evidence.replay import (
     Choice,
@@ -61,7 +62,7 @@ class Families:
         if family is None:
             stored = claim.scenario.stored() if isinstance(claim.scenario, SpecScenario) else {}
             return {"own": claim.title, **stored, **broken}
-        named = {} if family is default_family() else {"family": family.name}
+        named = {} if family.name == families().default_name else {"family": family.name}
         return {**family.encode(claim.scenario), **named, **broken}
 
     def read(self, data: Mapping[str, Any]) -> tuple[Scenario, Mutant | None]:

@@ -12,19 +12,19 @@ from quorate.checker.files import read_text, shown
 from quorate.checker.inferred import LemmaFinder, OneSize
 from quorate.checker.model import Model
 from quorate.checker.portfolio import Engines
-from quorate.checker.spec_files import (
+from quorate.checker.specs.claims import PropertyOf
+from quorate.checker.specs.files import (
     MOST_MEMBERS,
     Settings,
     SpecSubject,
     paired_sizes,
     sizes_in_words,
 )
-from quorate.checker.specs import PropertyOf
 from quorate.errors import InputError
+from quorate.spec.language import ANY, Size
 from quorate.system import Always, System
-from quorate.system.grounding import Grounding, ground
-from quorate.system.spec.language import ANY, Size
-from quorate.system.vmt import Problem, read_vmt
+from quorate.system.first_order.grounding import Grounding, ground
+from quorate.system.first_order.vmt import Problem, read_vmt
 
 VMT = ".vmt"
 

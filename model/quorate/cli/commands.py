@@ -20,16 +20,16 @@ from quorate.analysis.review import ReviewReport, review_each
 from quorate.analysis.show import show as show_trace
 from quorate.analysis.verify import verify as verify_claims
 from quorate.analysis.what_if import what_if as outcomes_of
-from quorate.checker.family import default_family, families
+from quorate.checker.installed import default_family, families
 from quorate.checker.parallel.run import Limits
-from quorate.checker.spec_explanation import SpecExplanation
-from quorate.checker.spec_files import Settings
+from quorate.checker.specs.explanation import SpecExplanation
+from quorate.checker.specs.files import Settings
 from quorate.cli.completion import ASKS_FOR_COMPLETION
 from quorate.cli.spec_options import with_settings
 from quorate.cli.streams import Printer, StatusLine, announce, complain
 from quorate.cli.watch import watch
+from quorate.drawing.layout import svg
 from quorate.errors import InputError, Place, input_arguments
-from quorate.report.drawing.layout import svg
 from quorate.report.files.writing import json_text, write
 from quorate.report.formats import Formats
 from quorate.report.formats.annotations import annotations

@@ -10,11 +10,11 @@ import click
 from quorate.analysis import simulate as running
 from quorate.analysis.export import export as exported
 from quorate.analysis.replay import replay as replayed
-from quorate.checker.spec_files import Settings
-from quorate.checker.spec_logs import json_lines
+from quorate.checker.specs.files import Settings
+from quorate.checker.specs.logs import json_lines
 from quorate.cli.spec_options import with_settings
+from quorate.drawing.layout import svg
 from quorate.errors import Place
-from quorate.report.drawing.layout import svg
 from quorate.report.files.writing import json_text, refuse_unwritable_file, write
 
 PATH = click.Path(path_type=Path)

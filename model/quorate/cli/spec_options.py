@@ -6,7 +6,7 @@ from typing import Any
 
 import click
 
-from quorate.checker.spec_files import Settings
+from quorate.checker.specs.files import Settings
 
 
 def with_settings(command: Callable[..., Any]) -> Callable[..., Any]:

@@ -6,11 +6,11 @@ from itertools import product
 
 from quorate.errors import EvidenceError
 from quorate.evidence.obligation import SAT, UNSAT, Role
-from quorate.system import first_order as fo
 from quorate.system.counting.laws import Law
-from quorate.system.first_order import FirstOrderSystem, Invariant, Sizes, StepInvariant, Term
-from quorate.system.free_solver import Model, Solver, Undecided, Unsatisfiable
-from quorate.system.free_sorts import (
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.solver import Model, Solver, Undecided, Unsatisfiable
+from quorate.system.first_order.terms import FirstOrderSystem, Invariant, Sizes, StepInvariant, Term
+from quorate.system.first_order.translation import (
     RESERVED,
     Translation,
     UntranslatableError,

@@ -10,13 +10,13 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, assert_never
 
+from quorate.evidence.certificates.texts import json_text
 from quorate.evidence.first_order import AnySizeProof, Question, check_well_formed, questions
-from quorate.evidence.texts import json_text
 from quorate.system import ActionKind
-from quorate.system import first_order as fo
 from quorate.system.counting.laws import Law, Rule
-from quorate.system.first_order import Domain, Invariant, Op, StepInvariant, Symbol, Term
-from quorate.system.free_solver import Unsatisfiable
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.solver import Unsatisfiable
+from quorate.system.first_order.terms import Domain, Invariant, Op, StepInvariant, Symbol, Term
 
 FORMAT = "quorate first-order system 1"
 

@@ -8,12 +8,12 @@ from functools import cached_property, partial
 
 from quorate.errors import EvidenceError
 from quorate.evidence import spec_replay
-from quorate.system.spec.debugger import NO_DEADLOCK, NO_ERRORS
-from quorate.system.spec.instance import Method, SpecInstance
-from quorate.system.spec.interpreter import Arguments, Interpreter, SpecError, SpecState
-from quorate.system.spec.language import Role
-from quorate.system.spec.liveness import Edge, fair_lasso
-from quorate.system.spec.types import exact
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
+from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecState
+from quorate.spec.language import Role
+from quorate.spec.liveness import Edge, fair_lasso
+from quorate.spec.types import exact
 
 
 class PlainSearch:

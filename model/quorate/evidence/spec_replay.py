@@ -5,11 +5,11 @@ import itertools
 from collections.abc import Hashable, Iterator
 
 from quorate.errors import EvidenceError
-from quorate.system.spec.debugger import states_of
-from quorate.system.spec.instance import MISSING, Method
-from quorate.system.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState
-from quorate.system.spec.language import Role
-from quorate.system.spec.types import UnsupportedType, values_of
+from quorate.spec.debugger import states_of
+from quorate.spec.instance import MISSING, Method
+from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState
+from quorate.spec.language import Role
+from quorate.spec.types import UnsupportedType, values_of
 
 _MOST_STARTS = 2000
 """A run does not say how `init` was called. If there are more ways, its start is not checked."""

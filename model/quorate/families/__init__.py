@@ -1,4 +1,4 @@
-"""The families that come with quorate. Families do not import each other."""
+"""The families that come with quorate. One imports another only where the real program does."""
 
 BUILT_IN = {
     "pacemaker": "quorate.families.pacemaker.family:Pacemaker",
@@ -8,3 +8,6 @@ BUILT_IN = {
 }
 """Entry points, as another package declares them. They are asked in this order, so a family whose
 files include a corosync.conf comes before corosync. The last is the default family."""
+
+RECOGNISERS: dict[str, str] = {}
+"""Small classes that tell a family's files, so that a check need not import the other families."""

@@ -7,7 +7,8 @@ from pathlib import Path
 from typing import Any, NamedTuple, TypeAlias
 
 from quorate.checker.comparison import Differences
-from quorate.checker.family import Loaded, families
+from quorate.checker.family import Loaded
+from quorate.checker.installed import families
 from quorate.checker.model import Subject
 from quorate.checker.notes import Note, NoteKind, worst_first
 from quorate.checker.results import (
@@ -19,7 +20,7 @@ from quorate.checker.results import (
     exit_code,
     object_schema,
 )
-from quorate.checker.spec_files import SpecScenario
+from quorate.checker.specs.files import SpecScenario
 from quorate.errors import NOT_USABLE, InputError, Place
 from quorate.text import escaped
 

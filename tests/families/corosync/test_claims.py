@@ -10,24 +10,25 @@ import pytest
 import quorate
 from quorate.checker.decide import Checker
 from quorate.checker.portfolio import Engines
-from quorate.checker.specs import NO_ERRORS, SpecModel
+from quorate.checker.specs.model import SpecModel
 from quorate.errors import InputError
-from quorate.families.common.votequorum import proof, spec
-from quorate.families.common.votequorum.claims import QuorumScenario, promising, quorum_claims
-from quorate.families.common.votequorum.cluster import Device, Link, Promises, Risk, Site
-from quorate.families.common.votequorum.edits import quorum_edits
-from quorate.families.common.votequorum.explanation import quorate_rings
-from quorate.families.common.votequorum.model import (
+from quorate.families.corosync import proof, spec
+from quorate.families.corosync.claims import QuorumScenario, promising, quorum_claims
+from quorate.families.corosync.cluster import Device, Link, Promises, Risk, Site
+from quorate.families.corosync.edits import quorum_edits
+from quorate.families.corosync.explanation import quorate_rings
+from quorate.families.corosync.family import Corosync
+from quorate.families.corosync.model import (
     Simulation,
     instance_of,
     outage_of,
     standings,
     survival_constants,
 )
-from quorate.families.common.votequorum.steps import read_steps, why_open
-from quorate.families.corosync.family import Corosync
+from quorate.families.corosync.steps import read_steps, why_open
+from quorate.spec.debugger import NO_ERRORS
+from quorate.spec.interpreter import Interpreter
 from quorate.system import Proved, Refuted
-from quorate.system.spec.interpreter import Interpreter
 from tests.cli import running
 from tests.families.corosync.clusters import FFSPLIT, LMS, cluster, status, write
 

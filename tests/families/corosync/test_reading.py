@@ -14,9 +14,9 @@ import quorate
 from quorate.analysis.check import load_all
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
-from quorate.families.common.toml_mistakes import ARRAYS_OF_TABLES
-from quorate.families.common.votequorum.known import SETTINGS
 from quorate.families.corosync.family import Corosync
+from quorate.families.corosync.known import SETTINGS
+from quorate.families.kit.toml_mistakes import ARRAYS_OF_TABLES
 from quorate.families.windows.importers.key import Shape
 from quorate.families.windows.importers.keys import KEYS
 from tests.cli.running import posix_only

@@ -10,8 +10,8 @@ import pytest
 import quorate
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
-from quorate.checker.specs import NO_ERRORS, SpecModel
-from quorate.families.common.votequorum.cluster import Device
+from quorate.checker.specs.model import SpecModel
+from quorate.families.corosync.cluster import Device
 from quorate.families.pacemaker.claims import claims_of, why_unknown
 from quorate.families.pacemaker.edits import edits_of
 from quorate.families.pacemaker.family import Pacemaker
@@ -22,6 +22,7 @@ from quorate.families.pacemaker.placement import Key
 from quorate.families.pacemaker.problem import instance_of
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.simulation import Task, first_too_early, wrongly_placed
+from quorate.spec.debugger import NO_ERRORS
 from quorate.system import Proved, Refuted
 from tests.cli import running
 

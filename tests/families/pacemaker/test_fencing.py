@@ -7,7 +7,7 @@ import pytest
 
 import quorate
 from quorate.errors import InputError
-from quorate.families.common.stored import to_json
+from quorate.families.kit.stored import to_json
 from quorate.families.pacemaker.claims import why_unknown
 from quorate.families.pacemaker.fencing.doubts import doubt_about, doubts_of
 from quorate.families.pacemaker.fencing.rules import fencing_of

@@ -6,12 +6,12 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.decide import Checker
-from quorate.checker.specs import NO_ERRORS
-from quorate.families.common.votequorum.cluster import Device, Promises, Site
+from quorate.families.corosync.cluster import Device, Promises, Site
 from quorate.families.proxmox.claims import claims_on_request, guest_claims
 from quorate.families.proxmox.config import Ceph, Pool, Replication, Storage, Unmodelled, Zone
 from quorate.families.proxmox.family import Proxmox
 from quorate.families.proxmox.model import Rules
+from quorate.spec.debugger import NO_ERRORS
 from quorate.system import Proved, Refuted
 from tests.families.corosync.clusters import FFSPLIT, cluster
 from tests.families.proxmox.configs import apart, config, on_ceph, prefers, together, vm

@@ -3,8 +3,8 @@
 from functools import cache
 from pathlib import Path
 
-from quorate.checker.drawing.dot import Drawing
 from quorate.checker.trace_lines import Families, Replayed
+from quorate.drawing.dot import Drawing
 from quorate.families.windows.groups.explain.explanation import Explanation as GroupExplanation
 from quorate.families.windows.groups.picture.time_space import picture
 from quorate.families.windows.membership.explain.explanation import (

@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from quorate.checker.drawing.dot import EDGE, Area
-from quorate.checker.drawing.shapes import Words
+from quorate.drawing.dot import EDGE, Area
+from quorate.drawing.layout import svg
+from quorate.drawing.shapes import Words
 from quorate.families.windows.review.builder import step_details
-from quorate.report.drawing.layout import svg
 from tests.families.windows.runs import drawn, names, recorded
 from tests.sweeping import one_in
 

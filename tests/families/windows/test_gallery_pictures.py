@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.checker.drawing.shapes import WRONG, Box, Line
-from quorate.report.drawing.layout import svg
+from quorate.drawing.layout import svg
+from quorate.drawing.shapes import WRONG, Box, Line
 from quorate.report.files.gallery import MOST
 from tests.families.windows.runs import drawn, names, recorded, stored
 from tests.laws import broken_by, description, not_accessible, too_small

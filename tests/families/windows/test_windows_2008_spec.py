@@ -18,8 +18,8 @@ from quorate.families.windows.config import Dependency, Group, Resource, Resourc
 from quorate.families.windows.groups.assumptions import Assumptions
 from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.membership import Membership
-from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.interpreter import Interpreter, key
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import Interpreter, key
 from tests.corpus.cases import DISK, ONLY, SHARE, VOTERS, cluster, run
 from tests.spec_examples import spec
 from tests.sweeping import more

@@ -4,10 +4,10 @@ ends."""
 from datetime import date
 
 from quorate.checker.advice import Advice, Repair
-from quorate.checker.drawing.dot import Area, Cutout
 from quorate.checker.family import Command, Commands, Loaded, Shell
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Outcome
+from quorate.drawing.dot import Area, Cutout
 from quorate.errors import Place
 from quorate.families.windows.availability.figures import Reliability
 from quorate.families.windows.review.builder import sections

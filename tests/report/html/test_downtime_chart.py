@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.checker.drawing.shapes import Box, Words
+from quorate.drawing.shapes import Box, Words
 from quorate.families.windows.review.availability import DowntimeRow, downtime_chart
 
 ROWS = [

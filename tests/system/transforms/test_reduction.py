@@ -9,8 +9,8 @@ import z3
 from quorate.checker.decide import Checker
 from quorate.checker.portfolio import Engines, searched
 from quorate.engines import bmc, explicit
+from quorate.evidence.certificates.rebuild import Proof
 from quorate.evidence.proof_checker import ProofChecker
-from quorate.evidence.rebuild import Proof
 from quorate.evidence.replay import replay_refutation
 from quorate.system import (
     Always,

@@ -6,8 +6,8 @@ from functools import cached_property
 from itertools import combinations, permutations, product
 from typing import NamedTuple
 
-from quorate.system import first_order as fo
-from quorate.system.first_order import (
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import (
     Domain,
     FirstOrderSystem,
     Labels,

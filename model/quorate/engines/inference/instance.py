@@ -13,8 +13,8 @@ from typing import Any, TypeAlias
 
 from quorate.engines.aig import FALSE, TRUE, Aig, Signal, dimacs
 from quorate.engines.inference.atoms import Atom, Cube, constants, formulas
-from quorate.system import first_order as fo
-from quorate.system.first_order import (
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import (
     Domain,
     FirstOrderSystem,
     Maybe,

@@ -25,7 +25,7 @@ from quorate.engines.inference.atoms import (
 from quorate.engines.inference.instance import Instance, Solver, State, TooLarge, is_wide
 from quorate.engines.inference.samples import Lanes, Samples, Simulator
 from quorate.engines.inference.separation import Separator
-from quorate.system.first_order import (
+from quorate.system.first_order.terms import (
     FirstOrderSystem,
     Invariant,
     Members,

@@ -28,8 +28,8 @@ from quorate.system import (
     Term,
     Variable,
 )
-from quorate.system import first_order as fo
 from quorate.system.connectives import And, Not, Or
+from quorate.system.first_order import terms as fo
 from quorate.system.terms import TermNode, constants
 
 _NOTHING = fo.FirstOrderSystem("", (), (), fo.TRUE, ())

@@ -11,11 +11,11 @@ from typing import Any, TypeAlias
 
 from quorate.engines.python.values import Lazy, Maker, Numbering, Unsupported, check_unshared
 from quorate.errors import InputError
-from quorate.system.spec.instance import Method, SpecInstance, place_of
-from quorate.system.spec.interpreter import RUNNING, Arguments, SpecState
-from quorate.system.spec.language import MEMBERS, Disabled, Each, Role, with_other_hash
-from quorate.system.spec.types import DictType, Type, has_type, values_of
-from quorate.system.spec.values import call as call_text
+from quorate.spec.instance import Method, SpecInstance, place_of
+from quorate.spec.interpreter import RUNNING, Arguments, SpecState
+from quorate.spec.language import MEMBERS, Disabled, Each, Role, with_other_hash
+from quorate.spec.types import DictType, Type, has_type, values_of
+from quorate.spec.values import call as call_text
 
 State: TypeAlias = tuple[int, ...]
 _ALWAYS_REPEATED, _SELDOM = 10_000, 32

@@ -14,9 +14,9 @@ from typing import Any
 
 from quorate.engines.python.values import Numbering, Unsupported
 from quorate.errors import InputError, Place
-from quorate.system.spec.instance import SpecInstance, place_of
-from quorate.system.spec.reading import class_values, codes_of, functions_of, is_users, named_by
-from quorate.system.spec.types import changeable_in
+from quorate.spec.instance import SpecInstance, place_of
+from quorate.spec.reading import class_values, codes_of, functions_of, is_users, named_by
+from quorate.spec.types import changeable_in
 
 LONGEST_CALL = 3.0
 """CPU seconds."""

@@ -22,12 +22,12 @@ from quorate.engines.python.calls import (
 from quorate.engines.python.outside import Globals, watchdog
 from quorate.engines.python.symmetry import Representatives
 from quorate.engines.python.trees import CallTree
-from quorate.system.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
-from quorate.system.spec.instance import Method, SpecInstance
-from quorate.system.spec.interpreter import Arguments, Interpreter
-from quorate.system.spec.language import Role
-from quorate.system.spec.liveness import Edge, fair_lasso
-from quorate.system.spec.reading import EVERY, used_whole
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
+from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.interpreter import Arguments, Interpreter
+from quorate.spec.language import Role
+from quorate.spec.liveness import Edge, fair_lasso
+from quorate.spec.reading import EVERY, used_whole
 
 ENGINE = "python"
 EVERY_STATE = "every state"

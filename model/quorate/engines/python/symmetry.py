@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from quorate.engines.python.calls import Calls, State
 from quorate.engines.python.values import Maker
-from quorate.system.spec.language import OrderedSort
+from quorate.spec.language import OrderedSort
 
 MOST_PERMUTATIONS = 720
 """Of larger sorts, only the first members are permuted."""

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from fractions import Fraction
 from typing import Any, TypeAlias
 
-from quorate.system.spec.language import Sort
-from quorate.system.spec.types import is_changeable
+from quorate.spec.language import Sort
+from quorate.spec.types import is_changeable
 
 _Key: TypeAlias = tuple[Any, Any, tuple[int, ...]]
 """A class, what else is needed to make the value, and the numbers of its parts. The class keeps 1

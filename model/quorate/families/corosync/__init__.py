@@ -1,1 +1,1 @@
-"""corosync by itself: which rings are quorate. Its parts are in `common.votequorum`."""
+"""corosync: which rings are quorate. Proxmox VE and Pacemaker build on it."""

@@ -12,12 +12,18 @@ from quorate.checker.family import Chapter, ConfigFile, Edit, Example, Family, L
 from quorate.checker.files import shown
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
-from quorate.families.common.votequorum import is_conf, is_status, shows_votes, texts_in, with_rest
+from quorate.families.corosync.recognition import (
+    is_conf,
+    is_status,
+    shows_votes,
+    texts_in,
+    with_rest,
+)
 from quorate.report.text.what_if import WhatIf
 
 if TYPE_CHECKING:
     from quorate.checker.trace_lines import Replayed
-    from quorate.families.common.votequorum.cluster import Cluster
+    from quorate.families.corosync.cluster import Cluster
     from quorate.report.text.reproduction import Reproduction
 
 
@@ -44,7 +50,7 @@ class Corosync(Family["Cluster"]):
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
         if not any(is_status(with_rest(path, head_of(path))) for path in paths):
             return ()
-        from quorate.families.common.votequorum.reading import groups_in
+        from quorate.families.corosync.reading import groups_in
 
         return [group for group in groups_in(paths) if group[1:]]
 
@@ -57,13 +63,13 @@ class Corosync(Family["Cluster"]):
             yield ConfigFile(first, supplement if supplement in files else None, tuple(others))
 
     def read(self, path: Path, supplement: Path | None) -> Loaded["Cluster"]:
-        from quorate.families.common.votequorum.reading import files_in
+        from quorate.families.corosync.reading import files_in
 
         return self.read_together(files_in(path) if path.is_dir() else [path], supplement)
 
     def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded["Cluster"]:
-        from quorate.families.common.votequorum.reading import read_cluster
-        from quorate.families.common.votequorum.supplement import Table
+        from quorate.families.corosync.reading import read_cluster
+        from quorate.families.corosync.supplement import Table
 
         cluster, notes = read_cluster(paths, Table.read(supplement) if supplement else None)
         first, *others = map(shown, paths)
@@ -71,42 +77,42 @@ class Corosync(Family["Cluster"]):
         return Loaded(self, cluster, first, tuple(notes), beside, tuple(others))
 
     def claims(self, config: "Cluster") -> Iterable[Claim]:
-        from quorate.families.common.votequorum.claims import quorum_claims
+        from quorate.families.corosync.claims import quorum_claims
 
         return quorum_claims(config)
 
     def claims_on_request(self, config: "Cluster") -> Iterable[Claim]:
-        from quorate.families.common.votequorum.claims import claims_on_request
+        from quorate.families.corosync.claims import claims_on_request
 
         return claims_on_request(config)
 
     def why_unknown(self, config: "Cluster", claim: Claim) -> str | None:
-        from quorate.families.common.votequorum.claims import why_unknown
+        from quorate.families.corosync.claims import why_unknown
 
         return why_unknown(config, claim)
 
     def promising(self, config: "Cluster", name: str) -> "Cluster | None":
-        from quorate.families.common.votequorum.claims import promising
+        from quorate.families.corosync.claims import promising
 
         return promising(config, name)
 
     def acceptances(self, config: "Cluster") -> Sequence[Acceptance]:
-        from quorate.families.common.votequorum.claims import acceptances
+        from quorate.families.corosync.claims import acceptances
 
         return acceptances(config)
 
     def remedies(self, config: "Cluster", claims: Sequence[Claim]) -> Iterable[str]:
-        from quorate.families.common.votequorum.claims import remedies
+        from quorate.families.corosync.claims import remedies
 
         return remedies(config, claims)
 
     def not_checked(self, config: "Cluster") -> Iterable[str]:
-        from quorate.families.common.votequorum.claims import not_checked
+        from quorate.families.corosync.claims import not_checked
 
         return not_checked(config)
 
     def places(self, config: "Cluster", claims: Sequence[Claim]) -> Sequence[Place | None]:
-        from quorate.families.common.votequorum.claims import place_of
+        from quorate.families.corosync.claims import place_of
 
         return [place_of(config, claim) for claim in claims]
 
@@ -114,7 +120,7 @@ class Corosync(Family["Cluster"]):
         return config.description
 
     def dump(self, config: "Cluster") -> str:
-        from quorate.families.common.votequorum.conf_file import dump
+        from quorate.families.corosync.conf_file import dump
 
         return dump(config)
 
@@ -133,27 +139,27 @@ class Corosync(Family["Cluster"]):
         return dict(scenario.to_json())
 
     def decode(self, data: Mapping[str, Any]) -> Scenario:
-        from quorate.families.common.votequorum.claims import QuorumScenario
+        from quorate.families.corosync.claims import QuorumScenario
 
         return QuorumScenario.from_json(data)
 
     def edits(self, config: "Cluster") -> Iterable[Edit["Cluster"]]:
-        from quorate.families.common.votequorum.edits import quorum_edits
+        from quorate.families.corosync.edits import quorum_edits
 
         return quorum_edits(config)
 
     def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        from quorate.families.common.votequorum.what_if import what_if
+        from quorate.families.corosync.what_if import what_if
 
         return what_if(loaded, loaded.config, steps, now=now)
 
     def reproduce(self, run: "Replayed", progress: Callable[[str], None]) -> "Reproduction":
-        from quorate.families.common.votequorum.reproduction import prepared
+        from quorate.families.corosync.reproduction import prepared
 
         return prepared(run)(progress)
 
     def export_script(self) -> str:
-        from quorate.families.common.votequorum.known import export_program
+        from quorate.families.corosync.known import export_program
 
         script = (resources.files(__package__) / "export.sh").read_text(encoding="utf-8")
         return script.replace("COROSYNC_PROGRAM", export_program())

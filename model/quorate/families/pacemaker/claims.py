@@ -9,9 +9,9 @@ from itertools import chain
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation, SideCondition
-from quorate.checker.specs import SpecMutant
+from quorate.checker.specs.claims import SpecMutant
 from quorate.errors import Place
-from quorate.families.common.votequorum import claims as quorum
+from quorate.families.corosync import claims as quorum
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Location, Resource, Unmodelled
 from quorate.families.pacemaker.failures import is_asked

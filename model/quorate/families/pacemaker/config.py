@@ -11,8 +11,8 @@ from functools import cached_property
 from typing import Literal, TypeAlias
 
 from quorate.errors import Place
-from quorate.families.common.stored import unstored_place
-from quorate.families.common.votequorum.cluster import Cluster, Refused
+from quorate.families.corosync.cluster import Cluster, Refused
+from quorate.families.kit.stored import unstored_place
 from quorate.families.pacemaker.fencing.config import FenceDevice, FenceLevel, Sbd
 from quorate.text import written
 

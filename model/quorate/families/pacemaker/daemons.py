@@ -14,10 +14,10 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate.families.common.votequorum import daemons as corosync
-from quorate.families.common.votequorum.cluster import Cluster
-from quorate.families.common.votequorum.daemons import DaemonError, Daemons, Layout
-from quorate.families.common.votequorum.steps import Nodes
+from quorate.families.corosync import daemons as corosync
+from quorate.families.corosync.cluster import Cluster
+from quorate.families.corosync.daemons import DaemonError, Daemons, Layout
+from quorate.families.corosync.steps import Nodes
 from quorate.families.pacemaker.stand_ins import (
     FENCE_AGENT,
     FENCE_SCRIPT,

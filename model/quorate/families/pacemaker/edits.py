@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Any
 
 from quorate.checker.family import Edit
-from quorate.families.common.votequorum.edits import quorum_edits
+from quorate.families.corosync.edits import quorum_edits
 from quorate.families.pacemaker import commands
 from quorate.families.pacemaker.commands import constraints, edit, free_id, swapped
 from quorate.families.pacemaker.config import Colocation, Config, Order, Primitive, Resource, Role

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from quorate.checker.model import Context
-from quorate.families.common.votequorum.explanation import listed
+from quorate.families.corosync.explanation import listed
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.failures import Effect, Reaction, reaction
 from quorate.families.pacemaker.fencing.explanation import partitions
@@ -16,8 +16,8 @@ from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.simulation import Placed, running
 from quorate.families.pacemaker.subsystems import Subsystem
 from quorate.families.pacemaker.table import Cell, Look, Row, RunTable, Told
-from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.interpreter import SpecRun, SpecState
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import SpecRun, SpecState
 from quorate.text import capital, enumerated, written
 
 _MOST_CAUSES = 3

@@ -56,7 +56,7 @@ class Pacemaker(PacemakerFiles):
         return claims_of(config)
 
     def claims_on_request(self, config: "Config") -> Iterable[Claim]:
-        from quorate.families.common.votequorum.claims import claims_on_request
+        from quorate.families.corosync.claims import claims_on_request
 
         return claims_on_request(config.corosync)
 
@@ -66,23 +66,23 @@ class Pacemaker(PacemakerFiles):
         return why_unknown(config, claim)
 
     def promising(self, config: "Config", name: str) -> "Config | None":
-        from quorate.families.common.votequorum.claims import promising
+        from quorate.families.corosync.claims import promising
 
         cluster = promising(config.corosync, name)
         return replace(config, corosync=cluster) if cluster else None
 
     def acceptances(self, config: "Config") -> Sequence[Acceptance]:
-        from quorate.families.common.votequorum.claims import acceptances
+        from quorate.families.corosync.claims import acceptances
 
         return acceptances(config.corosync)
 
     def remedies(self, config: "Config", claims: Sequence[Claim]) -> Iterable[str]:
-        from quorate.families.common.votequorum.claims import remedies
+        from quorate.families.corosync.claims import remedies
 
         return remedies(config.corosync, claims)
 
     def not_checked(self, config: "Config") -> Iterable[str]:
-        from quorate.families.common.votequorum.claims import not_checked
+        from quorate.families.corosync.claims import not_checked
 
         yield from not_checked(config.corosync)
         if stopped := [

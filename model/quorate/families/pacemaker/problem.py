@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any
 
-from quorate.families.common.votequorum import model
-from quorate.families.common.votequorum.cluster import Cluster
-from quorate.system.spec.instance import SpecInstance
+from quorate.families.corosync import model
+from quorate.families.corosync.cluster import Cluster
+from quorate.spec.instance import SpecInstance
 
 
 @dataclass(frozen=True)

@@ -9,11 +9,10 @@ from typing import TypeAlias
 
 from quorate.checker.trace_lines import Replayed
 from quorate.errors import InputError
-from quorate.families.common.machines import same_machine
-from quorate.families.common.votequorum.daemons import NEVER, DaemonError, Layout
-from quorate.families.common.votequorum.explanation import Moment, listed, moments
-from quorate.families.common.votequorum.model import Standing
-from quorate.families.common.votequorum.reproduction import (
+from quorate.families.corosync.daemons import NEVER, DaemonError, Layout
+from quorate.families.corosync.explanation import Moment, listed, moments
+from quorate.families.corosync.model import Standing
+from quorate.families.corosync.reproduction import (
     Change,
     changes_of,
     layout_of,
@@ -22,7 +21,8 @@ from quorate.families.common.votequorum.reproduction import (
     refuse_unplayable,
     window_for,
 )
-from quorate.families.common.votequorum.steps import Nodes
+from quorate.families.corosync.steps import Nodes
+from quorate.families.kit.machines import same_machine
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.daemons import Order, Pacemakers, pacemakers, why_unavailable
 from quorate.families.pacemaker.fencing.config import FenceDevice
@@ -32,7 +32,7 @@ from quorate.families.pacemaker.scenarios import PacemakerModel, PacemakerScenar
 from quorate.families.pacemaker.stand_ins import ATTEMPTS, Device, Level, StandIns
 from quorate.families.pacemaker.table import RunTable
 from quorate.report.text.reproduction import Comparison, PlayedStep, Reproduction
-from quorate.system.spec.interpreter import SpecRun, SpecState
+from quorate.spec.interpreter import SpecRun, SpecState
 from quorate.text import number_of, written
 
 LONGEST_TIME = 600

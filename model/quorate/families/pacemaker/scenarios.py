@@ -6,14 +6,15 @@ from typing import Any, assert_never
 
 from quorate.checker.claim import Claim
 from quorate.checker.model import Context, Explanation
-from quorate.checker.specs import SpecModel, spec_claim
-from quorate.families.common import stored
+from quorate.checker.specs.claims import spec_claim
+from quorate.checker.specs.model import SpecModel
+from quorate.families.kit import stored
 from quorate.families.pacemaker.explanation import explain
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.problem import Problem, instance_of
 from quorate.families.pacemaker.subsystems import Subsystem
+from quorate.spec.instance import SpecInstance
 from quorate.system import Trace
-from quorate.system.spec.instance import SpecInstance
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ have tables of their own. The rules are those of docs/pacemaker.md and docs/pace
 from collections.abc import Iterator
 from typing import TypeAlias
 
-from quorate.families.common.settings import Entry, Harmless, Modelled, SettingsTable, Touches
+from quorate.families.kit.settings import Entry, Harmless, Modelled, SettingsTable, Touches
 from quorate.families.pacemaker.config import Reach
 
 Table: TypeAlias = SettingsTable[Reach]

@@ -9,9 +9,9 @@ from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.ordering import RISING, Operation, ordering_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
-from quorate.system.spec.instance import Method, SpecInstance
-from quorate.system.spec.interpreter import Interpreter
-from quorate.system.spec.language import Role
+from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.interpreter import Interpreter
+from quorate.spec.language import Role
 
 _T = TypeVar("_T")
 Placed = Mapping[Key, frozenset[str]]

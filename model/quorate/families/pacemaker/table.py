@@ -5,12 +5,12 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from quorate.checker.drawing.metrics import LEADING
-from quorate.checker.drawing.shapes import WRONG, Block, Box, Shape, Words
 from quorate.checker.explanation import Outline, OutlineStep, heading
 from quorate.checker.model import Context
-from quorate.report.drawing.captions import box_meaning, captioned, fitted
-from quorate.report.drawing.rows import Rows
+from quorate.drawing.captions import box_meaning, captioned, fitted
+from quorate.drawing.metrics import LEADING
+from quorate.drawing.rows import Rows
+from quorate.drawing.shapes import WRONG, Block, Box, Shape, Words
 from quorate.text import LISTED, written
 
 _SIZE, _LANE, _GAP, _MOST_LINES = 9.5, 118.0, 3.0, 4

@@ -5,11 +5,12 @@ from dataclasses import replace
 from functools import partial
 
 from quorate.checker.family import Loaded
-from quorate.families.common.votequorum.cluster import Now
-from quorate.families.common.votequorum.explanation import listed
-from quorate.families.common.votequorum.steps import Nodes, Situation, Step, read_steps
-from quorate.families.common.votequorum.what_if import starting
-from quorate.families.common.votequorum.what_if import what_if as quorum_what_if
+from quorate.drawing.captions import titled
+from quorate.families.corosync.cluster import Now
+from quorate.families.corosync.explanation import listed
+from quorate.families.corosync.steps import Nodes, Situation, Step, read_steps
+from quorate.families.corosync.what_if import starting
+from quorate.families.corosync.what_if import what_if as quorum_what_if
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.explanation import causes_of
 from quorate.families.pacemaker.fencing.doubts import doubt_about
@@ -23,7 +24,6 @@ from quorate.families.pacemaker.fencing.simulation import (
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.simulation import TooManyPlacements, placements, running
 from quorate.families.pacemaker.table import Cell, Look, Row, drawn
-from quorate.report.drawing.captions import titled
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.text import agreeing, written
 

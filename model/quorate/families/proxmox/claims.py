@@ -9,21 +9,22 @@ from quorate.checker.claim import Claim, Expectation
 from quorate.checker.model import Context
 from quorate.checker.naming import slug
 from quorate.checker.portfolio import Engines
-from quorate.checker.specs import SpecModel, SpecMutant, spec_claim
+from quorate.checker.specs.claims import SpecMutant, spec_claim
+from quorate.checker.specs.model import SpecModel
 from quorate.errors import Place
-from quorate.families.common import stored
-from quorate.families.common.votequorum import claims as quorum
-from quorate.families.common.votequorum import model as votes
-from quorate.families.common.votequorum import proof as quorum_proof
-from quorate.families.common.votequorum.cluster import MOST_FAULTS, Cluster, Node
-from quorate.families.common.votequorum.spec import Membership, Operator
+from quorate.families.corosync import claims as quorum
+from quorate.families.corosync import model as votes
+from quorate.families.corosync import proof as quorum_proof
+from quorate.families.corosync.cluster import MOST_FAULTS, Cluster, Node
+from quorate.families.corosync.spec import Membership, Operator
+from quorate.families.kit import stored
 from quorate.families.proxmox import proof, spec
 from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
 from quorate.families.proxmox.explanation import GuestExplanation
 from quorate.families.proxmox.model import Cut, Needs, Rules
+from quorate.spec.instance import SpecInstance
 from quorate.system import System, Trace
-from quorate.system.grounding import Grounding
-from quorate.system.spec.instance import SpecInstance
+from quorate.system.first_order.grounding import Grounding
 from quorate.text import enumerated, written
 
 Setting: TypeAlias = Literal["faults", "anything", "forced", "placement"]

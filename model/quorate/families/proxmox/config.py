@@ -8,7 +8,7 @@ from pathlib import PurePath
 from typing import Literal, TypeAlias
 
 from quorate.errors import Place
-from quorate.families.common.votequorum.cluster import Cluster, Refused
+from quorate.families.corosync.cluster import Cluster, Refused
 from quorate.text import escaped
 
 MOST_GUESTS = 5000

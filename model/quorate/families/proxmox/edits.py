@@ -8,9 +8,9 @@ from itertools import count
 from typing import Any, TypeAlias
 
 from quorate.checker.family import ByHand, Command, Commands, Edit
-from quorate.families.common.votequorum.cluster import Refused
-from quorate.families.common.votequorum.edits import quorum_edits
-from quorate.families.common.votequorum.explanation import listed
+from quorate.families.corosync.cluster import Refused
+from quorate.families.corosync.edits import quorum_edits
+from quorate.families.corosync.explanation import listed
 from quorate.families.proxmox.config import Config, NodeRule, Pool, Replication
 from quorate.families.proxmox.explanation import called, rule_name
 from quorate.families.proxmox.model import Rules

@@ -5,19 +5,19 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
-from quorate.checker.drawing.metrics import LEADING
-from quorate.checker.drawing.shapes import WRONG, Block, Box, Shape, Words
 from quorate.checker.explanation import Outline, OutlineStep, heading
 from quorate.checker.model import Context
-from quorate.families.common.votequorum import explanation as quorum
-from quorate.families.common.votequorum.explanation import Standings
+from quorate.drawing.captions import box_meaning, captioned, fitted, titled
+from quorate.drawing.metrics import LEADING
+from quorate.drawing.rows import Rows
+from quorate.drawing.shapes import WRONG, Block, Box, Shape, Words
+from quorate.families.corosync import explanation as quorum
+from quorate.families.corosync.explanation import Standings
 from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
 from quorate.families.proxmox.model import Rules, ask
-from quorate.report.drawing.captions import box_meaning, captioned, fitted, titled
-from quorate.report.drawing.rows import Rows
-from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.interpreter import SpecRun, SpecState, SpecStep
-from quorate.system.spec.language import Sort
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
+from quorate.spec.language import Sort
 from quorate.text import LISTED, agreeing, capital, enumerated, number_of, written
 
 _FEW = 4

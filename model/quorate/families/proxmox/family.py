@@ -37,14 +37,14 @@ class Proxmox(ProxmoxFiles):
         return replace(loaded, notes=(*notes(loaded.config, loaded.source), *loaded.notes))
 
     def claims(self, config: "Config") -> Iterable[Claim]:
-        from quorate.families.common.votequorum.claims import quorum_claims
+        from quorate.families.corosync.claims import quorum_claims
         from quorate.families.proxmox.claims import guest_claims, with_doubt
 
         own = (with_doubt(config, claim) for claim in guest_claims(config))
         return (*quorum_claims(config.cluster), *own)
 
     def claims_on_request(self, config: "Config") -> Iterable[Claim]:
-        from quorate.families.common.votequorum.claims import claims_on_request as about_quorum
+        from quorate.families.corosync.claims import claims_on_request as about_quorum
         from quorate.families.proxmox.claims import claims_on_request, with_doubt
 
         own = (with_doubt(config, claim) for claim in claims_on_request(config))
@@ -61,7 +61,7 @@ class Proxmox(ProxmoxFiles):
         return promising(config, name)
 
     def acceptances(self, config: "Config") -> Sequence[Acceptance]:
-        from quorate.families.common.votequorum.claims import acceptances
+        from quorate.families.corosync.claims import acceptances
 
         return acceptances(config.cluster)
 

@@ -7,14 +7,14 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any
 
-from quorate.families.common.votequorum.cluster import Cluster, Promises
-from quorate.families.common.votequorum.model import instance_of
-from quorate.families.common.votequorum.steps import Nodes
+from quorate.families.corosync.cluster import Cluster, Promises
+from quorate.families.corosync.model import instance_of
+from quorate.families.corosync.steps import Nodes
 from quorate.families.proxmox import spec
 from quorate.families.proxmox.config import Config, Guest, NodeRule, Pool, Zone
-from quorate.system.spec.instance import Method, SpecInstance
-from quorate.system.spec.interpreter import Interpreter, SpecState
-from quorate.system.spec.language import Role
+from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.interpreter import Interpreter, SpecState
+from quorate.spec.language import Role
 
 _NONE: frozenset[str] = frozenset()
 

@@ -1,8 +1,8 @@
 """Lemmas that make the usual proofs quick, and rules that are broken on purpose."""
 
 import quorate as q
-from quorate.families.common.votequorum.proof import Majority
-from quorate.families.common.votequorum.spec import Node
+from quorate.families.corosync.proof import Majority
+from quorate.families.corosync.spec import Node
 from quorate.families.proxmox import spec
 from quorate.families.proxmox.spec import Guest
 

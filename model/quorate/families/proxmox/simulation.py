@@ -11,22 +11,22 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any, TypeAlias
 
-from quorate.families.common.names import StepError, bare, names_in
-from quorate.families.common.votequorum import steps as quorum
-from quorate.families.common.votequorum.cluster import Cluster
-from quorate.families.common.votequorum.explanation import Standings, quorate_rings
-from quorate.families.common.votequorum.model import (
+from quorate.families.corosync import steps as quorum
+from quorate.families.corosync.cluster import Cluster
+from quorate.families.corosync.explanation import Standings, quorate_rings
+from quorate.families.corosync.model import (
     MOST_STATES,
     Simulation,
     standings,
 )
-from quorate.families.common.votequorum.spec import Node
-from quorate.families.common.votequorum.steps import Nodes, Situation
+from quorate.families.corosync.spec import Node
+from quorate.families.corosync.steps import Nodes, Situation
+from quorate.families.kit.names import StepError, bare, names_in
 from quorate.families.proxmox import spec
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.model import Cut, Rules, ask
-from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.interpreter import Interpreter, SpecState, key
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import Interpreter, SpecState, key
 from quorate.text import written
 
 _MOST_COURSES = 128

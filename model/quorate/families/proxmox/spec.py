@@ -9,7 +9,7 @@ combines them with those of votequorum.
 from typing import Literal
 
 import quorate as q
-from quorate.families.common.votequorum.spec import (
+from quorate.families.corosync.spec import (
     Kind,
     Membership,
     Node,

@@ -8,11 +8,11 @@ from typing import Any
 
 from quorate.checker.family import Loaded
 from quorate.errors import InputError
-from quorate.families.common.names import StepError
-from quorate.families.common.votequorum.explanation import as_json, counted, listed, quorate_rings
-from quorate.families.common.votequorum.model import TooManyStates
-from quorate.families.common.votequorum.steps import count_past, titles_of
-from quorate.families.common.votequorum.what_if import course_of, starting
+from quorate.families.corosync.explanation import as_json, counted, listed, quorate_rings
+from quorate.families.corosync.model import TooManyStates
+from quorate.families.corosync.steps import count_past, titles_of
+from quorate.families.corosync.what_if import course_of, starting
+from quorate.families.kit.names import StepError
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.explanation import Moment, called, picture_of, why_down
 from quorate.families.proxmox.model import Rules, ask

@@ -10,15 +10,15 @@ from quorate.checker.query import Query
 from quorate.checker.results import Result
 from quorate.checker.trace_lines import Families
 from quorate.errors import EvidenceError, InputError
-from quorate.evidence.contents import (
+from quorate.evidence.certificates.contents import (
     NAME,
     Contents,
     contents_of,
     is_manifest,
     is_written_by_quorate,
 )
-from quorate.evidence.manifest import manifest_of, unchecked_manifest
-from quorate.evidence.texts import file_sha256, file_text, sha256
+from quorate.evidence.certificates.manifest import manifest_of, unchecked_manifest
+from quorate.evidence.certificates.texts import file_sha256, file_text, sha256
 from quorate.report.files.labels import Called
 from quorate.report.files.writing import remove, write
 

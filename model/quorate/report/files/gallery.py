@@ -6,11 +6,12 @@ from collections.abc import Hashable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
 
-from quorate.checker.family import Chapter, families
+from quorate.checker.family import Chapter
+from quorate.checker.installed import families
 from quorate.checker.model import Subject
 from quorate.checker.results import Result, explained
-from quorate.checker.spec_files import SpecScenario
-from quorate.report.drawing.layout import svg
+from quorate.checker.specs.files import SpecScenario
+from quorate.drawing.layout import svg
 from quorate.report.files.labels import Called
 from quorate.report.files.pictures import Pictures
 from quorate.report.files.writing import refuse_foreign, remove_sealed, write, write_sealed

@@ -8,10 +8,10 @@ from pathlib import Path
 from quorate.checker.failures import what_and_where
 from quorate.checker.results import Result
 from quorate.errors import InputError
-from quorate.report.drawing.renderer import Render
 from quorate.report.files.certificates import write_certificates
 from quorate.report.files.labels import Called, always
 from quorate.report.files.pictures import Pictures
+from quorate.report.files.renderer import Render
 from quorate.report.files.writing import refuse_unwritable
 from quorate.report.reports import Written
 

@@ -9,8 +9,8 @@ from quorate.checker.failures import Failed, attempted
 from quorate.checker.naming import slug
 from quorate.checker.query import QueryKind
 from quorate.checker.results import Result
-from quorate.report.drawing.renderer import Render
 from quorate.report.files.labels import Called
+from quorate.report.files.renderer import Render
 from quorate.report.files.writing import remove_sealed, write_sealed
 from quorate.report.reports import Written
 from quorate.report.text.results import Folded

@@ -9,13 +9,13 @@ from typing import Any, Protocol, runtime_checkable
 from markupsafe import Markup
 
 from quorate.checker.advice import Advice
-from quorate.checker.drawing.dot import Cutout
 from quorate.checker.explanation import Outline
 from quorate.checker.failures import Failed, Parts, attempted
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.query import Query
 from quorate.checker.results import Outcome, Result, Run
-from quorate.report.drawing.renderer import Render
+from quorate.drawing.dot import Cutout
+from quorate.report.files.renderer import Render
 from quorate.report.html.answers import (
     Answer,
     anything_wrong,

@@ -5,18 +5,19 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TypeVar
 
 from quorate.checker.notes import Note
-from quorate.checker.other_sizes import AnySizeSpecModel, sizes_of
-from quorate.checker.python_model import PythonModel
 from quorate.checker.query import ProofFound
 from quorate.checker.results import Outcome, Result
-from quorate.checker.spec_files import SpecScenario, sizes_in_words
-from quorate.checker.specs import SpecModel, summary
+from quorate.checker.specs.claims import summary
+from quorate.checker.specs.files import SpecScenario, sizes_in_words
+from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
+from quorate.checker.specs.python_model import PythonModel
 from quorate.report.text.table import flowing
+from quorate.spec.instance import SpecInstance
+from quorate.spec.language import Role
+from quorate.spec.types import IntType
+from quorate.spec.values import call
 from quorate.system import Refuted
-from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.language import Role
-from quorate.system.spec.types import IntType
-from quorate.system.spec.values import call
 from quorate.text import enumerated, escaped, number_of
 
 _Key = TypeVar("_Key")

@@ -23,9 +23,9 @@ from quorate.system import (
     Term,
     Variable,
 )
-from quorate.system import first_order as fo
 from quorate.system.connectives import OwnOperators
 from quorate.system.counting.sets import Members, Sets, meets
+from quorate.system.first_order import terms as fo
 
 NODE = fo.Members("Node")
 

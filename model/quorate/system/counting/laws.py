@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from itertools import combinations, combinations_with_replacement, product
 from typing import assert_never
 
-from quorate.system import first_order as fo
-from quorate.system.first_order import Op, Term
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import Op, Term
 
 _ZERO, _ONE = fo.number(0), fo.number(1)
 

@@ -8,8 +8,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from quorate.checker.drawing.metrics import text_width
-from quorate.checker.drawing.shapes import WRONG
+from quorate.drawing.layout import svg
+from quorate.drawing.metrics import text_width
+from quorate.drawing.shapes import WRONG
 from quorate.families.windows.config import (
     Cluster,
     CycleError,
@@ -21,7 +22,6 @@ from quorate.families.windows.config import (
     WindowsVersion,
 )
 from quorate.families.windows.groups.picture.dependency_graph import dependency_graph
-from quorate.report.drawing.layout import svg
 from tests.families.windows.groups.example_runs import EXCHANGE, UGLY, resource
 from tests.pictured import MARKUP, SVG, lines_of
 

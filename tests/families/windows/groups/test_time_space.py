@@ -8,8 +8,10 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 
-from quorate.checker.drawing.metrics import text_width
-from quorate.checker.drawing.shapes import Line, Words
+from quorate.drawing.layout import svg
+from quorate.drawing.metrics import text_width
+from quorate.drawing.rows import runs
+from quorate.drawing.shapes import Line, Words
 from quorate.families.windows.config import Group, Resource
 from quorate.families.windows.groups.explain.explanation import Explanation
 from quorate.families.windows.groups.labels import ActionLabel
@@ -18,8 +20,6 @@ from quorate.families.windows.groups.picture.styles import Look, Mark, NodeState
 from quorate.families.windows.groups.picture.time_space import time_space
 from quorate.families.windows.groups.picture.timetable import Timetable
 from quorate.families.windows.groups.situation import Event
-from quorate.report.drawing.layout import svg
-from quorate.report.drawing.rows import runs
 from tests.families.windows.groups.example_runs import (
     ALL,
     SQL,

@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.errors import InputError
-from quorate.families.common.toml import corrected_toml
+from quorate.families.kit.toml import corrected_toml
 from quorate.families.windows.importers import parse_native, read_all
 
 GOOD = r"""name = "Plant 3"

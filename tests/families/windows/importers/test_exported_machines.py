@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from quorate.families.common.origin import Origin
-from quorate.families.common.toml import parse_toml
+from quorate.families.kit.origin import Origin
+from quorate.families.kit.toml import parse_toml
 from quorate.families.windows.config import Group, Migration, Resource, ResourceKind, Storage
 from quorate.families.windows.importers import Imported
 from quorate.families.windows.importers.exports.reading import read_export

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from quorate.families.common.origin import lines_of, read_keys
+from quorate.families.kit.origin import lines_of, read_keys
 from quorate.families.windows.importers.key import KeyPath
 from tests.sweeping import examples
 

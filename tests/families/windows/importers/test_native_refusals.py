@@ -7,7 +7,7 @@ import pytest
 
 from quorate.checker.files import MOST_BYTES
 from quorate.errors import InputError, Place
-from quorate.families.common.toml import MOST_DOTS
+from quorate.families.kit.toml import MOST_DOTS
 from quorate.families.windows.config import CycleError
 from quorate.families.windows.importers import parse_native, read_document, read_native
 from tests.families.windows.importers.bad_files import BAD_FILES, MODE, THREE

@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.errors import Place
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import (
     CURRENT,
     Availability,

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from quorate.errors import InputError
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.importers import Imported, Note, NoteKind, native_text, parse_native
 from quorate.families.windows.importers.exports.reading import read_export
 from quorate.families.windows.importers.supplement import Supplement

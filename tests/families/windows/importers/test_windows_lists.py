@@ -6,8 +6,8 @@ import json
 import pytest
 
 from quorate.errors import InputError
-from quorate.families.common.origin import Origin
-from quorate.families.common.toml import parse_toml
+from quorate.families.kit.origin import Origin
+from quorate.families.kit.toml import parse_toml
 from quorate.families.windows.config import Storage
 from quorate.families.windows.importers import NoteKind, native_text, parse_native
 from quorate.families.windows.importers.exports.reading import read_export

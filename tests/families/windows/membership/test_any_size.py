@@ -18,8 +18,8 @@ from quorate.families.windows.membership.claims.any_size import (
 )
 from quorate.system import expanded
 from quorate.system.connectives import replaced
-from quorate.system.free_solver import Model, Solver
-from quorate.system.grounding import ground
+from quorate.system.first_order.grounding import ground
+from quorate.system.first_order.solver import Model, Solver
 from tests.sweeping import more
 
 EXAMPLES = {example.name: example for example in examples()}

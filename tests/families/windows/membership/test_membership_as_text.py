@@ -10,12 +10,12 @@ from typing import Any
 import pytest
 from hypothesis import given
 
+from quorate.drawing.layout import svg
 from quorate.families.windows.config import Cluster, WindowsVersion
 from quorate.families.windows.membership.explain.explanation import Explanation
 from quorate.families.windows.membership.explain.violations import Violation
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.situation import Event
-from quorate.report.drawing.layout import svg
 from tests.families.windows.membership.example_runs import (
     ALL,
     IDLE,

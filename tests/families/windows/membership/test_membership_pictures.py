@@ -10,14 +10,14 @@ from xml.etree import ElementTree
 import pytest
 from hypothesis import given
 
-from quorate.checker.drawing.dot import dot_source, fits_a_page
-from quorate.checker.drawing.metrics import wrapped
-from quorate.checker.drawing.shapes import Block, Box, Line, Words
+from quorate.drawing.dot import dot_source, fits_a_page
+from quorate.drawing.layout import svg
+from quorate.drawing.metrics import wrapped
+from quorate.drawing.shapes import Block, Box, Line, Words
 from quorate.families.windows.membership.picture.diagram import cutouts, diagram
 from quorate.families.windows.membership.picture.layout import cells
 from quorate.families.windows.membership.picture.sheet import Sheet
 from quorate.families.windows.membership.picture.styles import LOOKS
-from quorate.report.drawing.layout import svg
 from tests.families.windows.membership.example_runs import (
     ALL,
     long_walk,

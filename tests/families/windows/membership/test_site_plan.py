@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 from hypothesis import given, settings
 
+from quorate.drawing.layout import svg
 from quorate.families.windows.config import (
     Cluster,
     Node,
@@ -19,7 +20,6 @@ from quorate.families.windows.config import (
 from quorate.families.windows.importers import read_cluster
 from quorate.families.windows.membership.explain.vote_text import votes_of_witness
 from quorate.families.windows.membership.picture.site_plan import site_plan
-from quorate.report.drawing.layout import svg
 from tests.laws import broken_by, not_accessible, too_small
 from tests.pictured import ANY_NAMES, lines_of
 

@@ -10,7 +10,7 @@ from quorate.checker.batch import decide_batch
 from quorate.checker.certify import Certifier, statement
 from quorate.checker.decide import Checker
 from quorate.checker.query import ProofFound, Query, QueryKind
-from quorate.evidence.recheck import recheck
+from quorate.evidence.certificates.recheck import recheck
 from quorate.families.windows.config import (
     Cluster,
     Fault,

@@ -4,7 +4,7 @@ import re
 
 from quorate.checker.advice import find_advice
 from quorate.checker.parallel.run import Limits
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Exposure, Requirements
 from quorate.families.windows.family import Windows
 from quorate.families.windows.importers import Imported, parse_native

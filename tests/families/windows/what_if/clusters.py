@@ -1,6 +1,6 @@
 """Small clusters for the tests of steps."""
 
-from quorate.checker.family import default_family
+from quorate.checker.installed import default_family
 from quorate.families.windows.importers import parse_native
 
 MODES = {

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 
 from quorate.errors import Place
-from quorate.families.common.stored import unstored_place
+from quorate.families.kit.stored import unstored_place
 
 Concern: TypeAlias = Literal["takeover", "crash", "race", "quorum"]
 """A kind of claim that rests on fencing: a node that counts as fenced has stopped, a crashed node

@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import lru_cache
 from posixpath import dirname
 
-from quorate.families.common.machines import is_named_after, same_machine
+from quorate.families.kit.machines import is_named_after, same_machine
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.config import (
     ALL,

@@ -2,15 +2,15 @@
 
 from collections.abc import Iterator
 
-from quorate.families.common.votequorum.explanation import listed, moments
-from quorate.families.common.votequorum.model import Standing
+from quorate.families.corosync.explanation import listed, moments
+from quorate.families.corosync.model import Standing
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.rules import fencing_of, seconds
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.subsystems import Subsystem
 from quorate.families.pacemaker.table import Cell, Look, Row, Told
-from quorate.system.spec.instance import SpecInstance
-from quorate.system.spec.interpreter import SpecRun, SpecState, SpecStep
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.text import enumerated, written
 
 

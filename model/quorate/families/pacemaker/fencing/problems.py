@@ -2,14 +2,14 @@
 
 from typing import Any
 
-from quorate.families.common.votequorum import model, proof
-from quorate.families.common.votequorum.steps import Situation
+from quorate.families.corosync import model, proof
+from quorate.families.corosync.steps import Situation
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.problem import Problem
-from quorate.system.spec.instance import SpecInstance
+from quorate.spec.instance import SpecInstance
 
 
 def _fencing(config: Config) -> dict[str, Any]:

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TypeAlias
 
-from quorate.families.common.settings import Entry, Harmless, Modelled, SettingsTable, Touches
+from quorate.families.kit.settings import Entry, Harmless, Modelled, SettingsTable, Touches
 from quorate.families.pacemaker.fencing.config import ALL, RECOVERY, SAFETY, Concern
 from quorate.families.pacemaker.settings import FALSE, TRUE
 

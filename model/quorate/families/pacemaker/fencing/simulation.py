@@ -5,14 +5,14 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from quorate.families.common.votequorum.spec import Node
-from quorate.families.common.votequorum.steps import Nodes, Situation
+from quorate.families.corosync.spec import Node
+from quorate.families.corosync.steps import Nodes, Situation
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.problems import aftermath
 from quorate.families.pacemaker.fencing.spec import Aftermath
-from quorate.system.spec.instance import Method
-from quorate.system.spec.interpreter import Interpreter, SpecState, key
-from quorate.system.spec.language import Disabled, Role
+from quorate.spec.instance import Method
+from quorate.spec.interpreter import Interpreter, SpecState, key
+from quorate.spec.language import Disabled, Role
 
 MOST_IN_RACE = 6
 """Any subset of the nodes in a race may be left, and each is an outcome."""

@@ -1,8 +1,8 @@
 """Fencing and SBD on corosync's rings. The rules N, F and B are in docs/pacemaker-fencing.md."""
 
 import quorate as q
-from quorate.families.common.votequorum.proof import Majority
-from quorate.families.common.votequorum.spec import Membership, Node, Survival, Votequorum
+from quorate.families.corosync.proof import Majority
+from quorate.families.corosync.spec import Membership, Node, Survival, Votequorum
 
 
 class Fencing(Votequorum):

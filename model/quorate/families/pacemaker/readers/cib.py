@@ -9,8 +9,8 @@ from typing import TypeVar
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.names import nearest
-from quorate.families.common.settings import Modelled, Version
+from quorate.families.kit.names import nearest
+from quorate.families.kit.settings import Modelled, Version
 from quorate.families.pacemaker.config import INFINITY, Reach, Unmodelled
 from quorate.families.pacemaker.readers.elements import MOST_DEPTH, Element
 from quorate.families.pacemaker.readers.expressions import compare, holds_from_now_on, known_past

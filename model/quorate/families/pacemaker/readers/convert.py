@@ -6,7 +6,7 @@ from typing import Any
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
-from quorate.families.common.votequorum.cluster import Cluster, Refused
+from quorate.families.corosync.cluster import Cluster, Refused
 from quorate.families.pacemaker.config import INFINITY, Config, Location, Resource, Unmodelled
 from quorate.families.pacemaker.readers.cib import Cib, Options
 from quorate.families.pacemaker.readers.constraints import ConstraintReader

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from itertools import zip_longest
 from typing import Any
 
-from quorate.families.common.settings import Version
+from quorate.families.kit.settings import Version
 from quorate.families.pacemaker.readers.elements import Element
 
 KNOWN_PAST = datetime(2026, 12, 1)

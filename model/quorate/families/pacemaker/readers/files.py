@@ -9,9 +9,9 @@ from quorate.checker.family import HEAD, head_of
 from quorate.checker.files import exported_text, read_bytes, read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.votequorum import conf_file
-from quorate.families.common.votequorum.cluster import Cluster, Node, Now
-from quorate.families.common.votequorum.supplement import KEYS, Table, supplemented
+from quorate.families.corosync import conf_file
+from quorate.families.corosync.cluster import Cluster, Node, Now
+from quorate.families.corosync.supplement import KEYS, Table, supplemented
 from quorate.families.pacemaker.config import Config, Unmodelled
 from quorate.families.pacemaker.fencing.config import Doubt, Sbd
 from quorate.families.pacemaker.readers.cib import Cib

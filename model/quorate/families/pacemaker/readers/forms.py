@@ -7,7 +7,7 @@ from typing import Literal, TypeAlias
 
 from quorate.checker.family import HEAD, head_of
 from quorate.checker.files import beginning
-from quorate.families.common.votequorum import is_conf, is_status, with_rest
+from quorate.families.corosync.recognition import is_conf, is_status, with_rest
 
 Form: TypeAlias = Literal["xml", "crm", "pcs", "sbd", "status", "commands", "corosync", "votes"]
 CIB_FORMS: tuple[Form, ...] = ("xml", "crm", "pcs")

@@ -8,8 +8,8 @@ from itertools import islice
 
 from quorate.checker.family import HEAD
 from quorate.errors import InputError, Place
-from quorate.families.common.terminal import Output
-from quorate.families.common.votequorum import reading
+from quorate.families.corosync import reading
+from quorate.families.kit.terminal import Output
 from quorate.families.pacemaker.readers.crm import KEYWORDS
 from quorate.families.pacemaker.readers.forms import CIB_FORMS, Form, form_of_text
 from quorate.families.pacemaker.readers.pcs import HEADING

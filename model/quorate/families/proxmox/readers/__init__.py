@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 from quorate.checker.family import head_of
-from quorate.families.common.votequorum import texts_in, with_rest
+from quorate.families.corosync.recognition import texts_in, with_rest
 
 HA_FILES = ("resources.cfg", "groups.cfg", "rules.cfg", "manager_status")
 _OWN_FILES = ("storage.cfg", "replication.cfg", "datacenter.cfg")

@@ -9,7 +9,7 @@ from typing import Any, TypeAlias
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.machines import same_machine
+from quorate.families.kit.machines import same_machine
 from quorate.families.proxmox.config import Ceph, Pool, Zone
 from quorate.families.proxmox.readers import known
 from quorate.families.proxmox.readers.machines import Machines, hosts_in

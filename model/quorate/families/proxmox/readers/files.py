@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from quorate.checker.family import ConfigFile, Family, Loaded, head_of
 from quorate.checker.files import shown
-from quorate.families.common.votequorum import is_conf, is_status, with_rest
+from quorate.families.corosync.recognition import is_conf, is_status, with_rest
 from quorate.families.proxmox.readers import (
     FILES,
     SUBFOLDERS,
@@ -79,7 +79,7 @@ class ProxmoxFiles(Family["Config"]):
         own = [path for path in paths if self.recognises(path, head_of_conf(path))]
         if not own:
             return []
-        from quorate.families.common.votequorum.reading import groups_in
+        from quorate.families.corosync.reading import groups_in
 
         def conf_of(path: Path) -> Path:
             return absolute(root_of(path) / "corosync.conf")

@@ -11,8 +11,8 @@ from quorate.checker.family import head_of
 from quorate.checker.files import shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.votequorum import is_conf, is_status, shows_votes, texts_in
-from quorate.families.common.votequorum.supplement import Table
+from quorate.families.corosync.recognition import is_conf, is_status, shows_votes, texts_in
+from quorate.families.corosync.supplement import Table
 from quorate.families.proxmox.config import MOST_GUESTS, Config
 from quorate.families.proxmox.readers import (
     FILES,

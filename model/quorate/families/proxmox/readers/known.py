@@ -3,7 +3,7 @@ pve-container, pve-storage, pve-ha-manager, pve-guest-common and pve-cluster, of
 
 from typing import Literal, TypeAlias
 
-from quorate.families.common.settings import Entry, Harmless, Modelled, SettingsTable, Touches
+from quorate.families.kit.settings import Entry, Harmless, Modelled, SettingsTable, Touches
 
 Scope: TypeAlias = Literal["start", "placement", "all"]
 """Whether a guest comes back; also where guests run and who is armed; or all about guests."""

@@ -5,9 +5,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 
 from quorate.errors import InputError, Place
-from quorate.families.common.machines import same_machine
-from quorate.families.common.votequorum.addresses import Addresses
-from quorate.families.common.votequorum.cluster import Cluster
+from quorate.families.corosync.addresses import Addresses
+from quorate.families.corosync.cluster import Cluster
+from quorate.families.kit.machines import same_machine
 from quorate.families.proxmox.config import Guest
 from quorate.families.proxmox.readers.syntax import items
 

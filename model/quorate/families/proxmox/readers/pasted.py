@@ -8,15 +8,15 @@ from pathlib import Path
 
 from quorate.checker.files import read_text, shown
 from quorate.errors import Place
-from quorate.families.common.terminal import Output
-from quorate.families.common.votequorum import reading
-from quorate.families.common.votequorum.reading import (
+from quorate.families.corosync import reading
+from quorate.families.corosync.reading import (
     SHOWS_ADDRESSES,
     SHOWS_FILE,
     Texts,
     is_one_program,
     outputs_of,
 )
+from quorate.families.kit.terminal import Output
 from quorate.families.proxmox.config import MOST_GUESTS, UNLISTED, Guest
 from quorate.families.proxmox.readers import FILES, GUEST_FOLDERS, HA_FILES
 from quorate.families.proxmox.readers.syntax import NODE, File, Section, items

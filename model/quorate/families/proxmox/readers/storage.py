@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
-from quorate.families.common.machines import same_machine
+from quorate.families.kit.machines import same_machine
 from quorate.families.proxmox.config import Guest, Pool, Replication, Storage
 from quorate.families.proxmox.readers import known
 from quorate.families.proxmox.readers.ceph import CephFiles, NotModelled

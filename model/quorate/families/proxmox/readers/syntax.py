@@ -15,7 +15,7 @@ from typing import Literal, TypeAlias
 from quorate.checker.files import decoded, first_bytes, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.settings import Harmless
+from quorate.families.kit.settings import Harmless
 from quorate.families.proxmox.config import MOST_GUESTS, Help, Unmodelled
 from quorate.families.proxmox.readers.known import Scope, Table
 from quorate.text import enumerated

@@ -2,9 +2,9 @@
 
 from collections.abc import Collection, Iterable, Sequence
 
-from quorate.families.common.names import bare as bare  # noqa: PLC0414
-from quorate.families.common.names import nearest as nearest  # noqa: PLC0414
-from quorate.families.common.names import one_of as one_of  # noqa: PLC0414
+from quorate.families.kit.names import bare as bare  # noqa: PLC0414
+from quorate.families.kit.names import nearest as nearest  # noqa: PLC0414
+from quorate.families.kit.names import one_of as one_of  # noqa: PLC0414
 from quorate.families.windows.config.errors import Attribute, Element, Item, Reason, refused
 
 

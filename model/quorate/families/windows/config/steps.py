@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import assert_never
 
-from quorate.families.common.names import StepError as StepError  # noqa: PLC0414
-from quorate.families.common.names import bare, names_in, nearest
+from quorate.families.kit.names import StepError as StepError  # noqa: PLC0414
+from quorate.families.kit.names import bare, names_in, nearest
 from quorate.families.windows.config.cluster import Cluster
 from quorate.text import enumerated, written
 

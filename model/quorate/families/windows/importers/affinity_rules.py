@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterator, Sequence
 
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.key import KeyPath, Touches
 from quorate.families.windows.importers.unmodelled import Unmodelled

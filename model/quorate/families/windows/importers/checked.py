@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
 from typing import Any, TypeAlias, assert_never
 
-from quorate.families.common.toml_mistakes import ONE_WITNESS
+from quorate.families.kit.toml_mistakes import ONE_WITNESS
 from quorate.families.windows.config import bare, name_pattern, nearest, with_brackets
 from quorate.families.windows.importers.dependencies import all_of, written
 from quorate.families.windows.importers.key import Key, KeyPath, RefusedKeyError, Shape, shortened

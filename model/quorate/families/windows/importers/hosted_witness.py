@@ -7,7 +7,7 @@ from ipaddress import ip_address
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster, ResourceKind, WitnessKind
 from quorate.families.windows.importers.key import Touches
 from quorate.families.windows.importers.unmodelled import Unmodelled

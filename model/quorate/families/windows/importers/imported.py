@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from quorate.checker.claim import Acceptance
 from quorate.checker.notes import Note, worst_first
 from quorate.errors import InputError, input_arguments
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster, Exposure, Requirements
 from quorate.families.windows.config.steps import Snapshot
 from quorate.families.windows.importers.unmodelled import Unmodelled

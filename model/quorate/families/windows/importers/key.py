@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from typing import assert_never
 
 from quorate.errors import QuorateError
-from quorate.families.common.origin import KeyPath as KeyPath  # noqa: PLC0414
-from quorate.families.common.origin import shortened as shortened  # noqa: PLC0414
-from quorate.families.common.origin import written as written  # noqa: PLC0414
+from quorate.families.kit.origin import KeyPath as KeyPath  # noqa: PLC0414
+from quorate.families.kit.origin import shortened as shortened  # noqa: PLC0414
+from quorate.families.kit.origin import written as written  # noqa: PLC0414
 from quorate.families.windows.config import Attribute, Element, Item, Step
 
 

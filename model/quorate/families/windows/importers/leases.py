@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from quorate.checker.notes import Note, NoteKind
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import (
     LEASE_TIMEOUT,
     Cluster,

@@ -10,8 +10,8 @@ from quorate.checker.claim import Acceptance
 from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
-from quorate.families.common.origin import Origin
-from quorate.families.common.toml import corrected_toml
+from quorate.families.kit.origin import Origin
+from quorate.families.kit.toml import corrected_toml
 from quorate.families.windows.config import (
     COUNTED,
     CURRENT,

@@ -12,8 +12,8 @@ from typing import Any
 
 from quorate.checker.files import read_text, shown
 from quorate.errors import InputError, Place
-from quorate.families.common.origin import Origin
-from quorate.families.common.toml import parse_toml
+from quorate.families.kit.origin import Origin
+from quorate.families.kit.toml import parse_toml
 from quorate.families.windows.importers.checked import Table, unknown_key, wrong_shape
 from quorate.families.windows.importers.key import Key, KeyPath, RefusedKeyError, Shape, shortened
 from quorate.families.windows.importers.keys import keys_in

@@ -11,7 +11,7 @@ from typing import assert_never
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.config.names import nearest
 from quorate.families.windows.groups.claims.names import OF_GROUPS

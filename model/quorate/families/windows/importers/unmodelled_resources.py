@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from quorate.checker.notes import Note, NoteKind
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster, ResourceKind, bare
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.key import KeyPath, RefusedKeyError, Touches, shortened

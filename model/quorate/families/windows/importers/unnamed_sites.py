@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from quorate.checker.notes import Note, NoteKind, SupplementHint
 from quorate.errors import Place
-from quorate.families.common.origin import Origin
+from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster, places_by_subnet
 from quorate.families.windows.importers.remarks import first_few
 

@@ -4,11 +4,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from math import ceil, floor, log10
 
-from quorate.checker.drawing.dot import Drawing
-from quorate.checker.drawing.metrics import text_width
-from quorate.checker.drawing.shapes import FRAME, TEXT, Block, Box, Line, Shape, Words
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.results import Outcome, Result
+from quorate.drawing.dot import Drawing
+from quorate.drawing.metrics import text_width
+from quorate.drawing.shapes import FRAME, TEXT, Block, Box, Line, Shape, Words
 from quorate.families.windows.availability.estimates import Shares, in_each_way, ways_that_differ
 from quorate.families.windows.availability.figures import Figures
 from quorate.families.windows.availability.shares import MINUTES, TooManyTogetherError
@@ -20,7 +20,7 @@ from quorate.families.windows.availability.text import (
 )
 from quorate.families.windows.availability.thresholds import Losses
 from quorate.families.windows.membership.claims.shared_risks import title_of
-from quorate.report.drawing.renderer import Render
+from quorate.report.files.renderer import Render
 from quorate.report.html.answers import Answer, Link
 from quorate.report.html.pages import Picture
 from quorate.text import shortened, written

@@ -4,8 +4,9 @@ and the lowest needs the highest. Other resources of the group are left out."""
 from collections.abc import Iterator
 from itertools import pairwise
 
-from quorate.checker.drawing.dot import Drawing
-from quorate.checker.drawing.shapes import (
+from quorate.drawing.captions import captioned, line_meaning, words
+from quorate.drawing.dot import Drawing
+from quorate.drawing.shapes import (
     FAINT,
     WRONG,
     Block,
@@ -18,7 +19,6 @@ from quorate.families.windows.groups.explain.facts import Fact
 from quorate.families.windows.groups.explain.names import kind_in_words
 from quorate.families.windows.groups.explain.narration import Narrator
 from quorate.families.windows.groups.explain.run import Run
-from quorate.report.drawing.captions import captioned, line_meaning, words
 
 WIDTH = 440.0
 LEFT, ROOM, MARGIN = 40.0, 200.0, 6.0

@@ -6,9 +6,9 @@ from itertools import pairwise
 
 from graphviz import Digraph, nohtml
 
-from quorate.checker.drawing.dot import FONT, plain
-from quorate.checker.drawing.metrics import LEADING, text_width, wrapped
-from quorate.checker.drawing.shapes import FAINT, WRONG
+from quorate.drawing.dot import FONT, plain
+from quorate.drawing.metrics import LEADING, text_width, wrapped
+from quorate.drawing.shapes import FAINT, WRONG
 from quorate.families.windows.config import Group, Resource
 from quorate.families.windows.groups.explain.names import kind_in_words
 from quorate.text import distinct_forms, written

@@ -4,13 +4,13 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from quorate.checker.drawing.metrics import LEADING, text_width, wrapped
-from quorate.checker.drawing.shapes import TEXT, Box, Line, Shape, Words
+from quorate.drawing.captions import fitted
+from quorate.drawing.metrics import LEADING, text_width, wrapped
+from quorate.drawing.rows import Rows, cross, runs
+from quorate.drawing.shapes import TEXT, Box, Line, Shape, Words
 from quorate.families.windows.groups.explain.run import Run
 from quorate.families.windows.groups.picture.lanes import Column, Lane, Room
 from quorate.families.windows.groups.picture.styles import Mark, NodeState
-from quorate.report.drawing.captions import fitted
-from quorate.report.drawing.rows import Rows, cross, runs
 from quorate.text import distinct_forms, escaped, shortened
 
 NOTE, NOTE_ROOM = 9.5, 66.0

@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import assert_never
 
-from quorate.checker.drawing.shapes import DOWN_FILL, FAINT, FAINT_FRAME, Box, Meaning, Shape, Words
+from quorate.drawing.rows import Bar, Sign
+from quorate.drawing.shapes import DOWN_FILL, FAINT, FAINT_FRAME, Box, Meaning, Shape, Words
 from quorate.families.windows.groups.explain.run import Run
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.situation import (
@@ -18,7 +19,6 @@ from quorate.families.windows.groups.situation import (
     ResourceState,
     Situation,
 )
-from quorate.report.drawing.rows import Bar, Sign
 
 DARK, HALF = "#0072B2", "#B9DCF2"
 BAR, SPINE = 10.0, 4.0

@@ -4,8 +4,10 @@ runs down."""
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.checker.drawing.dot import Cutout, Drawing
-from quorate.checker.drawing.shapes import (
+from quorate.drawing.captions import captioned, line_meaning
+from quorate.drawing.dot import Cutout, Drawing
+from quorate.drawing.rows import BREAKS, LOOP_ROOM
+from quorate.drawing.shapes import (
     DOWN_TEXT,
     WRONG,
     Block,
@@ -22,8 +24,6 @@ from quorate.families.windows.groups.picture.circle import circle
 from quorate.families.windows.groups.picture.lanes import new_targets
 from quorate.families.windows.groups.picture.styles import BAR
 from quorate.families.windows.groups.picture.timetable import Timetable
-from quorate.report.drawing.captions import captioned, line_meaning
-from quorate.report.drawing.rows import BREAKS, LOOP_ROOM
 
 MARGIN = 3.0
 

@@ -5,7 +5,8 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import accumulate
 
-from quorate.checker.drawing.shapes import Block, Shape
+from quorate.drawing.rows import LOOP_ROOM, Rows
+from quorate.drawing.shapes import Block, Shape
 from quorate.families.windows.groups.explain.narration import Narrator
 from quorate.families.windows.groups.explain.run import Run
 from quorate.families.windows.groups.explain.steps import Entry, entries
@@ -20,7 +21,6 @@ from quorate.families.windows.groups.picture.lane_bars import (
     notes,
 )
 from quorate.families.windows.groups.picture.lanes import ROOMS, WIDEST, Lane, Room, lanes, together
-from quorate.report.drawing.rows import LOOP_ROOM, Rows
 
 FEWEST = 3
 """At least this many consecutive steps share a row."""

@@ -8,8 +8,8 @@ from json import JSONDecodeError
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.common.origin import Origin
-from quorate.families.common.toml import MOST_ITEMS, refuse_long_values
+from quorate.families.kit.origin import Origin
+from quorate.families.kit.toml import MOST_ITEMS, refuse_long_values
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.detect import (
     CLUSTER_WORDS,

@@ -7,7 +7,7 @@ from typing import Self, assert_never
 
 from quorate.checker.any_size import AnySizeModel
 from quorate.checker.claim import Claim
-from quorate.checker.specs import PropertyOf
+from quorate.checker.specs.claims import PropertyOf
 from quorate.families.windows.config import (
     QUORUM_RULES,
     Cluster,
@@ -26,7 +26,7 @@ from quorate.families.windows.membership.claims.catalogue import split_brain
 from quorate.families.windows.membership.claims.properties import no_split_brain
 from quorate.families.windows.versions import assumed_of_votes
 from quorate.system.counting.abstract_sets import Meaning, first_order
-from quorate.system.first_order import Invariant
+from quorate.system.first_order.terms import Invariant
 
 
 def examples() -> Iterator[Cluster]:

@@ -5,9 +5,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 
-from quorate.checker.drawing.dot import Cutout, Drawing, area, fits_a_page
-from quorate.checker.drawing.metrics import paragraph
-from quorate.checker.drawing.shapes import (
+from quorate.drawing.captions import captioned, titled
+from quorate.drawing.dot import Cutout, Drawing, area, fits_a_page
+from quorate.drawing.metrics import paragraph
+from quorate.drawing.shapes import (
     FAINT_FRAME,
     SHEET,
     TEXT,
@@ -29,7 +30,6 @@ from quorate.families.windows.membership.picture.grid import Grid
 from quorate.families.windows.membership.picture.sheet import Sheet, View
 from quorate.families.windows.membership.picture.timeline import Timeline
 from quorate.families.windows.membership.picture.witness_box import witness_block
-from quorate.report.drawing.captions import captioned, titled
 
 WIDTH = 216.0
 MARGIN = 8.0

@@ -6,8 +6,10 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import groupby, pairwise
 
-from quorate.checker.drawing.metrics import LEADING, text_width
-from quorate.checker.drawing.shapes import (
+from quorate.drawing.captions import words
+from quorate.drawing.metrics import LEADING, text_width
+from quorate.drawing.rows import BREAKS
+from quorate.drawing.shapes import (
     DOWN_TEXT,
     FAINT_FRAME,
     SHEET,
@@ -30,8 +32,6 @@ from quorate.families.windows.membership.picture.styles import (
     cut_line,
     marked,
 )
-from quorate.report.drawing.captions import words
-from quorate.report.drawing.rows import BREAKS
 from quorate.text import shortened
 
 BRACKET, LANE = 8.0, 26.0

@@ -4,12 +4,12 @@ import enum
 from collections.abc import Iterator
 from dataclasses import replace
 
-from quorate.checker.drawing.shapes import DOWN_FILL, DOWN_TEXT, FRAME, Block, Box, column
+from quorate.drawing.captions import words
+from quorate.drawing.rows import BREAKS
+from quorate.drawing.shapes import DOWN_FILL, DOWN_TEXT, FRAME, Block, Box, column
 from quorate.families.windows.membership.picture import styles
 from quorate.families.windows.membership.picture.layout import Cell
 from quorate.families.windows.membership.picture.sheet import MARK, NAME, Sheet, View
-from quorate.report.drawing.captions import words
-from quorate.report.drawing.rows import BREAKS
 from quorate.text import agreeing, number_of
 
 PADDING = 3.0

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise
 
-from quorate.checker.drawing.metrics import wrapped
+from quorate.drawing.metrics import wrapped
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.membership.explain.conclusion import Conclusion, conclude
 from quorate.families.windows.membership.explain.entries import cuts, networks

@@ -6,8 +6,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import groupby
 
-from quorate.checker.drawing.dot import Drawing
-from quorate.checker.drawing.shapes import (
+from quorate.drawing.captions import legend, line_meaning, words
+from quorate.drawing.dot import Drawing
+from quorate.drawing.shapes import (
     FAINT,
     FRAME,
     SHEET,
@@ -24,7 +25,6 @@ from quorate.families.windows.membership.explain.vote_text import votes_of_witne
 from quorate.families.windows.membership.picture.styles import LOOKS
 from quorate.families.windows.membership.picture.witness_box import outline, shape_of
 from quorate.families.windows.names import ClusterNames
-from quorate.report.drawing.captions import legend, line_meaning, words
 from quorate.text import escaped, number_of
 
 MOST_SINGLE = 8

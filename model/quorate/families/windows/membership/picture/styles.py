@@ -5,10 +5,10 @@ from dataclasses import dataclass, replace
 from itertools import count
 from typing import TypeAlias
 
-from quorate.checker.drawing.shapes import ACTS, DOWN_TEXT, SHEET, Box, Line, Meaning
+from quorate.drawing.captions import box_meaning
+from quorate.drawing.shapes import ACTS, DOWN_TEXT, SHEET, Box, Line, Meaning
 from quorate.families.windows.membership.situation import Situation
 from quorate.families.windows.names import ClusterNames
-from quorate.report.drawing.captions import box_meaning
 
 
 @dataclass(frozen=True)

@@ -6,8 +6,10 @@ from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from itertools import groupby, pairwise
 
-from quorate.checker.drawing.metrics import LEADING, text_width
-from quorate.checker.drawing.shapes import (
+from quorate.drawing.captions import HIGH, WIDE, fitted
+from quorate.drawing.metrics import LEADING, text_width
+from quorate.drawing.rows import BREAKS, LOOP_ROOM, Rows, runs
+from quorate.drawing.shapes import (
     DOWN_TEXT,
     FAINT_FRAME,
     TEXT,
@@ -27,8 +29,6 @@ from quorate.families.windows.membership.picture.nodes import (
     title,
 )
 from quorate.families.windows.membership.picture.sheet import MARK, NAME, Sheet, View
-from quorate.report.drawing.captions import HIGH, WIDE, fitted
-from quorate.report.drawing.rows import BREAKS, LOOP_ROOM, Rows, runs
 from quorate.text import shortened
 
 WIDTH = 640.0

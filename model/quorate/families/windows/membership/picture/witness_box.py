@@ -4,15 +4,15 @@ cut, where it would look like a connection between the nodes."""
 from collections.abc import Iterator
 from typing import assert_never
 
-from quorate.checker.drawing.metrics import LEADING, text_width
-from quorate.checker.drawing.shapes import DOWN_FILL, DOWN_TEXT, FRAME, TEXT, Block, Box, Words
+from quorate.drawing.metrics import LEADING, text_width
+from quorate.drawing.rows import BREAKS
+from quorate.drawing.shapes import DOWN_FILL, DOWN_TEXT, FRAME, TEXT, Block, Box, Words
 from quorate.families.windows.config import Witness, WitnessKind
 from quorate.families.windows.membership.explain.violations import Violation
 from quorate.families.windows.membership.explain.vote_text import witness_words
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.picture.sheet import MARK, View
 from quorate.families.windows.membership.picture.styles import ACTING, marked
-from quorate.report.drawing.rows import BREAKS
 from quorate.text import shortened
 
 WIDTH = 140.0

@@ -1,1 +1,0 @@
-"""Shapes with exact places, as DOT source, and the pictures of runs of specs."""

@@ -1,0 +1,196 @@
+"""Explains a run of a spec in the names of its Python source."""
+
+import contextlib
+import inspect
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any
+
+from quorate.checker.explanation import Heading, Outline, OutlineStep, heading
+from quorate.checker.model import Context
+from quorate.checker.specs.events import Event, changes_in, events
+from quorate.checker.specs.run_picture import picture
+from quorate.spec.debugger import (
+    NO_ERRORS,
+    SAFETY,
+    Debugger,
+    Violation,
+    assignments,
+    raised_at,
+    states_of,
+)
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import SpecError, SpecRun
+from quorate.spec.language import Role
+from quorate.spec.types import UnsupportedType
+from quorate.spec.values import call, changes, named_json, shown, to_itf
+from quorate.text import capital, enumerated, escaped, number_of
+
+
+@dataclass(frozen=True)
+class ShownMethod:
+    """`Claim.shown`: the property that a run of a spec is explained by, and what the claim is
+    `assuming`. Its side condition matters only to proofs."""
+
+    spec: str
+    method: str
+    assuming: str = ""
+
+
+def explain(
+    instance: SpecInstance,
+    run: SpecRun,
+    context: Context,
+    method: str | None = None,
+    failed_steps: int = 0,
+) -> "SpecExplanation":
+    """`method` names the property that the run is about; by default `context.shown` does. The title
+    also counts the `failed_steps`, which raise an error after the run."""
+    name = method or (context.shown if isinstance(context.shown, str) else context.title)
+    debugger, violation = Debugger(instance), None
+    top = heading(context, subject_of(instance), len(run.steps) + failed_steps, run.loop_start)
+    # Parameters without a bound cannot be searched; then the context says what is wrong.
+    with contextlib.suppress(UnsupportedType, SpecError):
+        if name == NO_ERRORS:
+            violation = debugger.error(states_of(run))
+        for named in (m for m in instance.methods if m.name == name.replace("-", "_")):
+            if named.role is Role.LEADS_TO:
+                violation = debugger.unanswered(named, run)
+            elif named.role in (*SAFETY, Role.LEMMA):
+                violation = debugger.violation(named, states_of(run))
+    ending = f"{capital(escaped(context.violation))}."
+    return SpecExplanation(instance, run, replace(top, kind="spec"), violation, ending)
+
+
+def explain_run(
+    instance: SpecInstance, run: SpecRun, title: str, violation: Violation | None = None
+) -> "SpecExplanation":
+    """Of a run that no claim was asked about."""
+    ending = f"No property fails in {number_of(len(run.steps), 'step')}."
+    top = Heading(title, subject_of(instance), kind="spec")
+    return SpecExplanation(instance, run, top, violation, ending, fails=bool(violation))
+
+
+def subject_of(instance: SpecInstance) -> str:
+    sorts = [f"{sort.__name__} = {shown(set(every))}" for sort, every in instance.members.items()]
+    return instance.spec.__name__ + (f" with {', '.join(sorts)}" if sorts else "")
+
+
+@dataclass(frozen=True)
+class SpecExplanation:
+    """`ending` is the conclusion if there is no `violation`."""
+
+    instance: SpecInstance
+    run: SpecRun
+    heading: Heading
+    violation: Violation | None
+    ending: str
+    fails: bool = True
+
+    @cached_property
+    def _events(self) -> list[Event]:
+        return events(self.instance, self.run)
+
+    @cached_property
+    def _changes(self) -> list[list[str]]:
+        pairs = zip(states_of(self.run), self.run.steps, strict=False)
+        return [[change.text for change in changes_in(self.instance, *pair)] for pair in pairs]
+
+    @cached_property
+    def _read(self) -> dict[tuple[Any, ...], Any]:
+        """What the violated property reads in the last state."""
+        if self.violation is None or self.violation.method.role is Role.EACH_STEP:
+            return {}
+        method, arguments = self.violation.method, self.violation.arguments
+        return Debugger(self.instance).reads(method, arguments, states_of(self.run)[-1])
+
+    def conclusion(self) -> Iterator[str]:
+        violation = self.violation
+        if violation is None:
+            yield self.ending
+            return
+        called = call(violation.method.name, violation.arguments)
+        if violation.error:
+            if violation.method in self.instance.actions:
+                called = f"In step {len(self.run.steps) + 1}, {called}"
+            yield f"{called}{escaped(str(violation.error).removeprefix(violation.method.name))}."
+            if where := raised_at(violation.error):
+                yield f"It happens at {escaped(str(where))}."
+        elif violation.method.role is Role.LEADS_TO:
+            when = f"after step {violation.since}" if violation.since else "at the start"
+            yield f"The trigger of {called} holds {when}, and its goal never follows."
+        elif violation.method.is_refinement:
+            mapping = replace(violation.method, function=inspect.unwrap(violation.method.function))
+            last = states_of(self.run)[-2:]
+            before, after = (Debugger(self.instance).evaluate(mapping, {}, s) for s in last)
+            changed = "; ".join(change.text for change in changes(before, after))
+            yield f"No step of the other spec does what step {len(self.run.steps)} does: {changed}."
+        elif violation.method.role is Role.EACH_STEP:
+            yield f"{called} is false for step {len(self.run.steps)}."
+        else:
+            yield f"{called} is false."
+        if self._read:
+            yield f"At the end, {enumerated(list(assignments(self._read)))}."
+
+    def _start(self) -> list[str]:
+        return [f"{name} = {shown(value)}" for name, value in self.run.initial.items()]
+
+    def outline(self) -> Outline:
+        steps = [OutlineStep(f"{'; '.join(self._start())}.")]
+        for step, changed, event in zip(self.run.steps, self._changes, self._events, strict=True):
+            text = f"{call(step.action, step.arguments)}: {'; '.join(changed) or _NOTHING}."
+            steps.append(OutlineStep(text, (event.lane,)))
+        lanes = tuple(dict.fromkeys(event.lane for event in self._events))
+        outline = Outline(
+            self.heading, tuple(steps), tuple(self.conclusion()), self.run.loop_start, lanes
+        )
+        return replace(outline, notes=(outline.repetition,) if outline.repetition else ())
+
+    def text(self) -> str:
+        """Each change has a line of its own."""
+        lines = [self.heading.title, *map(": ".join, self.heading.lines()), "", "Start"]
+        width = len(str(len(self.run.steps)))
+        indent = " " * (width + 4)
+        lines += [indent + line for line in self._start()]
+        for number, (step, changed) in enumerate(zip(self.run.steps, self._changes, strict=True)):
+            lines += ["Loop"] if number == self.run.loop_start else []
+            lines.append(f"{number + 1:>{width}}. {call(step.action, step.arguments)}")
+            lines += [indent + line for line in changed or [_NOTHING]]
+        lines += self.outline().notes if self.run.loop_start is not None else ()
+        return "\n".join([*lines, f"End: {' '.join(self.conclusion())}"])
+
+    def data(self) -> dict[str, Any]:
+        outline, violation = self.outline(), self.violation
+        steps: list[dict[str, Any]] = [{"action": None, "arguments": {}, "changes": []}]
+        steps += [
+            {"action": step.action, "arguments": named_json(step.arguments), "changes": changed}
+            for step, changed in zip(self.run.steps, self._changes, strict=True)
+        ]
+        rows = enumerate(zip(steps, outline.steps, states_of(self.run), strict=True))
+        return {
+            "title": self.heading.title,
+            "spec": self.instance.spec.__name__,
+            "members": {
+                s.__name__: [m.name for m in ms] for s, ms in self.instance.members.items()
+            },
+            "loop_start": self.run.loop_start,
+            "steps": [
+                {"number": number, **step, "sentences": [line.text], "state": named_json(state)}
+                for number, (step, line, state) in rows
+            ],
+            "conclusion": {
+                "sentences": list(outline.conclusion),
+                "method": violation and violation.method.name,
+                "arguments": violation and named_json(violation.arguments),
+            },
+        }
+
+    def itf(self) -> dict[str, Any]:
+        return to_itf(self.instance, self.run)
+
+    def picture(self) -> str:
+        return picture(self.outline(), self.run, self._events, self._read, fails=self.fails)
+
+
+_NOTHING = "nothing changes"

@@ -1,0 +1,454 @@
+"""What is asked about the specs of a file: which classes, at which sizes, and which claims."""
+
+import ast
+import enum
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Any, TypeAlias
+
+import z3
+
+from quorate.checker.claim import Claim, Expectation, SideCondition
+from quorate.checker.model import Model
+from quorate.checker.naming import digest
+from quorate.checker.specs.claims import PROPERTIES, claim_name, spec_claim
+from quorate.checker.specs.explanation import ShownMethod
+from quorate.checker.specs.model import SpecModel, compiled
+from quorate.checker.specs.other_sizes import AnySizeSpecModel
+from quorate.checker.specs.python_model import PythonModel
+from quorate.errors import InputError, Place
+from quorate.spec.compiler import NotCompiled, Requirement
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
+from quorate.spec.instance import MISSING, SpecInstance, place_of
+from quorate.spec.language import ANY, Each, Role, Size, Sort, Spec
+from quorate.spec.slips import refuse_slips
+from quorate.spec.types import EnumType, frozen
+from quorate.system import expanded
+from quorate.system.first_order.terms import TRUE, Invariant, StepInvariant
+from quorate.text import enumerated
+
+MOST_MEMBERS = 256
+_FEW = 9
+
+Sizes: TypeAlias = int | Size | Sequence[int | Size]
+
+_NO_ERRORS_NEEDED = SideCondition("no method raises an error", NO_ERRORS)
+"""A step that raises an error is left out of the runs of the other claims."""
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The `sizes` of sorts and the values of `constants` that replace those in the source."""
+
+    sizes: Mapping[str, Sizes] = field(default_factory=dict, hash=False)
+    constants: Mapping[str, Any] = field(default_factory=dict, hash=False)
+
+    def __bool__(self) -> bool:
+        return bool(self.sizes or self.constants)
+
+    @classmethod
+    def parse(cls, sizes: Iterable[str], constants: Iterable[str]) -> "Settings":
+        """From the values of --size and --const. Raises `InputError`."""
+
+        def size(text: str) -> Any:
+            return ANY if text.strip().lower() == "any" else _literal(text)
+
+        listed = _pairs(sizes, "--size", "Node=5, Node=3,5 or Node=any")
+        return cls(
+            {name: [*map(size, text.split(","))] for name, text in listed},
+            {name: _literal(text) for name, text in _pairs(constants, "--const", "limit=3")},
+        )
+
+    def check_names(self, specs: Sequence[type[Spec]], place: Place) -> None:
+        """Raises `InputError` for a name that none of the specs has."""
+        instances = [self.instance(spec) for spec in specs]
+        sorts = [sort.__name__ for instance in instances for sort in instance.sorts]
+        constants = [a.name for instance in instances for a in instance.attributes if a.is_constant]
+        for what, given, known in (
+            ("sort", self.sizes, sorts),
+            ("constant", self.constants, constants),
+        ):
+            for name in (name for name in given if name not in known):
+                remedy = (
+                    f"use {enumerated([*dict.fromkeys(known)], 'or')}" if known else "leave it out"
+                )
+                raise InputError(f"there is no {what} {name!r} in a spec here; {remedy}", place)
+
+    def instance(self, spec: type[Spec]) -> SpecInstance:
+        """The first of `instances`, which has members."""
+        return self.instances(spec)[0]
+
+    def instances(self, spec: type[Spec]) -> list[SpecInstance]:
+        """One for each size, and last the one with ANY, if a sort lists that."""
+        base = SpecInstance(spec, {}, self.constants)
+        constants = {
+            attribute.name: _named(self.constants[attribute.name], attribute.type)
+            for attribute in base.attributes
+            if attribute.is_constant and attribute.name in self.constants
+        }
+        listed = {sort.__name__: self._sizes(sort) for sort in base.sorts}
+        return [SpecInstance(spec, run, constants) for run in paired_sizes(listed, {})]
+
+    def _sizes(self, sort: type[Sort]) -> Sequence[int | Size]:
+        given = self.sizes.get(sort.__name__, sort.sizes)
+        sizes: Sequence[Any] = given if isinstance(given, tuple | list) else [given]
+        if sizes and all(n is ANY or (type(n) is int and 1 <= n <= MOST_MEMBERS) for n in sizes):
+            return sizes
+        is_given = sort.__name__ in self.sizes
+        example = f"--size {sort.__name__}=3,any" if is_given else "sizes = (3, q.ANY)"
+        raise InputError(
+            f"{sort.__name__} can have 1 to {MOST_MEMBERS} members, or any number; write {example}",
+            "" if is_given else place_of(sort, "sizes"),
+        )
+
+
+def paired_sizes(
+    listed: Mapping[str, Sequence[int | Size]], usual: Mapping[str, int]
+) -> list[dict[str, int | Size]]:
+    """The sizes of each run. A sort that lists only ANY starts with its `usual` size, or 3."""
+    finite = {
+        name: [n for n in sizes if n is not ANY] or [usual.get(name, 3)]
+        for name, sizes in listed.items()
+    }
+    runs: list[dict[str, int | Size]] = [
+        {name: sizes[min(run, len(sizes) - 1)] for name, sizes in finite.items()}
+        for run in range(max(map(len, finite.values()), default=1))
+    ]
+    if any(ANY in sizes for sizes in listed.values()):
+        runs.append({n: ANY if ANY in listed[n] else max(finite[n]) for n in listed})
+    return [run for number, run in enumerate(runs) if run not in runs[:number]]
+
+
+def _pairs(texts: Iterable[str], option: str, example: str) -> Iterator[tuple[str, str]]:
+    for text in texts:
+        name, _, value = text.partition("=")
+        if not name.strip() or not value.strip():
+            raise InputError(f"{option} {text!r} is not NAME=VALUE; write {option} {example}")
+        yield name.strip(), value
+
+
+def _literal(text: str) -> Any:
+    """What is no literal of Python is a name."""
+    try:
+        return set() if text.strip() == "set()" else ast.literal_eval(text.strip())
+    except (ValueError, SyntaxError, TypeError, RecursionError, MemoryError):
+        return text.strip()
+
+
+def _named(value: Any, type_: object) -> Any:
+    """A member of an Enum for its name."""
+    options = type_.values if isinstance(type_, EnumType) else ()
+    return next((o for o in options if isinstance(o, enum.Enum) and o.name == value), value)
+
+
+def specs_in(scope: Mapping[str, Any]) -> list[type[Spec]]:
+    """The specs that a module defines. A base class counts if it has actions and properties."""
+    defined = [
+        value
+        for value in scope.values()
+        if isinstance(value, type)
+        and issubclass(value, Spec)
+        and value.__module__ == scope["__name__"]
+    ]
+
+    def is_checked(spec: type[Spec]) -> bool:
+        if not any(spec in other.__mro__[1:] for other in defined):
+            return True
+        marks = (
+            getattr(v, "__quorate__", None) for base in spec.__mro__ for v in vars(base).values()
+        )
+        roles = {mark.role for mark in marks if mark}
+        return bool(roles & {Role.ACTION, Role.FAULT} and roles & {*PROPERTIES})
+
+    return [*filter(is_checked, dict.fromkeys(defined))]
+
+
+def sizes_in_words(sizes: Mapping[str, Any]) -> str:
+    """ "3 Node with 2 Value", "any number of Client and Token"."""
+    free = [name for name, size in sizes.items() if size is ANY]
+    parts = [f"any number of {enumerated(free)}"] if free else []
+    counts = {
+        name: len(size) if isinstance(size, Sequence) else size for name, size in sizes.items()
+    }
+    parts += (f"{count} {name}" for name, count in counts.items() if count is not ANY)
+    return " with ".join(filter(None, (*parts[:1], enumerated(parts[1:]) if parts[1:] else "")))
+
+
+@dataclass(frozen=True)
+class SpecSubject:
+    """A spec at one size. `name` says which."""
+
+    name: str
+    key: object = field(repr=False)
+
+
+@dataclass(frozen=True, eq=False)
+class SpecScenario:
+    """The scenario of a spec that belongs to no family. The fields are those of a `SpecModel`."""
+
+    instance: SpecInstance
+    errors: bool = False
+    without: tuple[Requirement, ...] = ()
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, SpecScenario) and self._key == other._key
+
+    def __hash__(self) -> int:
+        return hash(self._key)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return SpecScenario, (replace(self.instance), self.errors, self.without)
+
+    @cached_property
+    def _key(self) -> object:
+        return self.subject, self.errors, self.without
+
+    @cached_property
+    def sizes(self) -> Mapping[str, Any]:
+        given = self.instance.sizes
+        return {s.__name__: given.get(s.__name__, s.sizes[0]) for s in self.instance.sorts}
+
+    @property
+    def is_for_any_size(self) -> bool:
+        return ANY in self.sizes.values()
+
+    @cached_property
+    def constants(self) -> Mapping[str, str]:
+        """Those that have a value, as text."""
+        fixed = (a for a in self.instance.attributes if a.is_constant and a.start is not MISSING)
+        return {attribute.name: _spelt(attribute.start) for attribute in fixed}
+
+    @cached_property
+    def subject(self) -> SpecSubject:
+        instance = self.instance
+        given = (f"{name} = {_spelt(value)}" for name, value in instance.constants.items())
+        name = ", ".join(filter(None, (instance.spec.__name__, sizes_in_words(self.sizes), *given)))
+        members = tuple(tuple(s) if isinstance(s, Sequence) else s for s in self.sizes.values())
+        return SpecSubject(name, (instance.spec, members, frozen(dict(instance.constants))))
+
+    @property
+    def label(self) -> str:
+        if self.without:
+            return f"without-{digest(repr(self.without))}"
+        return "with-errors" if self.errors else "spec"
+
+    def sentences(self) -> Iterator[str]:
+        yield from [f"there are {sizes_in_words(self.sizes)}"] if self.sizes else []
+        yield from (f"{name} is {value}" for name, value in self.constants.items())
+        yield from self._python.tried if self.not_compiled else ()
+        yield from (f"{requirement.text} is not required" for requirement in self.without)
+
+    def stored(self) -> Mapping[str, Any]:
+        """What trace lines and certificates need to make the scenario again from the file."""
+        return {
+            "spec": self.instance.spec.__name__,
+            "sizes": [f"{n}={'any' if s is ANY else s}" for n, s in self.sizes.items()],
+            "constants": [f"{n}={_spelt(value)}" for n, value in self.instance.constants.items()],
+        }
+
+    @cached_property
+    def not_compiled(self) -> NotCompiled | None:
+        """What the compiler does not take of a spec of one size, which CPython then runs. Raises
+        `InputError` for a mistake in the spec."""
+        if self.is_for_any_size:
+            return None
+        try:
+            compiled(self.instance, self.without)
+        except NotCompiled as refusal:
+            return refusal
+        return None if self.errors or self.without else self._too_large()
+
+    def _too_large(self) -> NotCompiled | None:
+        """Large types may still have few values that a run reaches."""
+        try:
+            _ = self._model.grounding
+        except InputError as error:
+            with suppress(InputError):
+                self._python.refuse_unlisted()
+                return NotCompiled(error.reason, error.place)
+        return None
+
+    def model(self) -> Model:
+        if self.is_for_any_size:
+            return self._any_size_model()
+        return self._python if self.not_compiled else self._model
+
+    @cached_property
+    def _python(self) -> PythonModel:
+        return PythonModel(self.instance)
+
+    def _any_size_model(self) -> AnySizeSpecModel:
+        spec = compiled(self.instance, self.without)
+        system = spec.system
+        safety = {
+            n: p for n, p in spec.properties.items() if isinstance(p, Invariant | StepInvariant)
+        }
+        if self.errors:
+            system = spec.errors.system if spec.errors else system
+            safety[NO_ERRORS] = spec.errors.invariant if spec.errors else Invariant(NO_ERRORS, TRUE)
+        fixed = {
+            name: len(size) if isinstance(size, Sequence) else size
+            for name, size in self.sizes.items()
+            if size is not ANY
+        }
+        return AnySizeSpecModel(system, safety, fixed, spec)
+
+    @cached_property
+    def _model(self) -> SpecModel:
+        return SpecModel(self.instance, self.errors, self.without)
+
+
+def _spelt(value: Any) -> str:
+    """The same text in every process."""
+    match value:
+        case enum.Enum():
+            return value.name
+        case set() | frozenset():
+            return f"{{{', '.join(sorted(map(_spelt, value)))}}}" if value else "set()"
+        case dict():
+            return f"{{{', '.join(f'{_spelt(k)}: {_spelt(v)}' for k, v in value.items())}}}"
+        case Each():
+            return f"each({_spelt(value.value)})"
+        case list():
+            return f"[{', '.join(map(_spelt, value))}]"
+    return repr(value)
+
+
+def spec_claims(spec: type[Spec], settings: Settings) -> list[Claim]:
+    """The claims at all sizes. A later size is not asked about what an earlier one has refuted, and
+    a variant that is broken on purpose has only its first. Raises `InputError`."""
+    first, *others = settings.instances(spec)
+    claims = claims_of(first)
+    refuse_slips(first)
+    if spec.__violates__:
+        return claims
+    if not claims:
+        reason = f"{spec.__name__} has no property; mark a method with @q.always"
+        raise InputError(reason, place_of(spec))
+    claims += _warnings(claims[0].scenario, first)
+    earlier = {claim.name: claim for claim in claims if not claim.is_sometimes}
+    later = [claim for instance in others for claim in claims_of(instance)]
+    if _large_sorts(first):
+        earlier = {}
+    last = [first, *others][-1]
+    if (large := _large_sorts(last)) and not SpecScenario(first).not_compiled:
+        general = replace(last, sizes={**last.sizes, **dict.fromkeys(large, ANY)})
+        later += (replace(claim, expectation=Expectation.OPEN) for claim in claims_of(general))
+    claims += (replace(claim, unless_refuted=earlier.get(claim.name)) for claim in later)
+    return [replace(claim, follows_from=_more_general(claim, claims[::-1])) for claim in claims]
+
+
+def _large_sorts(instance: SpecInstance) -> list[str]:
+    """Those that list ANY, and have so many members that a proof for any size is tried first."""
+    general = (sort for sort in instance.sorts if ANY in sort.sizes)
+    return [sort.__name__ for sort in general if len(instance.members.get(sort, ())) > _FEW]
+
+
+def _more_general(claim: Claim, claims: Iterable[Claim]) -> Claim | None:
+    """The first that is the same claim for any size, and fixes no sort at another size."""
+    own = claim.scenario
+    for other in claims:
+        theirs = other.scenario
+        if isinstance(own, SpecScenario) and isinstance(theirs, SpecScenario):
+            covers = all(size in (ANY, own.sizes[name]) for name, size in theirs.sizes.items())
+            if covers and other.name == claim.name and other is not claim:
+                return other
+    return None
+
+
+def _warnings(known: object, instance: SpecInstance) -> Iterator[Claim]:
+    """An action or a trigger may be meant for other sizes or constants, and a spec that does not
+    say where it may end can mean its deadlocks, so these fail nothing."""
+    scenario = SpecScenario(instance)
+    scenario = known if isinstance(known, SpecScenario) and known == scenario else scenario
+    names = [action.name for action in instance.actions]
+    names += (TRIGGER + method.name for method in instance.with_role(Role.LEADS_TO))
+    yield from (spec_claim(scenario, name, expectation=Expectation.OPEN) for name in names)
+    has_own = any(claim_name(method.name) == NO_DEADLOCK for method in instance.methods)
+    if not (has_own or instance.with_role(Role.END)):
+        yield spec_claim(scenario, NO_DEADLOCK, expectation=Expectation.OPEN, is_warning=True)
+
+
+def claims_of(instance: SpecInstance) -> list[Claim]:
+    """A claim for each property, and no-errors if the text does not show that there are none. For
+    any size, only safety is asked. Raises `InputError` for a spec that cannot be checked."""
+    scenario, with_errors = SpecScenario(instance), SpecScenario(instance, errors=True)
+    if scenario.is_for_any_size:
+        methods = instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEMMA)
+        may_fail = True
+        with suppress(InputError):
+            may_fail = compiled(instance, ()).errors is not None
+    else:
+        methods = instance.with_role(*PROPERTIES)
+        _refuse_unusable(scenario)
+        if scenario.not_compiled:
+            # One search decides all claims.
+            with_errors, may_fail = scenario, True
+        else:
+            may_fail = scenario._model.compiled.errors is not None
+    ends = [] if scenario.is_for_any_size else [spec_claim(scenario, NO_DEADLOCK)]
+    if violated := [*map(claim_name, instance.spec.__violates__)]:
+        claims = [*ends, *(spec_claim(scenario, method.name) for method in methods)]
+        known = {claim.name: claim for claim in (*claims, spec_claim(with_errors, NO_ERRORS))}
+        for name in (name for name in violated if name not in known):
+            reason = f"there is no property {name!r}; use {enumerated([*known], 'or')}"
+            raise InputError(reason, place_of(instance.spec, "violates"))
+        opposite = {True: Expectation.HOLDS, False: Expectation.REFUTED}
+        return [replace(known[n], expectation=opposite[known[n].is_sometimes]) for n in violated]
+    condition = _NO_ERRORS_NEEDED if may_fail else None
+    return [
+        *(
+            spec_claim(scenario, m.name, provided=None if m.role is Role.SOMETIMES else condition)
+            for m in methods
+        ),
+        *(ends if instance.with_role(Role.END) else []),
+        *([spec_claim(with_errors, NO_ERRORS)] if may_fail else []),
+    ]
+
+
+def _refuse_unusable(scenario: SpecScenario) -> None:
+    instance = scenario.instance
+    if not instance.actions:
+        reason = f"{instance.spec.__name__} has no action; mark a method with @q.action"
+        raise InputError(reason, place_of(instance.spec))
+    built_in = {NO_ERRORS, NO_DEADLOCK} if instance.with_role(Role.END) else {NO_ERRORS}
+    for method in instance.with_role(*PROPERTIES):
+        if (name := claim_name(method.name)) in built_in:
+            reason = f"{name} is the name of a built-in property; choose another"
+            raise InputError(reason, place_of(method.function))
+    if scenario.not_compiled:
+        scenario._python.refuse_unlisted()
+        has_start = scenario._python.has_start()
+    else:
+        has_start = _may_start(scenario._model)
+    if not has_start:
+        inits = [method.function for method in instance.with_role(Role.INIT)]
+        raise InputError(
+            f"no run of {scenario.subject.name} can start, because no state meets the "
+            "requirements of init; weaken them, or change sizes or constants",
+            place_of(inits[0] if inits else instance.spec),
+        )
+
+
+def _may_start(model: SpecModel) -> bool:
+    """Raises `InputError` for a system that is too large."""
+    system = model.system
+    if not model.instance.with_role(Role.INIT):
+        return True
+    # An exception in init is no start either, but no-errors shows it.
+    if model.compiled.errors is not None:
+        system = replace(model, errors=True).system
+    solver = z3.Solver()
+    solver.set("rlimit", 10_000_000)
+    solver.add(*(expanded(system.definitions, formula) for formula in system.full_initial))
+    return bool(solver.check() != z3.unsat)
+
+
+def place_of_claim(claim: Claim) -> Place | None:
+    """Where the method of a claim about a spec is defined."""
+    if not (isinstance(claim.scenario, SpecScenario) and isinstance(claim.shown, ShownMethod)):
+        return None
+    spec = claim.scenario.instance.spec
+    return place_of(getattr(spec, claim.shown.method, spec))

@@ -1,0 +1,217 @@
+"""Reads and writes logs of programs, as JSON Lines or ITF (docs/spec-to-code.md)."""
+
+import difflib
+import json
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from quorate.checker.files import plain, read_text
+from quorate.checker.specs.files import MOST_MEMBERS
+from quorate.errors import InputError, Place
+from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.interpreter import Arguments, SpecRun
+from quorate.spec.language import Each, Sort
+from quorate.spec.processes import LOCALS
+from quorate.spec.types import DictType, SortType, Type
+from quorate.spec.values import (
+    ACTION,
+    PICKS,
+    MemberNamed,
+    from_json,
+    key_of,
+    named_json,
+    natural,
+)
+from quorate.text import written
+
+KEYS = ("action", "arguments", "state")
+START = "init"
+"""The action of a first line that describes the start."""
+
+
+@dataclass(frozen=True)
+class Entry:
+    """What a line of a log says about a step, or about the start. The keys of `state` are an
+    attribute, or an attribute and one of its keys."""
+
+    place: Place
+    is_start: bool
+    action: Method | None
+    arguments: Arguments
+    state: Mapping[tuple[Any, ...], Any]
+
+
+@dataclass(frozen=True)
+class Log:
+    """`instance` has the members that the log names. `ignored` are keys that mean nothing here."""
+
+    instance: SpecInstance
+    entries: Sequence[Entry]
+    ignored: Sequence[str]
+
+
+def json_lines(run: SpecRun) -> str:
+    lines: list[dict[str, Any]] = [{"state": named_json(run.initial)}]
+    lines += [
+        {"action": s.action, "arguments": named_json(s.arguments), "state": named_json(s.state)}
+        for s in run.steps
+    ]
+    return "".join(json.dumps(line, ensure_ascii=False) + "\n" for line in lines)
+
+
+def read_log(path: Path, instance: SpecInstance, asked: Collection[str] = ()) -> Log:
+    """`asked` are the sorts whose size the user has chosen. Raises `InputError`. It reads twice:
+    first for the names of the members, then for values."""
+    records = list(_records(read_text(path), Place.of(path), instance))
+    if not records:
+        raise InputError("the log has no steps; write one JSON object a line", Place.of(path))
+    names: dict[type[Sort], dict[str, None]] = {sort: {} for sort in instance.sorts}
+
+    def note(sort: type[Sort], name: str) -> Sort:
+        names[sort][name] = None
+        return sort(0, name)
+
+    def entries(member: MemberNamed) -> list[Entry]:
+        return [_entry(instance, member, *record, first=not n) for n, record in enumerate(records)]
+
+    given = {path[0] for entry in entries(note) for path in entry.state if not path[1:]}
+    full = [a.type for a in instance.attributes if a.name in given and isinstance(a.start, Each)]
+    sizes = {}
+    for sort, seen in names.items():
+        usual = [member.name for member in instance.members[sort]]
+        is_listed = any(isinstance(t, DictType) and t.key == SortType(sort) for t in full)
+        if sort.__name__ in asked:
+            size = instance.sizes[sort.__name__]
+            sizes[sort.__name__] = _filled(sort, [*seen], usual, size, Place.of(path))
+        elif seen.keys() <= set(usual) and not (is_listed and seen):
+            sizes[sort.__name__] = usual
+        else:
+            sizes[sort.__name__] = sorted(seen, key=natural)
+    named = replace(instance, sizes=sizes)
+    if large := [name for name, every in sizes.items() if len(every) > MOST_MEMBERS]:
+        reason = f"the log has more than {MOST_MEMBERS} members of {large[0]}; split it"
+        raise InputError(reason, Place.of(path))
+    members = {(s, m.name): m for s, every in named.members.items() for m in every}
+    ignored = sorted({key for _, record in records for key in record} - set(KEYS))
+    return Log(named, entries(lambda sort, name: members[sort, name]), ignored)
+
+
+def _filled(
+    sort: type[Sort], names: list[str], usual: list[str], size: object, log: Place
+) -> list[str]:
+    """The members of a size that was asked for."""
+    if set(names) <= set(usual):
+        return usual
+    if not isinstance(size, int) or size < len(names):
+        reason = f"the log has other members of {sort.__name__} ({written(', '.join(names))})"
+        raise InputError(f"{reason}; correct --size", log)
+    return [*sorted(names, key=natural), *(name for name in usual if name not in names)][:size]
+
+
+def _parsed(text: str, place: Place) -> Any:
+    def unique(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+        if len(dict(pairs)) < len(pairs):
+            raise InputError("an object has the same key twice; remove one", place)
+        return dict(pairs)
+
+    try:
+        return json.loads(text, object_pairs_hook=unique)
+    except json.JSONDecodeError as error:
+        reason = f"this is not JSON ({error.msg.lower()}); write one JSON object a line, or ITF"
+        raise InputError(reason, replace(place, line=place.line or error.lineno)) from None
+    except (ValueError, RecursionError):
+        raise InputError("a value is too long or too deeply nested; shorten it", place) from None
+
+
+def _records(text: str, file: Place, instance: SpecInstance) -> Iterator[tuple[Place, Any]]:
+    text = plain(text).replace("\ufeff", "")
+    if re.match(r"\s*\{", text) and re.search(r'"states"\s*:\s*\[', text) and '"vars"' in text:
+        yield from _itf_records(_parsed(text, file), file, instance)
+        return
+    # Not splitlines, which also splits at characters that JSON allows in a string.
+    for number, line in enumerate(re.split(r"\r\n?|\n", text), 1):
+        if line.strip():
+            place = replace(file, line=number)
+            yield place, _object(_parsed(line.strip(), place), place)
+
+
+def _itf_records(data: Any, file: Place, instance: SpecInstance) -> Iterator[tuple[Place, Any]]:
+    if not isinstance(data.get("states"), list):
+        raise InputError('ITF has a list of "states" at the top; add it', file)
+    parameters = {action.name: dict(action.parameters) for action in instance.actions}
+    for number, item in enumerate(data["states"]):
+        place = replace(file, key=f"states[{number}]")
+        state = dict(_object(item, place))
+        state.pop("#meta", None)
+        action, picks = state.pop(ACTION, None), _object(state.pop(PICKS, {}), place)
+        arguments = {
+            name: pick.get("value")
+            for name, pick in picks.items()
+            if name in parameters.get(str(action), ()) and _object(pick, place).get("tag") == "Some"
+        }
+        step = {"action": action, "arguments": arguments} if number else {}
+        yield place, {**step, "state": state}
+
+
+def _object(data: Any, place: Place) -> dict[str, Any]:
+    if not isinstance(data, dict):
+        raise InputError('this is no JSON object; write one, such as {"action": "vote"}', place)
+    return data
+
+
+def _entry(
+    instance: SpecInstance, member: MemberNamed, place: Place, record: Any, *, first: bool
+) -> Entry:
+    def at(key: str) -> Place:
+        return replace(place, key=".".join(filter(None, (place.key, written(key)))))
+
+    def known(name: Any, options: Mapping[str, Any], what: str, key: str) -> Any:
+        if not isinstance(name, str) or name not in options:
+            remedy = f"use one of {', '.join(options)}" if options else "remove it"
+            raise InputError(f"{written(repr(name))} is no {what}; {remedy}", at(key))
+        return options[name]
+
+    def value(data: Any, type_: Type, key: str, read: Any = from_json) -> Any:
+        try:
+            return read(data, type_, member)
+        except ValueError as error:
+            reason = f"{written(json.dumps(data))} does not fit the spec; {error}"
+            raise InputError(reason, at(key)) from None
+
+    actions = {action.name: action for action in instance.actions}
+    attributes = {attribute.name: attribute.type for attribute in instance.attributes}
+    name = record.get("action")
+    is_start = first and (name is None or (name == START and START not in actions))
+    action = None if name is None or is_start else known(name, actions, "action", "action")
+    parameters = dict(action.parameters) if action else {}
+    for key in sorted(record.keys() - set(KEYS)):
+        # If such a key were ignored, its value would be searched for, and a wrong log might pass.
+        if key in parameters or key in attributes:
+            inside = "arguments" if key in parameters else "state"
+            raise InputError(f'this would not be checked; move it into "{inside}"', at(key))
+        meant = difflib.get_close_matches(key.lower(), KEYS, 1, 0.85)
+        if meant := meant or ["arguments"] * (key.lower() in ("args", "params", "parameters")):
+            raise InputError(f'this would not be checked; call it "{meant[0]}"', at(key))
+    given, observed = (_object(record.get(key, {}), at(key)) for key in KEYS[1:])
+    if name is None and (given or not observed):
+        raise InputError('the line names no "action"; add it, or give only the "state"', place)
+    arguments = {
+        key: value(data, known(key, parameters, f"parameter of {name}", "arguments"), key)
+        for key, data in given.items()
+    }
+    state: dict[tuple[Any, ...], Any] = {}
+    for key, data in observed.items():
+        attribute, _, index = key.removesuffix("]").partition("[")
+        type_ = known(attribute, attributes, "attribute", "state")
+        if attribute.endswith(LOCALS):
+            continue  # They have no types by which to read them.
+        if not index:
+            state[(attribute,)] = value(data, type_, key)
+        elif isinstance(type_, DictType):
+            state[attribute, value(index, type_.key, key, key_of)] = value(data, type_.value, key)
+        else:
+            raise InputError(f"{attribute} is no dict; give all of it", at(key))
+    return Entry(place, is_start, action, arguments, state)

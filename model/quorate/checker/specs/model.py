@@ -1,0 +1,293 @@
+"""A compiled spec of one size as a model."""
+
+import inspect
+import itertools
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from functools import cached_property, lru_cache
+
+import z3
+
+from quorate.checker.inferred import LemmaFinder, OneSize, Safety
+from quorate.checker.model import Context, Explanation
+from quorate.checker.portfolio import Engines
+from quorate.checker.specs.explanation import ShownMethod, explain
+from quorate.checker.specs.python_model import PythonModel, is_python_trace
+from quorate.errors import EvidenceError, InputError, Place
+from quorate.evidence import spec_replay
+from quorate.evidence.replay import first_state
+from quorate.spec.compiler import (
+    CompiledSpec,
+    Reachable,
+    Requirement,
+    Response,
+    compile_spec,
+)
+from quorate.spec.debugger import NO_ERRORS, TRIGGER
+from quorate.spec.instance import SpecInstance, place_of
+from quorate.spec.interpreter import Interpreter, SpecRun, SpecStep
+from quorate.spec.types import SortType
+from quorate.system import (
+    ActionKind,
+    Always,
+    EachStep,
+    Fairness,
+    LeadsTo,
+    Property,
+    Sometimes,
+    State,
+    System,
+    Trace,
+)
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.grounding import Grounding, TooLarge, ground
+
+
+@lru_cache(maxsize=64)
+def compiled(instance: SpecInstance, without: tuple[Requirement, ...] = ()) -> CompiledSpec:
+    """Cached, since the models with and without `errors` share it."""
+    return compile_spec(instance, without)
+
+
+@dataclass(frozen=True, eq=False)
+class SpecModel:
+    """A spec of one size, `without` some of its requirements. With `errors`, an action that raises
+    an exception is a step that sets a flag; otherwise it is no step.
+
+    Its parts are made on first use, which raises `InputError` for a spec that cannot be compiled or
+    is too large.
+    """
+
+    instance: SpecInstance
+    errors: bool = False
+    without: tuple[Requirement, ...] = ()
+    adders: bool = False
+    """As for `ground`."""
+
+    @cached_property
+    def compiled(self) -> CompiledSpec:
+        return compiled(self.instance, self.without)
+
+    @cached_property
+    def grounding(self) -> Grounding:
+        spec = self.compiled
+        terms = [
+            p.formula for p in spec.properties.values() if isinstance(p, fo.Invariant | Reachable)
+        ]
+        if self.errors and spec.errors is not None:
+            source, terms = spec.errors.system, [spec.errors.invariant.formula]
+        else:
+            source = spec.system
+            for response in spec.properties.values():
+                source = _monitored(source, response) if isinstance(response, Response) else source
+        members = self.instance.members.items()
+        names = {sort.__name__: [member.name for member in every] for sort, every in members}
+        try:
+            return ground(
+                source, names, terms, symmetric=not spec.names_members, adders=self.adders
+            )
+        except TooLarge as error:
+            raise InputError(str(error), self._place(error.symbol)) from None
+
+    def _place(self, symbol: fo.Symbol | None) -> Place:
+        """Of the attribute or the method that the symbol is named after; or else of the class."""
+        name = re.split(r"\W", symbol.name)[0] if symbol else ""
+        for base in (base for base in self.instance.spec.__mro__[:-1] if name):
+            lines, first = inspect.getsourcelines(base)
+            for number, line in enumerate(lines, first):
+                if match := re.match(rf"( +(def )?){name}\s*(?(2)\(|:)", line):
+                    return replace(place_of(base), line=number, column=len(match[1]) + 1)
+        return place_of(self.instance.spec)
+
+    @property
+    def system(self) -> System:
+        return self.grounding.system
+
+    def engines(self, default: Engines) -> Engines:
+        spec = self.compiled
+        safety = {name: p for name, p in spec.properties.items() if isinstance(p, Safety)}
+        if self.errors and spec.errors is not None:
+            finder = LemmaFinder(spec.errors.system, {NO_ERRORS: spec.errors.invariant}, spec)
+        else:
+            finder = LemmaFinder(spec.system, safety, spec)
+        return OneSize(finder, self.grounding).engines(default)
+
+    @cached_property
+    def start(self) -> State:
+        """One of the initial states."""
+        return first_state(self.system, {})
+
+    @cached_property
+    def python(self) -> PythonModel:
+        """The same spec for the explicit search, which cannot leave out requirements."""
+        is_symmetric = not self.compiled.names_members
+        return PythonModel(self.instance, is_compiled=True, is_symmetric=is_symmetric)
+
+    def run(self, trace: Trace) -> SpecRun:
+        """The trace in the values of the spec."""
+        if is_python_trace(trace.initial):
+            return self.python.run(trace)
+        spec, decode = self.compiled, self.grounding.decode
+        parameters = {action.name: action.parameters for action in self.grounding.source.actions}
+        initial, *states = (spec.decode(decode(s, spec.system.variables)) for s in trace.states)
+        steps = (
+            SpecStep(
+                step.action,
+                spec.decode_arguments(step.action, decode(step.inputs, parameters[step.action])),
+                state,
+            )
+            for step, state in zip(trace.steps, states, strict=True)
+        )
+        return SpecRun(initial, tuple(steps), trace.loop_start)
+
+    def explanation(self, trace: Trace, context: Context) -> Explanation:
+        """A run that refutes no-errors is shown up to the state in which the error is possible."""
+        if is_python_trace(trace.initial):
+            return self.python.explanation(trace, context)
+        run, shown = self.run(trace), context.shown
+        if self._has_failed(trace):
+            run = replace(run, steps=run.steps[:-1])
+        method = None
+        if isinstance(shown, ShownMethod):
+            method, context = shown.method, replace(context, assuming=shown.assuming)
+        return explain(self.instance, run, context, method, len(trace) - len(run.steps))
+
+    def confirm(self, trace: Trace, claim: Property) -> None:
+        """Raises `EvidenceError` unless CPython agrees that the trace refutes the claim. It cannot
+        leave out requirements, and does not know properties that are not methods."""
+        methods = {method.name: method for method in self.instance.methods}
+        python = Interpreter(self.instance)
+        try:
+            if claim.name == NO_ERRORS and not self.without:
+                spec_replay.confirm_error(
+                    python, self.run(trace), has_failed=self._has_failed(trace)
+                )
+            elif claim.name in methods and not self.without:
+                spec_replay.confirm(python, self.run(trace), methods[claim.name])
+        except EvidenceError as error:
+            raise EvidenceError(
+                f"PYTHON DISAGREES with the run that was found: {error}. This is a bug in quorate; "
+                "trust no verdict about this spec, and please report it"
+            ) from None
+
+    def _has_failed(self, trace: Trace) -> bool:
+        errors = self.compiled.errors if self.errors else None
+        return bool(
+            errors and self.grounding.decode(trace.final, [errors.failed])[errors.failed][()]
+        )
+
+    def property_of(self, name: str) -> Property:
+        """What a method claims. For a `sometimes` or an action, that it never happens."""
+        spec, formula = self.compiled, self.grounding.formula
+        if name == NO_ERRORS:
+            if not self.errors:
+                raise ValueError("no-errors is asked of a SpecModel with errors=True")
+            return Always(name, formula(spec.errors.invariant.formula if spec.errors else fo.TRUE))
+        if name in self.system.action:
+            return EachStep(name, {name: z3.BoolVal(False)})
+        match spec.properties[name.removeprefix(TRIGGER)]:
+            case Response() as response if name.startswith(TRIGGER):
+                return Always(name, z3.Not(formula(fo.and_(response.admissible, response.trigger))))
+            case fo.Invariant(formula=term):
+                return Always(name, formula(term))
+            case Reachable():
+                return self.cover(name).never
+            case fo.StepInvariant(formulas=terms):
+                return EachStep(name, {action: formula(term) for action, term in terms.items()})
+            case Response() as response:
+                pending = _pending(spec.system, response)
+                return LeadsTo(
+                    name,
+                    formula(
+                        pending() if pending else fo.and_(response.admissible, response.trigger)
+                    ),
+                    formula(response.goal),
+                    calm=tuple(
+                        a.name for a in spec.system.actions if a.kind is not ActionKind.FAULT
+                    ),
+                    fair=(),
+                    waiting=z3.BoolVal(True),
+                    ranking=(),
+                    fairness=tuple(itertools.chain(*map(self._fairness, spec.system.actions))),
+                )
+
+    def cover(self, name: str) -> Sometimes:
+        """The situation of a `sometimes` method."""
+        situation = self.compiled.properties[name]
+        if not isinstance(situation, Reachable):
+            raise ValueError(f"{name} is not marked with @q.sometimes")
+        return Sometimes(name, self.grounding.formula(situation.formula))
+
+    def _fairness(self, action: fo.Transition) -> Iterator[Fairness]:
+        """One assumption for each choice of the parameters that are members."""
+        (method,) = (method for method in self.instance.actions if method.name == action.name)
+        if not method.fair:
+            return
+        named = {
+            f"{method.name}.{n}" for n, type_ in method.parameters if isinstance(type_, SortType)
+        }
+        members = [parameter for parameter in action.parameters if parameter.name in named]
+        if len(members) != len(named):
+            raise ValueError(f"the members that {method.name} takes cannot be told apart")
+        sizes, formula = self.grounding.sizes, self.grounding.formula
+        possible = action.guard
+        for parameter in action.parameters:
+            possible = possible if parameter in members else _for_some(parameter, possible, sizes)
+        for row in itertools.product(*(fo.values(member.result, sizes) for member in members)):
+            chosen = {m: fo.literal(value, m.result) for m, value in zip(members, row, strict=True)}
+            is_chosen = fo.and_(*(fo.equal(member(), value) for member, value in chosen.items()))
+            yield Fairness(
+                f"{method.name}({', '.join(map(str, row))})",
+                {method.name: formula(is_chosen)},
+                formula(fo.substituted(possible, {}, chosen)),
+                strong=method.fair == "strong",
+            )
+
+
+def _for_some(parameter: fo.Symbol, formula: fo.Term, sizes: fo.Sizes) -> fo.Term:
+    """`formula` holds for some value of the parameter, which may be a table."""
+    rows = itertools.product(*(fo.values(domain, sizes) for domain in parameter.arguments))
+    entries = {row: fo.fresh(parameter.result) for row in rows}
+    table = next(iter(entries.values()))
+    for row, entry in entries.items():
+        keys = zip(parameter.parameters, row, strict=True)
+        is_row = fo.and_(*(fo.equal(key, fo.literal(value, key.domain)) for key, value in keys))
+        table = fo.if_(is_row, entry, table)
+    formula = fo.substituted(formula, {}, {parameter: table})
+    for entry in entries.values():
+        formula = fo.bind(fo.Op.EXISTS, entry, formula)
+    return formula
+
+
+def _pending(system: fo.FirstOrderSystem, response: Response) -> fo.Symbol | None:
+    """A variable that remembers the trigger until the goal. `LeadsTo` is only about runs without a
+    fault after the trigger, so it would miss a request that a fault makes the system forget."""
+    has_faults = any(action.kind is ActionKind.FAULT for action in system.actions)
+    is_needed = has_faults and response.trigger is not fo.TRUE
+    return fo.Symbol(f"{response.name} is pending", (), fo.Truth()) if is_needed else None
+
+
+def _monitored(system: fo.FirstOrderSystem, response: Response) -> fo.FirstOrderSystem:
+    """With the parameters of the property as constants of any value, and its `_pending`."""
+    system = replace(system, variables=(*system.variables, *response.parameters))
+    pending = _pending(system, response)
+    if pending is None:
+        return system
+    trigger, is_open = fo.and_(response.admissible, response.trigger), fo.not_(response.goal)
+    actions = (
+        replace(
+            action,
+            updates={
+                **action.updates,
+                pending: fo.and_(fo.or_(pending(), action.after(trigger)), action.after(is_open)),
+            },
+        )
+        for action in system.actions
+    )
+    return replace(
+        system,
+        variables=(*system.variables, pending),
+        initial=fo.and_(system.initial, fo.equal(pending(), fo.and_(trigger, is_open))),
+        actions=tuple(actions),
+    )

@@ -1,0 +1,1 @@
+"""The parts of pictures, and their layout by Graphviz."""

@@ -1,0 +1,1 @@
+"""Certificates: the obligations of proofs as files, which another solver can confirm."""

@@ -1,1 +1,0 @@
-"""What several families share. It imports none of them."""

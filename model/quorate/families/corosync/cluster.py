@@ -1,0 +1,339 @@
+"""A corosync cluster as immutable values: its settings as they are written, what corosync makes of
+them, and what a supplement adds."""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Any, Literal, Self, TypeAlias, get_args
+
+from quorate.errors import Place
+from quorate.families.kit.machines import same_machine
+from quorate.families.kit.stored import from_json, to_json
+from quorate.text import escaped, number_of, written
+
+MOST_NODES = 64
+MOST_VOTES = 509
+"""corosync holds the quorum in one byte, so with more votes it wraps around."""
+MOST_FAULTS = 64
+
+Fault: TypeAlias = Literal[
+    "crash", "reboot", "planned-stop", "isolation", "partition", "witness", "path", "site"
+]
+FAULTS: tuple[Fault, ...] = get_args(Fault)
+DEFAULT_PROMISES: Mapping[Fault, int] = {
+    "crash": 1,
+    "isolation": 1,
+    "partition": 0,
+    "witness": 1,
+    "site": 1,
+}
+
+
+class Refused(ValueError):
+    """The cluster cannot be. `key` is the setting to blame, as in `Cluster.places`."""
+
+    def __init__(self, key: str, reason: str) -> None:
+        super().__init__(reason)
+        self.key = key
+
+
+@dataclass(frozen=True)
+class Node:
+    name: str
+    id: int
+    votes: int = 1
+    site: str | None = None
+    addresses: tuple[str, ...] = field(default=(), compare=False)
+
+
+@dataclass(frozen=True)
+class Now:
+    """What a status shows: the nodes that its ring lacks, and whether the QDevice gives it no vote.
+    `doubt` says why the model cannot start from there."""
+
+    down: tuple[str, ...] = ()
+    device_is_down: bool = False
+    doubt: str = ""
+
+
+@dataclass(frozen=True)
+class Device:
+    """A QDevice. `votes` is None if it is not written, and `reached_by` if all nodes reach it.
+    `timeout_ms` is the longer of timeout and sync_timeout, as far as they are written."""
+
+    algorithm: str = "ffsplit"
+    votes: int | None = 1
+    tie_breaker: str = "lowest"
+    keeps_active: bool = True
+    has_host: bool = True
+    site: str | None = None
+    on_node: str | None = None
+    reached_by: tuple[str, ...] | None = None
+    host: str = field(default="", compare=False)
+    timeout_ms: int = field(default=0, compare=False)
+
+
+@dataclass(frozen=True)
+class Site:
+    name: str
+    manual_failover: bool = False
+
+
+@dataclass(frozen=True)
+class Link:
+    name: str
+    sites: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Risk:
+    name: str
+    nodes: tuple[str, ...] = ()
+    sites: tuple[str, ...] = ()
+    links: tuple[str, ...] = ()
+    paths: tuple[str, ...] = ()
+    witness: bool = False
+    accepted: bool = False
+
+
+@dataclass(frozen=True)
+class Promises:
+    """The keys of [survives]. `written` has the numbers of faults that are not left to defaults."""
+
+    written: tuple[tuple[Fault, int], ...] = ()
+    in_order: tuple[tuple[Fault, ...], ...] = ()
+    any_two: bool | None = None
+    what_if: tuple[tuple[str, tuple[str, ...]], ...] = ()
+
+    def times(self, fault: Fault) -> int:
+        return dict(self.written).get(fault, DEFAULT_PROMISES.get(fault, 0))
+
+    def is_written(self, fault: Fault) -> bool:
+        return fault in dict(self.written)
+
+    def with_times(self, fault: Fault, times: int) -> Self:
+        return replace(self, written=tuple(sorted({**dict(self.written), fault: times}.items())))
+
+
+@dataclass(frozen=True)
+class Unmodelled:
+    """`reason` is a sentence without its full stop. The setting affects all claims, or only those
+    in which a node starts or rings join."""
+
+    reason: str
+    only_with_repairs: bool = False
+
+
+@dataclass(frozen=True)
+class Accepted:
+    claim: str
+    reason: str
+    group: str = ""
+
+
+@dataclass(frozen=True)
+class Cluster:
+    """`nodes` are in the order of their ids. The options have the names and values that they have
+    in corosync.conf; the properties say what is in effect. `places` has the place of each setting
+    by its path, such as quorum.two_node. `token_ms` and `consensus_ms` are in effect (rule T1), or
+    0 without corosync.conf; `now` is None without a status. What is not compared is not stored.
+    Raises `Refused` for what corosync does not start with."""
+
+    name: str
+    nodes: tuple[Node, ...]
+    has_provider: bool = True
+    expected_votes: int = 0
+    two_node: bool = False
+    wait_for_all: bool | None = None
+    last_man_standing: bool = False
+    auto_tie_breaker: bool = False
+    auto_tie_breaker_node: str = "lowest"
+    device: Device | None = None
+    sites: tuple[Site, ...] = ()
+    links: tuple[Link, ...] = ()
+    risks: tuple[Risk, ...] = ()
+    promises: Promises = Promises()
+    unmodelled: tuple[Unmodelled, ...] = ()
+    accepted: tuple[Accepted, ...] = field(default=(), compare=False)
+    places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
+    token_ms: int = field(default=0, compare=False)
+    consensus_ms: int = field(default=0, compare=False)
+    now: Now | None = field(default=None, compare=False)
+
+    def __post_init__(self) -> None:
+        for key, reason in (*self._beyond_limits(), *self._conflicts()):
+            raise Refused(key, reason)
+
+    def _beyond_limits(self) -> Iterator[tuple[str, str]]:
+        ids = [node.id for node in self.nodes]
+        if not 1 <= len(ids) <= MOST_NODES:
+            yield "nodelist", f"there are {len(ids)} nodes; quorate checks 1 to {MOST_NODES}"
+        elif ids != sorted(set(ids)) or len(set(self.names)) < len(ids):
+            yield "nodelist", "two nodes have the same name or nodeid; give each its own"
+        elif min(self.expected_votes, self.device_votes, *(n.votes for n in self.nodes)) < 0:
+            yield "nodelist", "a number of votes is negative; use 0 or more"
+        elif not 1 <= self.all_votes <= MOST_VOTES or not self.starting_votes:
+            yield (
+                "quorum.expected_votes" if self.expected_votes else "nodelist",
+                f"the cluster expects {self.starting_votes and self.all_votes} votes; corosync "
+                f"computes a correct quorum for 1 to {MOST_VOTES}, so stay within that",
+            )
+        lengths = [*dict(self.promises.written).values(), *map(len, self.promises.in_order)]
+        if not all(0 <= length <= MOST_FAULTS for length in lengths):
+            yield "survives", f"so many faults cannot be asked for; use 0 to {MOST_FAULTS}"
+
+    def _conflicts(self) -> Iterator[tuple[str, str]]:
+        def refusal(what: str, remedy: str) -> str:
+            return f"corosync does not start with {what}; {remedy}"
+
+        if self.last_man_standing and self._tie_breaker and not self.tie_breaker:
+            what = "auto_tie_breaker and last_man_standing, an odd number of votes and no waiting"
+            yield "quorum.auto_tie_breaker", refusal(what, "add wait_for_all: 1")
+        if self.device is None:
+            return
+        for option, is_on in (
+            ("two_node", self.two_node),
+            ("last_man_standing", self.last_man_standing),
+            ("auto_tie_breaker", self.tie_breaker),
+        ):
+            if is_on:
+                yield f"quorum.{option}", refusal(f"{option} and a QDevice", f"remove {option}")
+        if self.device.votes is None and (
+            self.expected_votes or self.node_votes != len(self.nodes)
+        ):
+            what = "expected_votes" if self.expected_votes else "nodes that do not have 1 vote"
+            yield "quorum.device", refusal(f"{what} and a QDevice without votes", "give it votes")
+        if self.expected_votes and 0 < self.device_votes > self.expected_votes - 2:
+            what = "an expected_votes that is less than 2 above the votes of the QDevice"
+            yield "quorum.expected_votes", refusal(what, "raise it, or remove it")
+
+    @cached_property
+    def names(self) -> tuple[str, ...]:
+        return tuple(node.name for node in self.nodes)
+
+    def node_at(self, host: str) -> str | None:
+        """The node that has this name or address."""
+        for node in self.nodes:
+            if any(same_machine(host, own) for own in (node.name, *node.addresses)):
+                return node.name
+        return None
+
+    def is_own_address(self, host: str) -> bool:
+        """On each node, this host is the node itself. Nodes that share a machine, as in a test,
+        have such addresses as their own."""
+        if any(same_machine(host, own) for own in ("localhost", "ip6-localhost", "::1")):
+            return True
+        addresses = (address for node in self.nodes for address in node.addresses)
+        is_one_machine = any(address.startswith("127.") for address in addresses)
+        return same_machine(host, "127.0.0.1") or (host.startswith("127.") and not is_one_machine)
+
+    def nodes_in(self, *sites: str) -> frozenset[str]:
+        return frozenset(node.name for node in self.nodes if node.site in sites)
+
+    @property
+    def node_votes(self) -> int:
+        return sum(node.votes for node in self.nodes)
+
+    @property
+    def device_votes(self) -> int:
+        if self.device is None:
+            return 0
+        return len(self.nodes) - 1 if self.device.votes is None else self.device.votes
+
+    @property
+    def starting_votes(self) -> int:
+        """What a node expects when it starts. Written votes of a QDevice are not in it."""
+        is_implied = self.device is not None and self.device.votes is None
+        return self.expected_votes or self.node_votes + (self.device_votes if is_implied else 0)
+
+    @property
+    def all_votes(self) -> int:
+        """What a node expects once it has met all others (rule V3)."""
+        return max(self.starting_votes, self.node_votes + self.device_votes)
+
+    @property
+    def quorum(self) -> int:
+        """While all nodes run."""
+        return 1 if self.is_two_node and len(self.nodes) <= 2 else self.all_votes // 2 + 1
+
+    @property
+    def waits_for_all(self) -> bool:
+        """two_node implies it even if a tie breaker then switches two_node off."""
+        return self.two_node if self.wait_for_all is None else self.wait_for_all
+
+    @property
+    def is_two_node(self) -> bool:
+        return self.two_node and not self._tie_breaker
+
+    @property
+    def stands_last(self) -> bool:
+        return self.last_man_standing and all(node.votes <= 1 for node in self.nodes)
+
+    @cached_property
+    def _tie_breaker(self) -> str | tuple[int, ...]:
+        text = self.auto_tie_breaker_node if self.auto_tie_breaker else ""
+        if text in {"lowest", "highest"}:
+            return text
+        ids = []
+        for word in text.split():
+            # As strtol reads it: the list ends at the first character that is no digit.
+            digits = word[: len(word) - len(word.lstrip("0123456789"))]
+            ids += [int(digits)] if digits.strip("0") else []
+            if digits != word or not digits.strip("0"):
+                break
+        return tuple(ids)
+
+    @property
+    def tie_breaker(self) -> str | tuple[int, ...]:
+        """lowest, highest or node ids; empty if auto_tie_breaker is not in effect."""
+        return () if self.node_votes % 2 and not self.waits_for_all else self._tie_breaker
+
+    @property
+    def why_no_device_vote(self) -> str:
+        """Why corosync-qdevice does not start, although corosync expects its votes."""
+        device = self.device
+        if device is None:
+            return ""
+        if not device.has_host:
+            return "net.host is missing"
+        if device.algorithm == "ffsplit" and device.votes != 1:
+            return "the algorithm ffsplit needs the line votes: 1"
+        if device.algorithm == "ffsplit" and any(node.votes != 1 for node in self.nodes):
+            return "the algorithm ffsplit needs exactly 1 vote on every node"
+        return ""
+
+    @property
+    def device_site(self) -> str | None:
+        if self.device is None:
+            return None
+        hosts = (node.site for node in self.nodes if node.name == self.device.on_node)
+        return next(hosts, self.device.site)
+
+    @property
+    def description(self) -> str:
+        """One line, with the options that are in effect."""
+        device, tie_breaker = self.device, self.tie_breaker
+        options = {
+            "two_node": self.is_two_node,
+            "wait_for_all": self.waits_for_all,
+            "last_man_standing": self.stands_last,
+            "auto_tie_breaker": tie_breaker,
+        }
+        parts = [f"{escaped(self.name)}: corosync", number_of(len(self.nodes), "node")]
+        if device:
+            votes = number_of(self.device_votes, "vote")
+            parts.append(f"a QDevice ({written(device.algorithm)}, {votes})")
+        parts += (option for option, is_on in options.items() if is_on)
+        if not self.has_provider:
+            return f"{', '.join(parts)}; no quorum provider"
+        if any(not setting.only_with_repairs for setting in self.unmodelled):
+            return f"{', '.join(parts)}; votes are not checked"
+        return f"{', '.join(parts)}; quorum is {self.quorum} of {number_of(self.all_votes, 'vote')}"
+
+    def to_json(self) -> dict[str, Any]:
+        return dict(to_json(self))
+
+    @classmethod
+    def from_json(cls, data: Mapping[str, Any]) -> Self:
+        """Raises `KeyError`, `TypeError` or `ValueError` for other data than that of `to_json`."""
+        return from_json(cls, data)  # type: ignore[no-any-return]

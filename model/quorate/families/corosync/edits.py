@@ -1,0 +1,142 @@
+"""The changes of a cluster that `advise` tries, with the commands that make and undo each."""
+
+import shlex
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import count
+from typing import Any, Literal, TypeAlias
+
+from quorate.checker.family import ByHand, Command, Commands, Edit
+from quorate.families.corosync.cluster import Cluster, Device, Node, Refused
+from quorate.text import written
+
+Tool: TypeAlias = Literal["pcs", "pvecm"]
+_Steps: TypeAlias = Sequence[Command | ByHand]
+_Change: TypeAlias = tuple[str, dict[str, Any], _Steps, _Steps]
+"""The decision, the fields of the cluster that change, and the steps that make and undo it."""
+
+
+def quorum_edits(cluster: Cluster, tool: Tool = "pcs") -> Iterator[Edit[Cluster]]:
+    """Those with which corosync starts. Proxmox VE has pvecm, and most others have pcs."""
+    for changes in (_options, _device, _nodes):
+        for decision, fields, make, undo in changes(cluster, tool):
+            with suppress(Refused):
+                commands = Commands(make=tuple(make), undo=tuple(undo))
+                yield Edit(replace(cluster, **fields), decision, commands)
+
+
+def _by_hand(what: str, tool: Tool, *, restart: bool = False) -> _Steps:
+    """Only votes, expected_votes and two_node can be reloaded."""
+    if tool == "pvecm":
+        edit: _Steps = [ByHand(f"In /etc/pve/corosync.conf, {what}, and raise config_version")]
+    else:
+        edit = [ByHand(f"In /etc/corosync/corosync.conf, {what}"), Command("pcs cluster sync")]
+        edit = [*edit, *[Command("pcs cluster reload corosync")] * (not restart)]
+    again = ByHand("Stop corosync on all nodes, then start it again. The cluster is down meanwhile")
+    return [*edit, *[again] * restart]
+
+
+def _options(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
+    def change(decision: str, field: str, value: object, line: str, *, adds: bool) -> _Change:
+        restart = field not in {"expected_votes", "two_node"}
+        add, remove = (
+            _by_hand(f"{verb} the section quorum", tool, restart=restart)
+            for verb in (f"write {line} in", f"remove {line} from")
+        )
+        return (decision, {field: value}, *((add, remove) if adds else (remove, add)))
+
+    if not cluster.has_provider:
+        yield change(
+            "use votequorum", "has_provider", True, "provider: corosync_votequorum", adds=True
+        )
+        return
+    for option in ("expected_votes", "two_node", "last_man_standing", "auto_tie_breaker"):
+        if value := getattr(cluster, option):
+            yield change(
+                f"remove {option}", option, type(value)(), f"{option}: {value:d}", adds=False
+            )
+    if cluster.tie_breaker and len(cluster.tie_breaker) > 1 and cluster.all_votes % 2 == 0:
+        old = cluster.auto_tie_breaker_node
+        new = str(cluster.nodes[-1 if old == "highest" else 0].id)
+        make, undo = (
+            _by_hand(f"set auto_tie_breaker_node to {written(value)}", tool, restart=True)
+            for value in (new, old)
+        )
+        yield f"let only node id {new} break ties", {"auto_tie_breaker_node": new}, make, undo
+    if cluster.wait_for_all is None and not cluster.waits_for_all:
+        yield change("switch on wait_for_all", "wait_for_all", True, "wait_for_all: 1", adds=True)
+
+
+def _device_commands(cluster: Cluster, device: Device, tool: Tool) -> tuple[_Steps, _Steps]:
+    if tool == "pvecm":
+        force = " --force" * (len(cluster.nodes) % 2)
+        return [Command(f"pvecm qdevice setup <address>{force}")], [Command("pvecm qdevice remove")]
+    add = (
+        f"pcs quorum device add model net host=<address> algorithm={shlex.quote(device.algorithm)}"
+    )
+    return [Command(add)], [Command("pcs quorum device remove")]
+
+
+def _device(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
+    device = cluster.device
+    install = ByHand(
+        "Install corosync-qnetd outside the cluster, and corosync-qdevice on each node"
+    )
+    if device is None:
+        # S4: unequal votes have to be changed first, or the QDevice does not start.
+        has_single_votes = all(node.votes == 1 for node in cluster.nodes)
+        if cluster.has_provider and len(cluster.nodes) % 2 == 0 and has_single_votes:
+            add, remove = _device_commands(cluster, Device(), tool)
+            where = " in a site of its own" * bool(cluster.sites)
+            decision = f"add a QDevice{where}{', in place of two_node' * cluster.two_node}"
+            if cluster.two_node and tool == "pvecm":
+                add = [*_by_hand("remove two_node: 1", tool), *add]
+                remove = [*remove, *_by_hand("write two_node: 1 in the section quorum", tool)]
+            yield decision, {"device": Device(), "two_node": False}, [install, *add], remove
+        return
+    add, remove = _device_commands(cluster, device, tool)
+    if len(cluster.nodes) % 2:
+        yield "remove the QDevice", {"device": None}, remove, add
+    elif device.algorithm != "ffsplit" or device.votes != 1:
+        fifty = replace(device, algorithm="ffsplit", votes=1)
+        old = "no line votes" if device.votes is None else f"votes: {device.votes}"
+        make, undo = (
+            _by_hand(f"give the device {lines}", tool, restart=True)
+            for lines in (
+                "votes: 1 and algorithm: ffsplit",
+                f"{old} and algorithm: {device.algorithm}",
+            )
+        )
+        yield "give the QDevice 1 vote and the algorithm ffsplit", {"device": fifty}, make, undo
+    if device.site or device.on_node or device.reached_by is not None:
+        moved = replace(device, site=None, on_node=None, reached_by=None)
+        decision = "move the QDevice to a place of its own that all nodes reach"
+        yield decision, {"device": moved}, [install, *remove, *add], [*remove, *add]
+
+
+def _nodes(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
+    if unequal := [node for node in cluster.nodes if node.votes != 1]:
+        old = ", ".join(f"{node.votes} for {written(node.name)}" for node in unequal)
+        yield (
+            "give every node 1 vote",
+            {"nodes": tuple(replace(node, votes=1) for node in cluster.nodes)},
+            _by_hand("set quorum_votes of every node to 1", tool),
+            _by_hand(f"set quorum_votes to {old}", tool),
+        )
+    taken = {name.casefold() for name in cluster.names}
+    name = next(name for n in count(1) if (name := f"new-node-{n}") not in taken)
+    nodes = (*cluster.nodes, Node(name, cluster.nodes[-1].id + 1))
+    add, remove = [Command("pcs cluster node add <name> --start")], "pcs cluster node remove <name>"
+    if tool == "pvecm":
+        add, remove = (
+            [Command(f"pvecm add {shlex.quote(cluster.names[0])}")],
+            "pvecm delnode <name>",
+        )
+    first = [ByHand("Log in to the new node")] if tool == "pvecm" else []
+    if cluster.device is None and not (cluster.two_node and tool == "pvecm"):
+        # pcs removes two_node with the third node.
+        where = " in a site of its own" * bool(cluster.sites)
+        which = "a" if name == "new-node-1" else "another"
+        decision = f"add {which} node{where}{', in place of two_node' * cluster.two_node}"
+        yield decision, {"nodes": nodes, "two_node": False}, [*first, *add], [Command(remove)]

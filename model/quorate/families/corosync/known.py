@@ -1,0 +1,117 @@
+"""The settings of corosync.conf, by their paths. The names are those of corosync.conf(5),
+votequorum(5), corosync-qdevice(8) and exec/coroparse.c, of corosync 2.4 and 3.1."""
+
+from collections.abc import Iterable
+from importlib import resources
+from typing import Any, Literal
+
+from quorate.families.kit.settings import Entry, Harmless, Modelled, SettingsTable, Touches
+
+
+def _in(section: str, keys: str) -> str:
+    return " ".join(f"{section}.{key}" for key in keys.split())
+
+
+_OWN_NETWORK = Harmless("it tunes or secures a link, and any link may fail")
+_PACE = Harmless("it paces the protocol, and the model has no clock")
+
+SETTINGS = SettingsTable[Literal["all"]](
+    "setting of corosync.conf",
+    "all",
+    (
+        Entry(_in("quorum", "provider expected_votes votes"), Modelled("V1")),
+        Entry("quorum.two_node", Modelled("V6")),
+        Entry("quorum.wait_for_all", Modelled("V7")),
+        Entry("quorum.last_man_standing", Modelled("V8")),
+        Entry(_in("quorum", "auto_tie_breaker auto_tie_breaker_node"), Modelled("V9")),
+        Entry(_in("quorum.device", "model votes net.host net.tls"), Modelled("D1")),
+        Entry(_in("quorum.device.net", "algorithm tie_breaker"), Modelled("D3")),
+        Entry("quorum.device.net.keep_active_partition_tie_breaker", Modelled("D3"), since=(3,)),
+        Entry(_in("nodelist.node", "name nodeid quorum_votes ring[0-7]_addr"), Modelled("V1")),
+        Entry(_in("totem", "cluster_name clear_node_high_bit"), Modelled("V9")),
+        Entry(_in("totem", "token token_coefficient consensus"), Modelled("T1")),
+        Entry(_in("quorum.device", "timeout sync_timeout"), Modelled("T1")),
+        Entry(
+            _in("quorum", "allow_downscale expected_votes_tracking device.master_wins"),
+            Touches("all", ("0",)),
+        ),
+        Entry("quorum.device.heuristics.mode", Touches("all", ("off", "no", "0"))),
+        Entry(
+            _in("quorum.device.heuristics", "timeout sync_timeout interval exec_*"),
+            Harmless("heuristics run only with a mode"),
+        ),
+        Entry(_in("quorum", "last_man_standing_window leaving_timeout"), _PACE),
+        Entry("quorum.device.net.connect_timeout", _PACE),
+        Entry(_in("quorum.device.net", "port force_ip_version"), _OWN_NETWORK),
+        Entry(
+            _in(
+                "totem",
+                "token_warning token_retransmit token_retransmits_before_loss_const hold join "
+                "send_join merge downcheck fail_recv_const seqno_unchanged_const window_size "
+                "heartbeat_failures_allowed max_network_delay max_messages miss_count_const "
+                "cancel_token_hold_on_retransmit threads",
+            ),
+            _PACE,
+        ),
+        Entry(
+            _in(
+                "totem",
+                "secauth crypto_model crypto_hash crypto_cipher keyfile key link_mode netmtu "
+                "transport ip_version ip_dscp knet_compression_model knet_compression_threshold "
+                "knet_compression_level knet_pmtud_interval knet_mtu block_unlisted_ips",
+            ),
+            _OWN_NETWORK,
+        ),
+        Entry(
+            _in(
+                "totem.interface",
+                "linknumber ringnumber bindnetaddr broadcast mcastaddr mcastport ttl "
+                "member.memberaddr knet_link_priority knet_ping_interval knet_ping_timeout "
+                "knet_ping_precision knet_pong_count knet_transport",
+            ),
+            _OWN_NETWORK,
+        ),
+        Entry(
+            _in(
+                "totem",
+                "rrp_mode rrp_problem_count_timeout rrp_problem_count_threshold crypto_type "
+                "rrp_problem_count_mcast_threshold rrp_token_expired_timeout vsftype "
+                "rrp_autorecovery_check_timeout",
+            ),
+            _OWN_NETWORK,
+            removed=(3,),
+        ),
+        Entry(
+            _in("totem", "version config_version cluster_uuid nodeid"),
+            Harmless("it identifies the file or its node, and the nodelist has the ids that count"),
+        ),
+        Entry("logging.* uidgid.* nozzle.*", Harmless("logs, access and tunnels have no vote")),
+        Entry("system.* qb.*", Harmless("it sets up the process")),
+        Entry("resources.*", Harmless("corosync's own watchdog can only crash its node")),
+        Entry(
+            "compatibility service.* amf.* aisexec.*",
+            Harmless("it is left over from corosync 1, and no longer read"),
+            removed=(2,),
+        ),
+    ),
+)
+
+
+def awk_pattern(names: Iterable[str]) -> str:
+    """Matches just what these patterns of a table do."""
+    options = (name.replace(".", "[.]").replace("*", ".*") for name in names)
+    return f"/^({'|'.join(options)})$/"
+
+
+def exported_names(table: SettingsTable[Any], *, harmless: bool) -> str:
+    """The pattern of the settings that an export leaves out, or of those that it copies."""
+    return awk_pattern(
+        name for name, entry in table.names() if isinstance(entry.effect, Harmless) == harmless
+    )
+
+
+def export_program() -> str:
+    """An awk program, without a single quotation mark, that copies corosync.conf for an export."""
+    program = (resources.files(__package__) / "export.awk").read_text(encoding="utf-8")
+    program = program.replace("/READ/", exported_names(SETTINGS, harmless=False))
+    return program.replace("/HARMLESS/", exported_names(SETTINGS, harmless=True))

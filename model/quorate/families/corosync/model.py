@@ -1,0 +1,325 @@
+"""The spec of one cluster: its classes and constants, its scenarios, and runs of it in Python."""
+
+import inspect
+import itertools
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cache, lru_cache
+from typing import Any
+
+from quorate.families.corosync import spec
+from quorate.families.corosync.cluster import Cluster, Risk
+from quorate.families.corosync.steps import Event, Nodes, Step, nodes_beside_device
+from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.interpreter import Interpreter, SpecState, SpecStep, key
+from quorate.spec.language import Role
+
+MOST_STATES = 2000
+
+
+def has_own_counts(cluster: Cluster) -> bool:
+    """Whether nodes can differ in a count on which quorum depends."""
+    low, high = cluster.starting_votes, cluster.all_votes
+    reads_expected = cluster.waits_for_all or bool(cluster.tie_breaker)
+    differ = low != high and (reads_expected or low // 2 != high // 2)
+    return cluster.has_provider and (cluster.stands_last or differ)
+
+
+def has_plain_votes(cluster: Cluster) -> bool:
+    """Whether a ring is quorate exactly if its nodes have `cluster.quorum` votes."""
+    options = (cluster.is_two_node, cluster.waits_for_all, cluster.tie_breaker, cluster.device)
+    return cluster.has_provider and not (any(options) or has_own_counts(cluster))
+
+
+def _options(cluster: Cluster, own: Sequence[type], *, counts: bool) -> Iterator[type]:
+    def is_own(base: type) -> bool:
+        return any(issubclass(part, base) for part in own)
+
+    tie_breaker = cluster.tie_breaker
+    has_counts = (counts and has_own_counts(cluster)) or is_own(spec.Counts)
+    if cluster.device:
+        is_lms = cluster.device.algorithm == "lms"
+        if is_own(spec.Membership):
+            yield spec.MembershipWithLastManDevice if is_lms else spec.MembershipWithDevice
+        yield spec.LastManDevice if is_lms else spec.FiftyFifty
+    if cluster.stands_last:
+        yield spec.StandingWithTieBreaker if tie_breaker else spec.LastManStanding
+    if has_counts:
+        yield spec.CountsWithTieBreaker if tie_breaker else spec.Counts
+    if tie_breaker:
+        kinds: Mapping[object, type] = {"lowest": spec.TieBreaker, "highest": spec.HighestBreaksTie}
+        yield kinds.get(tie_breaker, spec.ListBreaksTie)
+
+
+@cache
+def combined(*parts: type) -> type[spec.Votequorum]:
+    """Earlier parts override later ones, but every class comes before its bases."""
+    bases = (
+        a for a in dict.fromkeys(parts) if not any(b is not a and issubclass(b, a) for b in parts)
+    )
+    return type("Votequorum", tuple(bases), {"__module__": spec.__name__})
+
+
+def instance_of(
+    cluster: Cluster,
+    *own: type[spec.Votequorum],
+    sizes: Mapping[str, Any] | None = None,
+    constants: Mapping[str, Any] | None = None,
+    counts: bool = True,
+) -> SpecInstance:
+    """The classes `own` with those of the cluster's options. `sizes` and `constants` are for
+    `own`. Where no node starts or joins, only last_man_standing changes `counts`, so the state for
+    them can be left out. Nothing is cached."""
+    names, device = cluster.names, cluster.device
+    values: dict[str, Any] = {
+        "votes": {node.name: node.votes for node in cluster.nodes},
+        "device_votes": cluster.device_votes,
+        "most_votes": cluster.all_votes,
+        "most_nodes": len(names),
+        "configured_votes": cluster.starting_votes,
+        "voting": cluster.has_provider,
+        "two_node": cluster.is_two_node,
+        "wait_for_all": cluster.waits_for_all,
+    }
+    if isinstance(ids := cluster.tie_breaker, tuple):
+        values["rank"] = {n.name: ids.index(n.id) + 1 if n.id in ids else 0 for n in cluster.nodes}
+    if device:
+        order = sorted(
+            cluster.nodes if device.tie_breaker == "highest" else reversed(cluster.nodes),
+            key=lambda node: str(node.id) == device.tie_breaker,
+        )
+        reached_by = names if device.reached_by is None else device.reached_by
+        values |= {
+            "paths": set() if cluster.why_no_device_vote else set(reached_by),
+            "host": {device.on_node} - {None},
+            "preference": {node.name: number for number, node in enumerate(order, 1)},
+            "keeps_active": device.keeps_active,
+            "only_preferred": device.tie_breaker not in {"lowest", "highest"},
+        }
+    parts: tuple[type, ...] = (*own, *_options(cluster, own, counts=counts))
+    whole = combined(*parts)
+    declared = {name for base in whole.__mro__ for name in inspect.get_annotations(base)}
+    values = {name: value for name, value in values.items() if name in declared}
+    return SpecInstance(whole, {"Node": names, **(sizes or {})}, {**values, **(constants or {})})
+
+
+@dataclass(frozen=True)
+class Outage:
+    """What the loss of a site or a risk does. `is_modelled` unless the sites that remain fall into
+    more than two parts, or into parts that overlap."""
+
+    takes_down: Nodes
+    cuts_off: Nodes = frozenset()
+    hides_device: Nodes = frozenset()
+    is_modelled: bool = True
+
+
+def outage_of(cluster: Cluster, risk: Risk) -> Outage:
+    def are_linked(one: str | None, other: str | None) -> bool:
+        links = {link.name for link in cluster.links if set(link.sites) == {one, other}}
+        return not links or not links <= set(risk.links)
+
+    down = cluster.nodes_in(*risk.sites).union(risk.nodes)
+    left = [node for node in cluster.nodes if node.name not in down]
+    parts = {frozenset(b.name for b in left if are_linked(a.site, b.site)) for a in left}
+    site = cluster.device_site
+    is_lost = risk.witness or site in risk.sites
+    hidden = {node.name for node in cluster.nodes if is_lost or not are_linked(node.site, site)}
+    return Outage(
+        down,
+        min(parts, key=sorted) if len(parts) > 1 else frozenset(),
+        frozenset(hidden.union(risk.paths)),
+        len(parts) <= 2 and sum(map(len, parts)) == len(left),
+    )
+
+
+def promised_sites(cluster: Cluster) -> list[str]:
+    """Those that hold something, unless their loss leaves only sites with manual failover."""
+    manual = {site.name for site in cluster.sites if site.manual_failover}
+    holding = {node.site for node in cluster.nodes} | {cluster.device_site}
+    return [
+        site.name
+        for site in cluster.sites
+        if site.name in holding
+        and not (
+            (others := {node.site for node in cluster.nodes} - {site.name}) and others <= manual
+        )
+    ]
+
+
+def survival_constants(
+    cluster: Cluster, faults: Sequence[Collection[str]], risk: str = ""
+) -> tuple[dict[str, Any], dict[str, Any]]:
+    """The sizes and constants of `spec.Survival`. `faults` has the kinds that each may have."""
+    risks = [known for known in cluster.risks if known.name == risk]
+    risks = risks or [Risk(site, sites=(site,)) for site in promised_sites(cluster)]
+    outages = {risk.name: outage_of(cluster, risk) for risk in risks}
+    allowed = {
+        (turn, kind)
+        for turn, kinds in enumerate(faults)
+        for kind in kinds
+        if outages or kind != "site"
+    }
+    outages = outages or {"nothing": Outage(frozenset())}
+    return {"Outage": [*outages]}, {
+        "faults": len(faults),
+        "allowed": allowed,
+        "with_device": set(nodes_beside_device(cluster)),
+        "hosts_device": {cluster.device.on_node} - {None} if cluster.device else set(),
+        **{
+            field: {name: set(getattr(outage, field)) for name, outage in outages.items()}
+            for field in ("takes_down", "cuts_off", "hides_device")
+        },
+    }
+
+
+def script_constants(steps: Sequence[Step]) -> dict[str, Any]:
+    """Those of `spec.Scripted`. If the steps force quorum or take all nodes down on the way, a ring
+    must be quorate only at the end."""
+    events = [event for step in steps for event in step.events]
+    ends = [*itertools.accumulate(len(step.events) for step in steps)]
+    serving = {
+        end: set(s.after.running - s.after.isolated) for end, s in zip(ends, steps, strict=True)
+    }
+    if any(step.kind == "force" or not step.after.running for step in steps):
+        serving = {ends[-1]: serving[ends[-1]]}
+    return {
+        "length": len(events),
+        "events": {(position, name) for position, (name, _) in enumerate(events)},
+        "concerned": dict(enumerate([*(set(nodes) for _, nodes in events), set()])),
+        "pauses": {0, *ends},
+        "serving": serving,
+    }
+
+
+@dataclass(frozen=True)
+class Standing:
+    """What corosync-quorumtool shows on a running node. Until it `is_decided`, the node has lost
+    its ring or waits for the QDevice, and the rest is out of date."""
+
+    ring: Nodes
+    is_quorate: bool
+    total: int
+    expected: int
+    quorum: int
+    device_votes: int = 0
+    is_decided: bool = True
+
+
+def standings(instance: SpecInstance, state: SpecState) -> dict[str, Standing]:
+    """Of each running node, in the order of their ids."""
+
+    def read(rules: Any) -> dict[str, Standing]:
+        undecided = rules.undecided() if isinstance(rules, spec.Membership) else ()
+        return {
+            node.name: Standing(
+                frozenset(member.name for member in rules.ring[node]),
+                node in rules.quorate,
+                total := rules.total_votes(node, rules.ring[node]),
+                rules.expected_votes(node),
+                rules.quorum(node, rules.ring[node]),
+                total - rules.votes_of(rules.ring[node]),
+                node not in undecided,
+            )
+            for node in sorted(rules.running)
+        }
+
+    method = Method("standings", Role.ALWAYS, None, (), read)
+    result: dict[str, Standing] = Interpreter(instance).evaluate(method, {}, state)
+    return result
+
+
+class TooManyStates(Exception):
+    """Events can end in more than `MOST_STATES` states."""
+
+
+@dataclass(frozen=True)
+class Simulation:
+    """Runs events of `spec.Membership` in Python, with every order of messages."""
+
+    instance: SpecInstance
+
+    @staticmethod
+    @lru_cache(maxsize=16)
+    def of(cluster: Cluster) -> "Simulation":
+        """With an operator, so that every count is exact."""
+        return Simulation(
+            instance_of(cluster, spec.Operator if cluster.has_provider else spec.Membership)
+        )
+
+    def initial(self) -> SpecState:
+        """All nodes run in one ring."""
+        return next(Interpreter(self.instance).initial_states())
+
+    @staticmethod
+    def at(state: SpecState) -> SpecStep:
+        """A step without an action, to begin a run."""
+        return SpecStep("", {}, state)
+
+    def steps(self, state: SpecState, event: Event) -> list[SpecStep]:
+        """One for each state that can follow; none if the event is not possible."""
+        python, (action, names) = Interpreter(self.instance), event
+        (method,) = (method for method in self.instance.actions if method.name == action)
+        nodes = {node for node in self.instance.members[spec.Node] if node.name in names}
+        parameter = method.parameters[0][0]
+
+        def take(**order: spec.Order) -> SpecStep | None:
+            arguments = {parameter: min(nodes) if parameter == "node" else nodes, **order}
+            after = python.step(method, state, arguments)
+            return None if after is None else SpecStep(action, arguments, after)
+
+        steps = []
+        if len(method.parameters) == 1:
+            steps.append(take())
+        else:
+            teachers = nodes & state["quorate"]
+            counts = state.get("expected", {})
+            for teacher in {counts.get(n): n for n in sorted(teachers or nodes)}.values():
+                # Where all or none were quorate, with equal counts, the order has no effect.
+                is_open = teachers and len({(n in teachers, counts.get(n)) for n in nodes}) > 1
+                is_open = is_open or len({state.get("needed", {}).get(n) for n in teachers}) > 1
+                steps += _orders(take, teacher, sorted(nodes) if is_open else [])
+        return [*{key(step.state): step for step in steps if step}.values()]
+
+    def after(self, states: Iterable[SpecState], events: Iterable[Event]) -> list[SpecState]:
+        """Every state after the events, once all timers have run out."""
+        return [run[-1].state for run in self.runs([(self.at(s),) for s in states], events)]
+
+    def runs(
+        self, runs: Iterable[tuple[SpecStep, ...]], events: Iterable[Event]
+    ) -> list[tuple[SpecStep, ...]]:
+        """As `after`, but continues runs, and keeps one for each last state."""
+        for event in events:
+            longer = ((*run, step) for run in runs for step in self.steps(run[-1].state, event))
+            runs = {key(run[-1].state): run for run in longer}.values()
+            if len(runs) > MOST_STATES:
+                raise TooManyStates
+        return [*{key(run[-1].state): run for run in map(self._settled, runs)}.values()]
+
+    def _settled(self, run: tuple[SpecStep, ...]) -> tuple[SpecStep, ...]:
+        while armed := run[-1].state.get("armed"):
+            run = (*run, *self.steps(run[-1].state, ("window_ends", frozenset({min(armed).name}))))
+        return run
+
+
+def _orders(take: Any, teacher: spec.Node, nodes: Sequence[spec.Node]) -> list[SpecStep | None]:
+    """An order acts on each node by itself, so only choices with an effect are combined."""
+    plain = spec.taught_by(teacher)
+    fields = ("keep_expected", "keep_quorum", "keep_waiting")
+    choices = [c for size in range(4) for c in itertools.combinations(fields, size)]
+
+    def step(chosen: Iterable[tuple[spec.Node, Sequence[str]]]) -> SpecStep | None:
+        pairs = [*chosen]
+        sets: dict[str, Any] = {f: frozenset(n for n, c in pairs if f in c) for f in fields}
+        taken: SpecStep | None = take(order=replace(plain, **sets))
+        return taken
+
+    columns, count = [], 1
+    for node in nodes:
+        tried = ((choice, step([(node, choice)])) for choice in reversed(choices))
+        effects = {key(taken.state): choice for choice, taken in tried if taken}
+        columns.append([(node, choice) for choice in reversed(effects.values())])
+        count *= len(effects)
+        if count > MOST_STATES:
+            raise TooManyStates
+    return [*map(step, itertools.product(*columns))]

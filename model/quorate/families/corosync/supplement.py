@@ -1,0 +1,213 @@
+"""Reads the file of `--with`: sites, shared risks, the place of the QDevice, and promises. Its keys
+are those of the cluster file (docs/file-format.md), in which the QDevice is the witness."""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any, TypeVar
+
+from quorate.checker.files import read_text, shown
+from quorate.checker.notes import Note, NoteKind
+from quorate.errors import InputError, Place
+from quorate.families.corosync.cluster import (
+    DEFAULT_PROMISES,
+    FAULTS,
+    MOST_FAULTS,
+    Accepted,
+    Cluster,
+    Link,
+    Promises,
+    Risk,
+    Site,
+)
+from quorate.families.corosync.steps import read_steps
+from quorate.families.kit.names import StepError, nearest, one_of
+from quorate.families.kit.origin import KeyPath, Origin, shortened
+from quorate.families.kit.toml import parse_toml
+from quorate.text import enumerated, written
+
+_T = TypeVar("_T")
+_KINDS = {str: "text", int: "a whole number", bool: "true or false", list: "an array"}
+MOST_ROWS = 200
+KEYS = ("name", "sites", "nodes", "witness", "survives", "links", "risks", "accept")
+
+
+@dataclass(frozen=True)
+class Table:
+    """A table of a supplement. Its methods raise `InputError` with the line of the key."""
+
+    values: Mapping[str, Any]
+    origin: Origin
+    path: KeyPath = ()
+
+    @classmethod
+    def read(cls, path: Path) -> "Table":
+        source, text = shown(path), read_text(path).removeprefix("\ufeff")
+        return cls(parse_toml(text, source), Origin(source, text))
+
+    def place(self, *keys: str | int) -> Place:
+        return self.origin.place((*self.path, *keys))
+
+    def only(self, *keys: str) -> "Table":
+        """Figures of availability are allowed everywhere; no answer here depends on them."""
+        for key in self.values:
+            if key not in {*keys, "availability"}:
+                near = nearest(key, keys)
+                remedy = f"did you mean {near!r}?" if near else f"use {enumerated(keys, 'or')}"
+                raise InputError(
+                    f"there is no key {shortened(key)} here; {remedy}", self.place(key)
+                )
+        return self
+
+    def get(self, key: str, kind: type[_T]) -> _T | None:
+        value = self.values.get(key)
+        if value is not None and type(value) is not kind:
+            raise InputError(f"write {_KINDS.get(kind, 'a table')} here", self.place(key))
+        if isinstance(value, list) and len(value) > MOST_ROWS:
+            raise InputError(f"this has over {MOST_ROWS} entries; remove some", self.place(key))
+        return value
+
+    def text(self, key: str) -> str:
+        if not (value := self.get(key, str) or "").strip():
+            raise InputError(f"{key} is missing or blank; add it", self.place(key))
+        return value
+
+    def table(self, key: str) -> "Table":
+        return Table(self.get(key, dict) or {}, self.origin, (*self.path, key))
+
+    def rows(self, key: str, *keys: str) -> Iterator["Table"]:
+        """A text stands for a row with that name. Names must differ."""
+        names = set()
+        for index, row in enumerate(self.get(key, list) or ()):
+            values = {"name": row} if isinstance(row, str) and "name" in keys else row
+            if not isinstance(values, dict):
+                raise InputError("write a table here", self.place(key, index))
+            table = Table(values, self.origin, (*self.path, key, index)).only(*keys)
+            name = table.text("name").casefold() if "name" in keys else index
+            if name in names:
+                raise InputError("this name is given twice; keep one", table.place())
+            names.add(name)
+            yield table
+
+    def name(self, key: str, known: Collection[str], what: str) -> str | None:
+        value = self.get(key, str)
+        return None if value is None else self._known(value, known, what, key)
+
+    def names(self, key: str, known: Collection[str], what: str) -> tuple[str, ...]:
+        values = enumerate(self.get(key, list) or ())
+        return tuple(self._known(value, known, what, key, index) for index, value in values)
+
+    def _known(self, value: object, known: Collection[str], what: str, *keys: str | int) -> str:
+        if not isinstance(value, str):
+            raise InputError("write text here", self.place(*keys))
+        for name in known:
+            if name.casefold() == value.casefold():
+                return name
+        reason = f"{shortened(value)} is none of the {what}; {one_of(value, what, known)}"
+        raise InputError(reason, self.place(*keys))
+
+
+def supplemented(cluster: Cluster, table: Table) -> tuple[Cluster, list[Note]]:
+    """Reads the `KEYS` of the table. The caller refuses or reads the others."""
+    sites = tuple(
+        Site(row.text("name"), bool(row.get("manual_failover", bool)))
+        for row in table.rows("sites", "name", "manual_failover")
+    )
+    site_names = [site.name for site in sites]
+    placed = {
+        row.name("name", cluster.names, "nodes"): row.name("site", site_names, "sites")
+        for row in table.rows("nodes", "name", "site")
+    }
+    links = []
+    for row in table.rows("links", "name", "sites"):
+        links.append(Link(row.text("name"), row.names("sites", site_names, "sites")))
+        if not len(set(links[-1].sites)) == len(links[-1].sites) == 2:
+            raise InputError("a link connects two sites; name both", row.place("sites"))
+    risks = tuple(
+        Risk(
+            row.text("name"),
+            row.names("nodes", cluster.names, "nodes"),
+            row.names("sites", site_names, "sites"),
+            row.names("links", [link.name for link in links], "links"),
+            row.names("paths", cluster.names, "nodes"),
+            bool(row.get("witness", bool)),
+            bool(row.get("accepted", bool)),
+        )
+        for row in table.rows(
+            "risks", "name", "nodes", "sites", "links", "paths", "witness", "accepted"
+        )
+    )
+    acceptances = [*table.rows("accept", "claim", "group", "reason")]
+    places = table.origin.places([row.path for row in acceptances])
+    cluster = replace(
+        cluster,
+        name=table.get("name", str) or cluster.name,
+        nodes=tuple(replace(node, site=placed.get(node.name)) for node in cluster.nodes),
+        sites=sites,
+        links=tuple(links),
+        risks=risks,
+        accepted=tuple(
+            Accepted(row.text("claim"), row.text("reason"), row.get("group", str) or "")
+            for row in acceptances
+        ),
+        places={**cluster.places, **{f"accept.{n}": place for n, place in enumerate(places)}},
+    )
+    cluster = _with_witness(cluster, table.table("witness"))
+    cluster = replace(cluster, promises=_promises(cluster, table.table("survives")))
+    return cluster, [*_assumptions(cluster, table.place("sites"))]
+
+
+def _with_witness(cluster: Cluster, witness: Table) -> Cluster:
+    if not witness.only("name", "site", "on_node", "reached_by").values:
+        return cluster
+    if cluster.device is None:
+        raise InputError("this cluster has no QDevice; take out [witness]", witness.place())
+    has_paths = "reached_by" in witness.values
+    device = replace(
+        cluster.device,
+        site=witness.name("site", [site.name for site in cluster.sites], "sites"),
+        on_node=witness.name("on_node", cluster.names, "nodes") or cluster.device.on_node,
+        reached_by=witness.names("reached_by", cluster.names, "nodes") if has_paths else None,
+    )
+    cluster = replace(cluster, device=device)
+    if device.site not in {None, cluster.device_site}:
+        raise InputError(
+            "the node that runs the QDevice is not in this site; take it out", witness.place("site")
+        )
+    return cluster
+
+
+def _promises(cluster: Cluster, survives: Table) -> Promises:
+    survives.only(*DEFAULT_PROMISES, "in_order", "any_two", "what_if")
+    promises = Promises(any_two=survives.get("any_two", bool))
+    for fault in DEFAULT_PROMISES:
+        if (times := survives.get(fault, int)) is not None:
+            if not 0 <= times <= MOST_FAULTS:
+                raise InputError(
+                    f"this is out of range; use 0 to {MOST_FAULTS}", survives.place(fault)
+                )
+            promises = promises.with_times(fault, times)
+    in_order: list[Any] = []
+    for row in survives.rows("in_order", "faults"):
+        in_order.append(row.names("faults", FAULTS, "faults that are modelled for corosync"))
+        if not 1 <= len(in_order[-1]) <= MOST_FAULTS:
+            raise InputError(f"name 1 to {MOST_FAULTS} faults, in order", row.place("faults"))
+    what_if = []
+    for row in survives.rows("what_if", "name", "steps"):
+        steps: Sequence[Any] = row.get("steps", list) or ()
+        if not steps or not all(isinstance(step, str) for step in steps):
+            raise InputError('write the steps as texts, such as "crash A"', row.place("steps"))
+        try:
+            read_steps(steps, cluster)
+        except StepError as error:
+            raise InputError(str(error), row.place("steps", error.index)) from None
+        what_if.append((row.text("name"), tuple(steps)))
+    return replace(promises, in_order=tuple(dict.fromkeys(in_order)), what_if=tuple(what_if))
+
+
+def _assumptions(cluster: Cluster, place: Place) -> Iterator[Note]:
+    unplaced = [written(node.name) for node in cluster.nodes if node.site is None]
+    unplaced += ["the QDevice"] if cluster.device and cluster.device_site is None else []
+    if cluster.sites and unplaced:
+        what = f"what has no site is assumed to survive the loss of each: {enumerated(unplaced)}"
+        yield Note(NoteKind.ASSUMED, place, what)

@@ -1,0 +1,1 @@
+"""What is the same for every kind of cluster (docs/families.md)."""

@@ -1,1 +1,0 @@
-"""Draws for every family: shapes, text metrics, DOT and SVG."""

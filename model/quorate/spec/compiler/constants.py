@@ -1,0 +1,177 @@
+"""Symbolic values for the Python values that are known when a spec is compiled."""
+
+import dataclasses
+import enum
+import inspect
+from collections import deque
+from collections.abc import Sequence
+from typing import Any
+
+from quorate.spec import types
+from quorate.spec.compiler import layout, values
+from quorate.spec.compiler.execution import labels_in
+from quorate.spec.compiler.lists import list_of
+from quorate.spec.compiler.source import check_class
+from quorate.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value
+from quorate.spec.instance import Attribute, Late, SpecInstance
+from quorate.spec.interpreter import Interpreter
+from quorate.spec.language import ANY, Each, Sort
+from quorate.spec.types import (
+    DictType,
+    EnumType,
+    ListType,
+    SetType,
+    SortType,
+    Type,
+    has_type,
+)
+from quorate.spec.values import fields, is_record
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import evaluate
+from quorate.system.first_order.terms import TRUE, Term
+
+
+class NewString(Exception):
+    """The spec must be compiled again, with this among the values of `str`."""
+
+
+class Constants:
+    """`names_members` becomes true when a literal for a member is made. From then on the result is
+    only about the sizes of the instance, and formulas without state are evaluated.
+
+    No compiled operation makes a new string, so `str` is a `Literal` of those that the spec names:
+    the ones in its types and starts, and the `strings` that were found in its methods."""
+
+    def __init__(self, instance: SpecInstance, strings: Sequence[str] = ()) -> None:
+        self.instance = instance
+        self.names_members = False
+        self.written = {a.name: a.start for a in instance.attributes if a.is_constant}
+        declared = [attribute.type for attribute in instance.attributes]
+        declared += [type_ for method in instance.methods for _, type_ in method.parameters]
+        self.labels = [label for type_ in declared for label in labels_in(type_)]
+        every_type = [part for type_ in declared for part in types.parts(type_)]
+        self.has_lists = any(isinstance(part, ListType) for part in every_type)
+        self._strings: tuple[str, ...] = ()
+        if any(map(types.is_text, every_type)):
+            starts = [a.start for a in instance.attributes if not isinstance(a.start, Late)]
+            named = (*self.labels, *types.within(starts), *strings)
+            self._strings = tuple(sorted({text for text in named if type(text) is str})) or ("",)
+            self.labels += self._strings
+        self.sizes = {sort.__name__: len(members) for sort, members in instance.members.items()}
+        # Starting values are checked on an instance that has members for every sort.
+        samples = {
+            sort.__name__: max((size for size in sort.sizes if size is not ANY), default=1)
+            for sort in instance.sorts
+            if sort not in instance.members
+        }
+        self._sample = Interpreter(
+            dataclasses.replace(instance, sizes={**instance.sizes, **samples})
+        )
+
+    def finite(self, type_: Type) -> Type:
+        """With the strings of the spec in place of `str`."""
+        if not self._strings:
+            return type_
+        labels = EnumType(self._strings)
+        return types.rewritten(type_, lambda part: labels if types.is_text(part) else part)
+
+    def members(self, sort: type) -> list[Value]:
+        if sort not in self.instance.members:
+            raise Refusal(
+                f"a set within an item or a key needs a fixed size of {sort.__name__}; "
+                "remove q.ANY, or keep the sets as the values of a dict"
+            )
+        return [self.lift(member) for member in self.instance.members[sort]]
+
+    def check_start(self, attribute: Attribute) -> None:
+        for value in types.within(self._sample.start(attribute)):
+            if isinstance(value, dict) and type(value) is not dict:
+                name = type(value).__name__
+                raise Refusal(f"a {name} is not compiled; use q.each, or a dict with get")
+            if isinstance(value, deque) and value.maxlen is not None:
+                raise Refusal("maxlen is not compiled; bound the deque with q.Length")
+
+    def start(self, attribute: Attribute) -> Value:
+        return self._typed(attribute.start, self.finite(attribute.type))
+
+    def _typed(self, written: Any, type_: Type) -> Value:
+        value, members = self._sample.value(written, type_), self._sample.instance.members
+        type_ = next(t for t in layout.alternatives(type_) if has_type(value, t, members))
+        match type_:
+            case DictType(key, item) if isinstance(written, Each):
+                each = self._typed(written.value, item)
+                return Container(
+                    dict,
+                    tuple(
+                        dataclasses.replace(c, value=each) for c in layout.shapes(key, self.members)
+                    ),
+                )
+            case DictType(key, item):
+                cases = (
+                    Case((), TRUE, self._typed(k, key), self._typed(v, item))
+                    for k, v in written.items()
+                )
+                return self._compact(values.container(dict, cases), key)
+            case SetType(item):
+                listed = values.listing(type(value), (self._typed(v, item) for v in _sorted(value)))
+                return self._compact(listed, item)
+            case ListType(cls, item):
+                return list_of(cls, [self._typed(v, item) for v in written])
+            case EnumType():
+                term = next(term for term, label in values.labelled(type_) if label == value)
+                return Atom(term, type_)
+        return self.lift(value)
+
+    def _compact(self, collection: Container, key: Type) -> Container:
+        """One case for all members, so that a sum over them is one SUM."""
+        if not collection.cases or not isinstance(key, SortType):
+            return collection
+        [shape] = layout.shapes(key, self.members)
+        present, value = values.lookup(collection, shape.item)
+        is_full = len(collection.cases) == self.sizes.get(key.sort.__name__)
+        case = Case(shape.variables, TRUE if is_full else present, shape.item, value)
+        return collection.with_cases([case])
+
+    def lift(self, value: Any) -> Value:
+        cls = type(value)
+        if isinstance(value, Sort):
+            self.names_members = True
+            return Atom(fo.literal(value.index, values.domain_of(SortType(cls))), SortType(cls))
+        if cls is tuple:
+            return Product(tuple, tuple(map(self.lift, value)))
+        if cls in (set, frozenset, list, range):
+            items = _sorted(value) if cls in values.SETS else value
+            return values.listing(list if cls is range else cls, map(self.lift, items))
+        if cls is dict:
+            cases = (Case((), TRUE, self.lift(k), self.lift(v)) for k, v in value.items())
+            return values.container(dict, cases)
+        if is_record(value) and not isinstance(value, enum.Enum | type):
+            check_class(cls)
+            return Product(cls, tuple(map(self.lift, fields(value).values())))
+        if cls is str and self._strings and value not in self._strings:
+            raise NewString(value)
+        if isinstance(value, enum.Enum) and not isinstance(value, enum.Flag):
+            check_class(cls)
+        elif not (value is None or cls in (bool, int, str) or _is_definition(value)):
+            raise Refusal(f"a value of type {cls.__name__} is not in the language; {_USE}")
+        return values.plain(value)
+
+    def folded(self, term: Term) -> Term:
+        if not self.names_members or term.symbols or term.free or not term.height:
+            return term
+        try:
+            return fo.literal(evaluate(term, {}, self.sizes), term.domain)
+        except (KeyError, TypeError):  # It ranges over a sort without a size, or over all numbers.
+            return term
+
+
+_USE = "use bool, int, a string, an Enum, a set, a dict, a tuple or a frozen dataclass"
+
+
+def _is_definition(value: Any) -> bool:
+    return inspect.isclass(value) or inspect.ismodule(value) or inspect.isroutine(value)
+
+
+def _sorted(items: Any) -> list[Any]:
+    """So that the formulas do not depend on hashes."""
+    return sorted(items, key=repr)

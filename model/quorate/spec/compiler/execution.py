@@ -1,0 +1,444 @@
+"""The symbolic execution of one method: its variables, its path, and when it is disabled or fails.
+
+Both arms of a branch are run and their results merged. A set, dict or list that has a name is
+handled through a `Reference`, so a change made through one name is seen through the others. No
+object is ever in two places of the state.
+"""
+
+import enum
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+
+from quorate.spec.compiler import logic, values
+from quorate.spec.compiler.logic import Variables
+from quorate.spec.compiler.values import (
+    NONE,
+    NOTHING,
+    Atom,
+    Case,
+    Container,
+    Known,
+    ListValue,
+    Mistake,
+    Product,
+    Refusal,
+    Value,
+    branches,
+    merge,
+)
+from quorate.spec.types import EnumType, IntType, Type, parts
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import FALSE, TRUE, Term, and_, not_, or_
+
+
+@dataclass(eq=False)
+class Root:
+    """An attribute, which has a `type`; a local variable; or a set or dict that has been made in
+    this step, a `temporary`. A root that has its `value` here never changes."""
+
+    name: str
+    type: Type | None = None
+    is_constant: bool = False
+    temporary: bool = False
+    value: Value | None = None
+
+
+@dataclass(frozen=True, eq=False)
+class Reference(Value):
+    """The set or dict that was at these keys of the root. `since` has, for the root and each key,
+    how many objects had been replaced when it was looked up."""
+
+    root: Root
+    keys: tuple[Value, ...]
+    since: tuple[int, ...]
+
+
+class Change(enum.Enum):
+    ASSIGN = enum.auto()
+    DELETE = enum.auto()
+    ADD = enum.auto()
+    REMOVE = enum.auto()
+    KEEP = enum.auto()
+    INCREMENT = enum.auto()
+    REFILL = enum.auto()
+    """A list gets other items, and stays the same object."""
+
+
+REPLACING = (Change.ASSIGN, Change.DELETE)
+
+
+@dataclass(frozen=True)
+class Read:
+    """An item of a set counts as a key. A read of `presence` asks only whether the key is there."""
+
+    root: Root
+    keys: tuple[Value, ...]
+    presence: bool = False
+
+
+@dataclass(frozen=True)
+class Write:
+    """A change for all values of the `variables` that satisfy the `condition`."""
+
+    root: Root
+    keys: tuple[Value, ...]
+    change: Change
+    operand: Value = NONE
+    variables: Variables = ()
+    condition: Term = TRUE
+
+
+@dataclass(frozen=True)
+class _Move:
+    """A temporary was stored in `target`, which had had so many `writes` by then."""
+
+    path: Term
+    target: Root | None
+    writes: int
+
+
+class Execution:
+    """`guards` hold if the method runs to its end. One of the `errors` holds if it raises."""
+
+    def __init__(self, store: dict[Root, Value], may_change_state: bool) -> None:
+        self.store = store
+        self.may_change_state = may_change_state
+        self.path = TRUE
+        self.facts: frozenset[Term] = frozenset()
+        self.guards: list[Term] = []
+        self.errors: list[Term] = []
+        self.log: list[Read | Write] = []
+        self.requires = 0
+        self._replaced: list[tuple[Write, Value]] = []
+        self._moves: dict[Root, list[_Move]] = {}
+        self._writes: Counter[Root] = Counter()
+        self._outside_loop: frozenset[Root] = frozenset()
+
+    # The path
+
+    def simplified(self, condition: Term) -> Term:
+        return logic.given(condition, self.facts)
+
+    def assume(self, condition: Term) -> None:
+        """Until the end of the enclosing branch."""
+        self.path = and_(self.path, condition)
+        self.facts = self.facts.union(logic.consequences(condition))
+
+    def require(self, condition: Term) -> None:
+        self.requires += 1
+        self._guard(self.simplified(condition))
+
+    def fail(self, condition: Term) -> None:
+        """Python raises an exception here if the condition holds."""
+        condition = self.simplified(condition)
+        if condition is not FALSE:
+            error = logic.conjunction(*self.guards, self.path, condition)
+            self.errors += [error] if error is not FALSE else []
+            self._guard(not_(condition))
+
+    def _guard(self, condition: Term) -> None:
+        self.guards.append(fo.implies(self.path, condition))
+        self.facts = self.facts.union(logic.consequences(condition))
+
+    def branch(
+        self,
+        condition: Term,
+        then: Callable[[], Value | None],
+        otherwise: Callable[[], Value | None] = lambda: None,
+    ) -> Value:
+        """An arm that cannot be taken is not compiled."""
+        condition = self.simplified(condition)
+        if condition in (TRUE, FALSE):
+            return (then() if condition is TRUE else otherwise()) or NOTHING
+        before, path, facts = self.store, self.path, self.facts
+        stores, results = [], []
+        for taken, arm in ((condition, then), (not_(condition), otherwise)):
+            self.store = dict(before)
+            self.assume(taken)
+            results.append(arm() or NOTHING)
+            stores.append(self.store)
+            self.path, self.facts = path, facts
+        first, second = stores
+        self.store = second | {
+            root: merge(condition, value, second.get(root, value)) for root, value in first.items()
+        }
+        return merge(condition, *results)
+
+    def each(
+        self,
+        value: Value,
+        accepts: Callable[[Value], object],
+        refusal: str,
+        use: Callable[[Value], Value | None],
+    ) -> Value:
+        """Uses whichever option the value is. One that is not accepted, such as None, raises an
+        exception in Python; if none is accepted, the spec is refused."""
+        options = [*values.options(value)]
+        accepted = [(condition, option) for condition, option in options if accepts(option)]
+        if options and not accepted:
+            raise Refusal(refusal)
+        self.fail(or_(*(condition for condition, option in options if not accepts(option))))
+
+        def use_from(position: int) -> Value | None:
+            condition, option = accepted[position]
+            if position == len(accepted) - 1:
+                return use(option)
+            return self.branch(condition, lambda: use(option), lambda: use_from(position + 1))
+
+        return (use_from(0) if accepted else None) or NOTHING
+
+    @contextmanager
+    def for_each(self, case: Case) -> Iterator[None]:
+        """Runs the block once, for any item of the case. Its guards and errors are then about all
+        items. Its changes are undone, but stay in the log."""
+        saved = self.store, self.path, self.facts, self._replaced, self._outside_loop
+        guards, errors = len(self.guards), len(self.errors)
+        self.store, self._replaced = dict(self.store), [*self._replaced]
+        self._outside_loop = frozenset(self.store)
+        self.assume(case.condition)
+        yield
+        self.guards[guards:] = [logic.forall(case.variables, g) for g in self.guards[guards:]]
+        self.errors[errors:] = [logic.exists(case.variables, e) for e in self.errors[errors:]]
+        self.store, self.path, self.facts, self._replaced, self._outside_loop = saved
+
+    # Reading
+
+    def read(self, root: Root) -> Value:
+        value = root.value or self.store[root]
+        return self._named(value, Reference(root, (), (len(self._replaced),)))
+
+    def item(self, dictionary: Value, key: Value) -> tuple[Term, Value]:
+        """Whether a dict, or a reference to one, has the key; and its value if so."""
+        content = self.peek(dictionary)
+        assert isinstance(content, Container)
+        present, value = values.lookup(content, key)
+        if isinstance(dictionary, Reference):
+            keys, since = (*dictionary.keys, key), (*dictionary.since, len(self._replaced))
+            value = self._named(value, Reference(dictionary.root, keys, since))
+        return present, value
+
+    def _named(self, value: Value, reference: Reference) -> Value:
+        """The value at a place, with the reference in place of a set or a dict."""
+        is_mutable = [values.is_mutable(part) for _, part in branches(value)]
+        self.log.append(Read(reference.root, reference.keys, any(is_mutable) and all(is_mutable)))
+        if not any(is_mutable):
+            return value
+        return values.choice(
+            (condition, reference if values.is_mutable(part) else part)
+            for condition, part in branches(value)
+        )
+
+    def peek(self, value: Value) -> Value:
+        """What a reference refers to, without a note in the log."""
+        if not isinstance(value, Reference):
+            return value
+        for move in self._moves_of(value.root):
+            if not move.target or self._writes[move.target] != move.writes:
+                raise Refusal(_STORED)
+            self.log.append(Read(move.target, ()))
+        content = _at(value.root.value or self.store[value.root], value.keys)
+        for condition, old in reversed([*self._replacements(value)]):
+            content = merge(condition, _at(old, value.keys), content)
+        found = values.choice(pair for pair in branches(content) if values.is_mutable(pair[1]))
+        if isinstance(found, Container | ListValue):
+            return found
+        if found is not NOTHING:
+            raise Refusal("this may be a collection of several classes; give each an attribute")
+        return Container(dict, ())
+
+    def load(self, value: Value, *item: Value) -> Value:
+        """What a reference refers to. With an `item`, only that one will be looked at."""
+        if isinstance(value, Reference):
+            self.log.append(Read(value.root, value.keys + item))
+        return self.peek(value)
+
+    def _replacements(self, reference: Reference) -> Iterator[tuple[Term, Value]]:
+        """When another object has taken the place of this one, and the root before that."""
+        for time, (write, old) in enumerate(self._replaced):
+            depth = len(write.keys)
+            if write.root is reference.root and depth <= len(reference.keys):
+                if time < reference.since[depth]:
+                    continue
+                same = and_(write.condition, *map(values.equal, write.keys, reference.keys))
+                condition = self.simplified(logic.exists(write.variables, same))
+                if condition is not FALSE:
+                    yield condition, old
+
+    def _moves_of(self, root: Root) -> list[_Move]:
+        return [m for m in self._moves.get(root, ()) if self.simplified(m.path) is not FALSE]
+
+    # Writing
+
+    def named(self, value: Value) -> Value:
+        """The value for a local variable: each new set or dict in it becomes a temporary."""
+        if values.is_a(value, Iterator):
+            raise Refusal("an iterator can be used only once; write a list or a set instead")
+        if values.is_object(value):
+            root = Root("a local collection", temporary=True)
+            self.store[root] = value
+            return Reference(root, (), (len(self._replaced),))
+        return _mapped(value, self.named)
+
+    def stored(self, value: Value, target: Root | None) -> Value:
+        """The value for an attribute or a dict. A temporary in it must not be changed any more."""
+        if isinstance(value, Reference):
+            if value.keys or not value.root.temporary or value.root in self._outside_loop:
+                raise Refusal(_ALIAS)
+            if self._moves_of(value.root):
+                raise Refusal(_ALIAS)
+            content = self.load(value)
+            target = target if target and target.type else None
+            move = _Move(self.path, target, self._writes[target] + 1 if target else 0)
+            self._moves.setdefault(value.root, []).append(move)
+            return content
+        if values.is_object(value):
+            return value
+        if isinstance(value, values.Choice):
+            return values.choice((c, self.stored(part, target)) for c, part in value.branches)
+        return immutable(value)
+
+    def change(self, reference: Value, change: Change, operand: Value, *key: Value) -> None:
+        """Changes a set or a dict in place."""
+        self.write(self.change_of(reference, change, operand, *key))
+
+    def change_of(self, reference: Value, change: Change, operand: Value, *key: Value) -> Write:
+        reference = self.named(reference)
+        assert isinstance(reference, Reference)
+        if self._moves_of(reference.root):
+            raise Refusal(_STORED)
+        if any(self._replacements(reference)):
+            raise Refusal("this collection may have been replaced since; look it up again here")
+        return Write(reference.root, reference.keys + key, change, operand)
+
+    def write(self, write: Write) -> None:
+        root = write.root
+        if root.is_constant:
+            raise Mistake(f"{root.name} is a constant; change a copy, or make it a plain attribute")
+        if root.type:
+            if not self.may_change_state:
+                raise Mistake(f"a property cannot change {root.name}; work on a local copy")
+            written = (write.operand, *write.keys)
+            values.check_labels(Product(tuple, written), labels_in(root.type))
+        self.log.append(replace(write, condition=and_(self.path, write.condition)))
+        self._writes[root] += 1
+        old = self.store[root]
+        fresh = Case(write.variables, write.condition, Product(tuple, write.keys), write.operand)
+        fresh = fresh.substituted({})
+        keys = fresh.item.items if isinstance(fresh.item, Product) else ()
+        write = Write(root, keys, write.change, fresh.value, fresh.variables, fresh.condition)
+        self.store[root] = _changed(old, write)
+        if write.change in REPLACING and (root.type or root.temporary):
+            self._replaced.append((replace(write, condition=and_(self.path, write.condition)), old))
+
+
+_ALIAS = (
+    "this would put one set, dict or list in two places; store a copy, as in set(items) or "
+    "{key: set(items) for key, items in table.items()}"
+)
+_STORED = "this collection has been stored elsewhere; use it there, or store a copy of it"
+
+
+def labels_in(type_: Type) -> list[object]:
+    return [label for part in parts(type_) if isinstance(part, EnumType) for label in part.values]
+
+
+def immutable(value: Value) -> Value:
+    """The value, for an item of a set or a list, a key, or a field of a record."""
+    for part in values.parts(value):
+        if isinstance(part, Reference) or values.is_object(part):
+            raise Refusal("a set, dict or list cannot be kept here; write frozenset(...)")
+        is_data = isinstance(part, Atom | Known | Product | values.Choice)
+        if not (is_data or values.is_a(part, frozenset)):
+            raise Refusal("this cannot be stored; make it a set, as in frozenset(...)")
+    return value
+
+
+def _mapped(value: Value, function: Callable[[Value], Value]) -> Value:
+    """With the function applied to the items of a tuple or the branches of a choice."""
+    if isinstance(value, Product):
+        items = tuple(map(function, value.items))
+        return value if items == value.items else Product(value.cls, items)
+    if isinstance(value, values.Choice):
+        return values.Choice(tuple((c, function(part)) for c, part in value.branches))
+    return value
+
+
+def _at(value: Value, keys: Sequence[Value]) -> Value:
+    for key in keys:
+        value = values.choice(
+            (condition, values.lookup(part, key)[1])
+            for condition, part in branches(value)
+            if isinstance(part, Container) and part.cls is dict
+        )
+    return value
+
+
+def _changed(old: Value, write: Write) -> Value:
+    variables, condition, operand = write.variables, write.condition, write.operand
+    if condition is FALSE:
+        return old
+    if write.change is Change.ASSIGN and not write.keys:
+        return merge(logic.exists(variables, condition), operand, old)
+    if isinstance(old, values.Choice):
+        return _mapped(old, lambda part: _changed(part, write))
+    if write.keys:
+        return _changed_dict(old, write) if isinstance(old, Container) and old.cls is dict else old
+    match old, write.change, operand:
+        case Atom(term, IntType()), Change.INCREMENT, Atom(step):
+            variables, condition, definitions = logic.solved(variables, condition)
+            step = fo.substituted(step, definitions)
+            if variables:
+                condition, step = TRUE, logic.total(variables, condition, step)
+            new = values.integer(fo.add(logic.unwrapped(term), step))
+            return merge(and_(condition, not_(logic.is_none(term))), new, old)
+        case ListValue(cls), Change.REFILL, ListValue() if cls is operand.cls:
+            variables, condition, definitions = logic.solved(variables, condition)
+            operand = values.substituted(operand, definitions)
+            if values.mentions(operand, variables):
+                raise Refusal("the items of this list would depend on the order of a loop")
+            return merge(logic.exists(variables, condition), operand, old)
+        case Container(cls, cases), Change.ADD, Container(_, more) if cls is set:
+            added = (case.substituted({}).only_if(condition) for case in more)
+            return old.with_cases(
+                (*cases, *(replace(case, variables=variables + case.variables) for case in added))
+            )
+        case Container(cls), Change.REMOVE | Change.KEEP, Container() if cls is set:
+
+            def stays(item: Value) -> Term:
+                listed = values.contains(operand, item)
+                goes = listed if write.change is Change.REMOVE else not_(listed)
+                return logic.forall(variables, not_(and_(condition, goes)))
+
+            return values.filtered(old, stays)
+    return old
+
+
+def _changed_dict(old: Container, write: Write) -> Container:
+    key, *deeper = write.keys
+
+    def at(item: Value) -> Term:
+        return and_(write.condition, values.equal(item, key))
+
+    if not deeper and write.change is Change.DELETE:
+        return values.filtered(old, lambda item: logic.forall(write.variables, not_(at(item))))
+    if not deeper and write.change is Change.ASSIGN:
+        variables, condition, definitions = logic.solved(write.variables, write.condition)
+        key, value = (values.substituted(part, definitions) for part in (key, write.operand))
+        return old.with_cases((*old.cases, entry(Case(variables, condition, key, value))))
+    inner = (replace(write, keys=tuple(deeper), condition=at(case.item)) for case in old.cases)
+    return old.with_cases(
+        replace(case, value=_changed(case.value, change))
+        for case, change in zip(old.cases, inner, strict=True)
+    )
+
+
+def entry(case: Case) -> Case:
+    """The case as one of a dict."""
+    result = values.determined(case)
+    if values.mentions(case.value, set(case.variables) - set(result.variables)):
+        raise Refusal(
+            "two values may get the same key, and then their order decides; loop over the keys"
+        )
+    return result

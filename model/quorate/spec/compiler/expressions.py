@@ -1,0 +1,655 @@
+"""Compiles expressions."""
+
+import ast
+import builtins
+import enum
+import inspect
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from difflib import get_close_matches
+from types import FunctionType, UnionType
+from typing import Any
+
+from quorate.errors import Place
+from quorate.spec import language
+from quorate.spec.compiler import library, logic, values
+from quorate.spec.compiler.constants import Constants
+from quorate.spec.compiler.execution import (
+    Execution,
+    Read,
+    Reference,
+    Root,
+    Write,
+    immutable,
+)
+from quorate.spec.compiler.library import Library
+from quorate.spec.compiler.loops import DependsOnOrder, FromAnyIteration
+from quorate.spec.compiler.source import Source
+from quorate.spec.compiler.values import (
+    NONE,
+    Atom,
+    Case,
+    Container,
+    Known,
+    ListValue,
+    Mistake,
+    Product,
+    Refusal,
+    Value,
+    boolean,
+)
+from quorate.spec.types import SortType
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import FALSE, TRUE, Op, Term, and_, not_, or_
+
+UNBOUND = Value()
+
+
+@dataclass(frozen=True, eq=False)
+class SpecObject(Value):
+    """`self`, or the state after a step."""
+
+    attributes: Mapping[str, Root]
+
+
+@dataclass(frozen=True, eq=False)
+class Super(Value):
+    receiver: Value
+    after: type
+
+
+@dataclass(frozen=True, eq=False)
+class BoundMethod(Value):
+    """`function` is a name if it is built in."""
+
+    receiver: Value
+    function: FunctionType | str
+
+
+@dataclass
+class Frame:
+    """A call of a function. `exits` are the flags that end the present block: that for `return`,
+    then those for `break` and `continue`."""
+
+    source: Source
+    names: dict[str, Root]
+    receiver: Value
+    result: Root
+    exits: list[Root] = field(default_factory=list)
+
+
+class Unroll(Exception):
+    """The method must be compiled again, with this loop unrolled."""
+
+    def __init__(self, loop: ast.For) -> None:
+        self.loop = loop
+
+
+class Expressions(ABC):
+    """Calls of `require` at the places `without` are left out; `requirements` collects the rest."""
+
+    def __init__(self, execution: Execution, constants: Constants, without: set[Place]) -> None:
+        self.execution = execution
+        self.constants = constants
+        self.library = Library(execution, constants)
+        self.without = without
+        self.requirements: dict[Place, str] = {}
+        self.frames: list[Frame] = []
+        self.has_order: set[ast.For] = set()
+
+    @abstractmethod
+    def call(self, function: Any, arguments: Sequence[Value], named: Mapping[str, Value]) -> Value:
+        """Of a function that is written in Python."""
+
+    @abstractmethod
+    def assign(self, target: ast.expr, value: Value) -> None: ...
+
+    @property
+    def frame(self) -> Frame:
+        return self.frames[-1]
+
+    @contextmanager
+    def at(self, node: ast.AST) -> Iterator[None]:
+        """Gives a refusal the place of the innermost node."""
+        source = self.frame.source
+        try:
+            yield
+        except Refusal as refusal:
+            if isinstance(refusal, DependsOnOrder) and refusal.loop in self.has_order:
+                raise Unroll(refusal.loop) from None
+            raise refusal.at(source.place(node)) from None
+
+    def expression(self, node: ast.expr) -> Value:
+        with self.at(node):
+            value = self._expression(node)
+        if (
+            isinstance(value, Atom)
+            and (folded := self.constants.folded(value.term)) is not value.term
+        ):
+            return Atom(folded, value.kind)
+        return value
+
+    def test(self, node: ast.expr) -> Term:
+        """Whether the expression is true."""
+        match node:
+            case ast.UnaryOp(ast.Not(), operand):
+                return not_(self.test(operand))
+            case ast.BoolOp(operator, [first, *rest]):
+                left = self.test(first)
+                more = ast.BoolOp(operator, rest) if len(rest) > 1 else rest[0]
+                goes_on = left if isinstance(operator, ast.And) else not_(left)
+                right = self.execution.branch(goes_on, lambda: boolean(self.test(more)))
+                return (and_ if isinstance(operator, ast.And) else or_)(left, values.truth(right))
+        value = self.expression(node)
+        with self.at(node):
+            return self.execution.simplified(self.truth(value))
+
+    def truth(self, value: Value) -> Term:
+        for _, part in values.branches(value):
+            if isinstance(part, BoundMethod) or inspect.isfunction(getattr(part, "value", None)):
+                raise Mistake("a method or function is always true; call it, with ()")
+        return self.library.truth(value)
+
+    def _expression(self, node: ast.expr) -> Value:
+        match node:
+            case ast.Constant(value):
+                return self.constants.lift(value)
+            case ast.Name(name):
+                return self._name(name)
+            case ast.Attribute(target, name):
+                return self.attribute(self.expression(target), name)
+            case ast.Subscript(target, ast.Slice() as span):
+                return self.with_slice(target, span, self.library.lists.slice)
+            case ast.Subscript(target, key):
+                return self.library.subscript(self.expression(target), self.expression(key))
+            case ast.Call():
+                return self._call(node)
+            case ast.BoolOp(operator, operands):
+                return self._short_circuit(isinstance(operator, ast.And), operands)
+            case ast.UnaryOp(ast.Not()):
+                return boolean(self.test(node))
+            case ast.UnaryOp(ast.USub() | ast.UAdd() as sign, operand):
+                term = self.library.number(self.expression(operand))
+                return values.integer(logic.negative(term) if isinstance(sign, ast.USub) else term)
+            case ast.BinOp(left, operator, right):
+                return self.library.binary(operator, self.expression(left), self.expression(right))
+            case ast.Compare(left, [operator], [right]) if _divides(left) or _divides(right):
+                return boolean(self._with_division(left, operator, right))
+            case ast.Compare(left, operators, rights):
+                return boolean(self._chain(self.expression(left), operators, rights))
+            case ast.IfExp(test, then, otherwise):
+                return self.execution.branch(
+                    self.test(test),
+                    lambda: self.expression(then),
+                    lambda: self.expression(otherwise),
+                )
+            case ast.NamedExpr(target, operand):
+                self.assign(target, self.expression(operand))
+                return self._name(target.id)
+            case ast.Tuple(items):
+                return Product(tuple, tuple(self._items(items)))
+            case ast.Set(items):
+                return values.listing(set, map(immutable, self._items(items)))
+            case ast.List(items):
+                listed = values.listing(list, map(immutable, self._items(items)))
+                return self.library.new_list(listed)
+            case ast.Dict(keys, items) if all(keys):
+                pairs = (self._pair(k, v) for k, v in zip(keys, items, strict=True) if k)
+                return values.container(dict, pairs)
+            case ast.SetComp():
+                return replace(self._listed(node, may_repeat=True), cls=set, ordered=False)
+            case ast.ListComp():
+                return self.library.new_list(self._listed(node))
+            case ast.GeneratorExp():
+                raise Refusal(
+                    "a generator runs later; pass it to a built-in function, or write [...]"
+                )
+            case ast.DictComp(key, item, clauses):
+                return self.library.dictionary(
+                    self._comprehension(clauses, lambda: self._pair(key, item))
+                )
+        what, remedy = _REFUSED.get(type(node), ("this expression", "see docs/specs.md"))
+        raise Refusal(f"{what} is not compiled; {remedy}")
+
+    def _items(self, nodes: Sequence[ast.expr]) -> Iterator[Value]:
+        for node in nodes:
+            if not isinstance(node, ast.Starred):
+                yield self.expression(node)
+                continue
+            value = self.expression(node.value)
+            if not (isinstance(value, Product) and values.is_a(value, tuple)):
+                raise Refusal("* is only for tuples; join sets with |, and lists with +")
+            yield from value.items
+
+    def with_slice(
+        self,
+        target: ast.expr,
+        span: ast.Slice,
+        use: Callable[[Value, Term, Term | None], Value | None],
+    ) -> Value:
+        """`use` gets the list and the bounds."""
+        sequence = self.expression(target)
+        bounds = [self.expression(node) if node else None for node in (span.lower, span.upper)]
+        others = [part for _, part in values.options(sequence) if not self.library.is_list(part)]
+        if span.step or any(part is not NONE for part in others):
+            raise Refusal("only a list with q.Length has slices, without a step; name the items")
+        if any(part is NONE for bound in bounds if bound for _, part in values.options(bound)):
+            raise Refusal("a bound of this slice may be None; test that first")
+        lower, upper = (self.library.number(bound) if bound else None for bound in bounds)
+        return self.execution.each(
+            sequence,
+            self.library.is_list,
+            "None has no slices",
+            lambda option: use(option, lower or fo.number(0), upper),
+        )
+
+    def _with_division(self, left: ast.expr, operator: ast.cmpop, right: ast.expr) -> Term:
+        """Both sides are multiplied by the divisor, so that no float is needed."""
+        if isinstance(operator, ast.In | ast.NotIn | ast.Is | ast.IsNot) or (
+            _divides(left) and _divides(right)
+        ):
+            raise Refusal("the result of / can only be compared with an int; write //")
+        (a, b), (c, d) = self._fraction(left), self._fraction(right)
+        sides = values.integer(fo.multiply(d, a)), values.integer(fo.multiply(b, c))
+        return self.execution.simplified(self.library.compare(operator, *sides))
+
+    def _fraction(self, node: ast.expr) -> tuple[Term, Term]:
+        """The numerator and the denominator."""
+        if not (isinstance(node, ast.BinOp) and _divides(node)):
+            return self.library.number(self.expression(node)), fo.number(1)
+        if not isinstance(node.op, ast.Div):
+            above, below = self._fraction(node.left)
+            step = fo.multiply(below, self.library.number(self.expression(node.right)))
+            return fo.add(
+                above, step if isinstance(node.op, ast.Add) else logic.negative(step)
+            ), below
+        above, below = (self.library.number(self.expression(n)) for n in (node.left, node.right))
+        if below.op is not Op.LITERAL or below.data <= 0:
+            raise Refusal("/ needs a fixed divisor above 0; multiply the other side instead")
+        return above, below
+
+    def _pair(self, key: ast.expr, value: ast.expr) -> Case:
+        item = immutable(self.expression(key))
+        return Case((), TRUE, item, self.execution.stored(self.expression(value), None))
+
+    def _short_circuit(self, is_and: bool, operands: Sequence[ast.expr]) -> Value:
+        left = self.expression(operands[0])
+        if len(operands) == 1:
+            return left
+        is_true = self.truth(left)
+        if isinstance(left, Atom) and left.term is is_true:
+            left = values.plain(not is_and)
+        elif not is_and:
+            left = values.choice(pair for pair in values.options(left) if pair[1] is not NONE)
+        return self.execution.branch(
+            is_true if is_and else not_(is_true),
+            lambda: self._short_circuit(is_and, operands[1:]),
+            lambda: left,
+        )
+
+    def _chain(self, left: Value, operators: list[ast.cmpop], rights: list[ast.expr]) -> Term:
+        right = self.expression(rights[0])
+        holds = self.library.compare(operators[0], left, right)
+        holds = self.execution.simplified(self.constants.folded(holds))
+        if len(operators) == 1:
+            return holds
+        rest = self.execution.branch(
+            holds, lambda: boolean(self._chain(right, operators[1:], rights[1:]))
+        )
+        return and_(holds, values.truth(rest))
+
+    # Names and attributes
+
+    def _name(self, name: str) -> Value:
+        if name not in self.frame.names:
+            return self.constant(name, self._global(name))
+        value = self.execution.read(self.frame.names[name])
+        usable = []
+        for condition, part in values.branches(value):
+            if isinstance(part, FromAnyIteration):
+                if self.execution.simplified(condition) is not FALSE:
+                    remedy = "compute it with any, all, sum, min or max, or add to it with +="
+                    raise DependsOnOrder(part.loop, name, remedy)
+            elif part is UNBOUND:
+                if condition is TRUE:
+                    raise Refusal(f"{name} has no value yet; assign it first")
+                self.execution.fail(condition)
+            elif self.execution.simplified(condition) is not FALSE:
+                usable.append((condition, part))
+        return value if len(usable) == len(values.branches(value)) else values.choice(usable)
+
+    def _global(self, name: str) -> Any:
+        function = self.frame.source.function
+        cells = dict(zip(function.__code__.co_freevars, function.__closure__ or (), strict=True))
+        if name in cells:
+            return cells[name].cell_contents
+        for scope in (function.__globals__, vars(builtins)):
+            if name in scope:
+                return scope[name]
+        raise Mistake(f"{name} is not defined; {_correction(name, [*self.frame.names])}")
+
+    def constant(self, name: str, value: Any) -> Value:
+        if inspect.ismethod(value):
+            return BoundMethod(self.constants.lift(value.__self__), value.__func__)  # type: ignore[arg-type]
+        lifted = self.constants.lift(value)
+        if values.is_mutable(lifted):
+            return self.execution.read(Root(name, is_constant=True, value=lifted))
+        if isinstance(lifted, Container) and lifted.cls is list:
+            return values.listing(list, (immutable(case.item) for case in lifted.cases))
+        return immutable(lifted)
+
+    def attribute(self, target: Value, name: str) -> Value:
+        owners = [option for _, option in values.options(target) if option is not NONE]
+        if name in ("index", "name") and any(self._is_member(owner) for owner in owners):
+            raise Refusal(
+                f"members are interchangeable and have no {name} here; "
+                "derive the sort from q.OrderedSort, or keep a q.Const dict"
+            )
+        # A module may load its names on demand, so `dir` does not have them.
+        if (
+            isinstance(target, Known)
+            and inspect.ismodule(target.value)
+            and hasattr(target.value, name)
+        ):
+            return self.constant(name, getattr(target.value, name))
+        known = [n for owner in owners for n in self._attributes(owner) if not n.startswith("__")]
+        return self.execution.each(
+            target,
+            lambda option: option is not NONE and name in self._attributes(option),
+            f"there is no attribute {name}; {_correction(name, known)}",
+            lambda option: self._attribute(option, name),
+        )
+
+    @staticmethod
+    def _is_member(option: Value) -> bool:
+        return isinstance(option, Atom) and isinstance(option.kind, SortType)
+
+    def _classes(self, option: Value) -> Sequence[type]:
+        match option:
+            case SpecObject():
+                return self.constants.instance.spec.__mro__
+            case Super(receiver, after):
+                classes = self._classes(receiver)
+                return classes[classes.index(after) + 1 :]
+        content = self.execution.peek(option)
+        if isinstance(content, Container | ListValue):
+            return content.cls.__mro__
+        return self.library.class_of(option).__mro__
+
+    def _attributes(self, option: Value) -> list[str]:
+        if isinstance(option, Known):
+            return dir(option.value) + [n for cls in self._classes(option) for n in vars(cls)]
+        own = option.attributes if isinstance(option, SpecObject) else library.fields(option)
+        return [*own, *(name for cls in self._classes(option) for name in vars(cls))]
+
+    def _attribute(self, option: Value, name: str) -> Value:
+        match option:
+            case SpecObject(attributes) if name in attributes:
+                return self.execution.read(attributes[name])
+            case Product() if name in library.fields(option):
+                return library.fields(option)[name]
+            case Product() if name == "_replace" and values.is_a(option, tuple):
+                return BoundMethod(option, name)
+            case Reference() | Container() | ListValue() if name != "maxlen":
+                return BoundMethod(option, name)
+            case Known(enum.Enum() as label) if name in ("name", "value") or name in vars(label):
+                return self.constant(name, getattr(label, name))
+            case Known(owner) if not isinstance(owner, enum.Enum):
+                return self.constant(name, getattr(owner, name))
+        receiver = option.receiver if isinstance(option, Super) else option
+        member = next(vars(cls)[name] for cls in self._classes(option) if name in vars(cls))
+        match member:
+            case FunctionType():
+                return BoundMethod(receiver, member)
+            case property(fget=getter):
+                return self.call(getter, [receiver], {})
+            case staticmethod():
+                return Known(member.__func__)
+            case classmethod():
+                return BoundMethod(Known(self._classes(receiver)[0]), member.__func__)  # type: ignore[arg-type]
+        if inspect.isroutine(member):
+            raise Refusal(f"{name} is not compiled; write a plain method, without a decorator")
+        return self.constant(name, member)
+
+    # Calls
+
+    def _call(self, node: ast.Call) -> Value:
+        callee = self.expression(node.func)
+        function = callee.value if isinstance(callee, Known) else None
+        match node.args, node.keywords:
+            case ([condition], []) | ([], [ast.keyword("condition", condition)]):
+                if function is language.require:
+                    return self._require(node, condition)
+            case [], [] if function is super:
+                return Super(self.frame.receiver, self._global("__class__"))
+        if function is language.require:
+            raise Mistake("require takes one condition; join several with `and`")
+        match node.args, node.keywords:
+            case [ast.GeneratorExp(element, clauses)], [] if function in (all, any):
+                return boolean(self._quantifier(function is all, element, clauses))
+            case _, keywords if function in (min, max) and any(k.arg == "key" for k in keywords):
+                return self._extreme_by_key(Op.MIN if function is min else Op.MAX, node)
+            case [operand, classes], [] if function is isinstance:
+                return self.library.call(
+                    function, [self.expression(operand), self._union(classes)], {}
+                )
+        arguments = [value for argument in node.args for value in self._argument(callee, argument)]
+        named = {k.arg: self.expression(k.value) for k in node.keywords if k.arg}
+        if len(named) < len(node.keywords):
+            raise Refusal("** is not compiled; name each argument")
+        return self.execution.each(
+            callee,
+            lambda f: isinstance(f, BoundMethod) or (isinstance(f, Known) and callable(f.value)),
+            "this is not a function; remove the ()",
+            lambda option: self._apply(option, arguments, named),
+        )
+
+    def _extreme_by_key(self, op: Op, node: ast.Call) -> Value:
+        named = {keyword.arg: keyword.value for keyword in node.keywords}
+        key, default = named.pop("key"), named.pop("default", None)
+        if named or not node.args or (default and len(node.args) > 1):
+            raise Refusal("the arguments do not fit; correct the call")
+        items = node.args[0] if len(node.args) == 1 else ast.Tuple(node.args, ast.Load())
+        if isinstance(items, ast.GeneratorExp):
+            items = ast.ListComp(items.elt, items.generators)
+        name, body = _applied(key)
+        item = ast.Name(name, ast.Load())
+        clause = ast.comprehension(ast.Name(name, ast.Store()), items, [], 0)
+        # The new nodes get the place of the call.
+        ast.fix_missing_locations(ast.copy_location(ast.DictComp(body, item, [clause]), node))
+
+        def pair() -> Case:
+            return Case((), TRUE, immutable(self.expression(body)), self.expression(item))
+
+        keyed = self._comprehension([clause], pair, may_repeat=True)
+        otherwise = self.expression(default) if default else None
+        return self.library.extreme(op, keyed, otherwise, has_key=True)
+
+    def _union(self, node: ast.expr) -> Value:
+        """Classes, which `|` may join."""
+        if isinstance(node, ast.BinOp) and isinstance(node.op, ast.BitOr):
+            return Product(tuple, (self._union(node.left), self._union(node.right)))
+        if isinstance(node, ast.Name) and node.id not in self.frame.names:
+            alias = self._global(node.id)
+            if isinstance(alias, UnionType):
+                return Product(tuple, tuple(map(Known, alias.__args__)))
+        value = self.expression(node)
+        return Known(type(None)) if value is NONE else value
+
+    def _argument(self, callee: Value, node: ast.expr) -> Iterator[Value]:
+        if not isinstance(node, ast.GeneratorExp):
+            yield from self._items([node])
+            return
+        function = callee.value if isinstance(callee, Known) else None
+        if function in (enumerate, zip):
+            raise Refusal("a generator runs later; write [...] around it")
+        logged = len(self.execution.log)
+        items = self._listed(node, may_repeat=function in library.IGNORE_REPEATS)
+        read = {a.root for a in self.execution.log[logged:] if isinstance(a, Read)}
+        for _, method in values.branches(callee):
+            if (
+                isinstance(method, BoundMethod)
+                and isinstance(method.receiver, Reference)
+                and str(method.function).endswith("update")
+                and method.receiver.root in read
+            ):
+                raise Refusal("the generator reads what the method changes; write {...} around it")
+        yield replace(items, cls=Iterator)
+
+    def _apply(self, callee: Value, arguments: list[Value], named: dict[str, Value]) -> Value:
+        match callee:
+            case BoundMethod(Product() as receiver, "_replace") if not arguments:
+                return self.library.changed(receiver, named)
+            case BoundMethod(Product(), str()):
+                raise Refusal("_replace takes keywords; name each field")
+            case BoundMethod(receiver, str(name)):
+                if named:
+                    raise Refusal(f"{name} takes no keywords here; pass the arguments by position")
+                return self.library.method(receiver, name, arguments)
+            case BoundMethod(receiver, function):
+                return self.call(function, [receiver, *arguments], named)
+        assert isinstance(callee, Known)
+        if library.is_built_in(callee.value) or callee.value is language.require:
+            return self.library.call(callee.value, arguments, named)
+        return self.call(callee.value, arguments, named)
+
+    def _require(self, node: ast.Call, condition: ast.expr) -> Value:
+        if not self.execution.may_change_state:
+            raise Mistake("a property cannot call require; write `if not ...: return True`")
+        parts: dict[ast.expr, ast.expr] = {node: condition}
+        if isinstance(condition, ast.BoolOp) and isinstance(condition.op, ast.And):
+            parts = {part: part for part in condition.values}
+        for located, part in parts.items():
+            place = self.frame.source.place(located)
+            if place not in self.without:
+                self.requirements[place] = ast.unparse(part)
+                self.execution.require(self.test(part))
+        return NONE
+
+    # Comprehensions
+
+    def _listed(
+        self, node: ast.SetComp | ast.ListComp | ast.GeneratorExp, may_repeat: bool = False
+    ) -> Container:
+        def item() -> Case:
+            return Case((), TRUE, immutable(self.expression(node.elt)))
+
+        return self._comprehension(node.generators, item, may_repeat)
+
+    def _quantifier(
+        self, is_all: bool, element: ast.expr, clauses: list[ast.comprehension]
+    ) -> Term:
+        def decides() -> Case:
+            return Case((), not_(self.test(element)) if is_all else self.test(element), NONE)
+
+        cases = self._comprehension(clauses, decides, may_repeat=True, stops=True).cases
+        if is_all:
+            return and_(*(logic.forall(case.variables, not_(case.condition)) for case in cases))
+        return _has_any(cases)
+
+    def _comprehension(
+        self,
+        clauses: Sequence[ast.comprehension],
+        element: Callable[[], Case],
+        may_repeat: bool = False,
+        stops: bool = False,
+    ) -> Container:
+        """The list of the elements. If it `stops`, nothing is evaluated after the first."""
+        execution, frame, ordered = self.execution, self.frame, True
+
+        def cases_from(level: int, iterable: Value) -> list[Case]:
+            nonlocal ordered
+            iteration = self.library.iteration(iterable, may_repeat)
+            ordered &= iteration.ordered
+            cases: list[Case] = []
+            for case in iteration.cases:
+                reached = not_(_has_any(cases)) if stops and iteration.ordered else TRUE
+                if execution.simplified(and_(case.condition, reached)) is FALSE:
+                    continue
+                with execution.for_each(case.only_if(reached)):
+                    self.assign(clauses[level].target, iteration.element(case.item))
+                    cases += [
+                        replace(
+                            inner,
+                            variables=case.variables + inner.variables,
+                            condition=and_(case.condition, inner.condition),
+                        )
+                        for inner in filtered(level)
+                    ]
+            return [case for case in cases if case.condition is not FALSE]
+
+        def filtered(level: int) -> list[Case]:
+            condition = TRUE
+            for test in clauses[level].ifs:
+                condition = and_(condition, self.test(test))
+                if condition is FALSE:
+                    return []
+                execution.assume(condition)
+            if level + 1 == len(clauses):
+                return [element().only_if(condition)]
+            inner = cases_from(level + 1, self.expression(clauses[level + 1].iter))
+            return [replace(case, condition=and_(condition, case.condition)) for case in inner]
+
+        first, names, outside = self.expression(clauses[0].iter), frame.names, set(execution.store)
+        own = {name: Root(name) for clause in clauses for name in assigned_names(clause.target)}
+        frame.names = names | own
+        execution.store |= dict.fromkeys(own.values(), UNBOUND)
+        logged, requires = len(execution.log), execution.requires
+        cases = cases_from(0, first)
+        frame.names = names
+        for root in own.values():
+            del execution.store[root]
+        written = {access.root for access in execution.log[logged:] if isinstance(access, Write)}
+        if written & outside or execution.requires > requires:
+            raise Refusal(
+                "a comprehension cannot assign, change or require anything; use a for loop"
+            )
+        return values.container(list, cases, ordered)
+
+
+def _applied(key: ast.expr) -> tuple[str, ast.expr]:
+    """The name of a variable, and the result of a key function for it."""
+    match key:
+        case ast.Lambda(ast.arguments([], [parameter], None, [], _, None, []), body):
+            return parameter.arg, body
+    name = "the item"
+    return name, ast.Call(key, [ast.Name(name, ast.Load())], [])
+
+
+def _divides(node: ast.expr) -> bool:
+    """Whether it is a division with `/`, perhaps with something added or subtracted."""
+    match node:
+        case ast.BinOp(left, ast.Add() | ast.Sub()):
+            return _divides(left)
+    return isinstance(node, ast.BinOp) and isinstance(node.op, ast.Div)
+
+
+def _has_any(cases: Sequence[Case]) -> Term:
+    return or_(*(logic.exists(case.variables, case.condition) for case in cases))
+
+
+def assigned_names(node: ast.AST) -> Iterator[str]:
+    """Leaves out those that only `+=` and the like assign, and those of comprehensions."""
+    match node:
+        case ast.Name(name, ast.Store()) | ast.MatchAs(name=str(name)):
+            yield name
+    for child in ast.iter_child_nodes(node):
+        is_own = isinstance(node, ast.AugAssign | ast.comprehension) and child is node.target
+        if not is_own:
+            yield from assigned_names(child)
+
+
+def _correction(name: str, known: list[str]) -> str:
+    close = get_close_matches(name, known, 1)
+    return f"did you mean {close[0]}?" if close else "correct the name, or declare it"
+
+
+_REFUSED: Mapping[type, tuple[str, str]] = {
+    ast.Lambda: ("lambda, but as the key of min or max,", "write a method or a comprehension"),
+    ast.JoinedStr: ("an f-string", "use a Literal, an Enum or a tuple"),
+    ast.Slice: ("a slice", "name the items"),
+    ast.Dict: ("** in a dict", "join dicts with |"),
+    ast.UnaryOp: ("~", "write not, or subtract the set from set(Sort)"),
+}

@@ -1,0 +1,710 @@
+"""How a value of a declared type is kept in scalar symbols.
+
+Each Python value has one encoding: a symbol for something absent, such as the value of a missing
+key, has the default of its domain. A member that can be absent is a `Maybe`, so that no member is
+special.
+"""
+
+import dataclasses
+import itertools
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Any, TypeAlias, assert_never
+
+from quorate.spec import types
+from quorate.spec.compiler import logic, values
+from quorate.spec.compiler.values import (
+    INT,
+    NONE,
+    Atom,
+    Case,
+    Container,
+    Kind,
+    Known,
+    ListValue,
+    Product,
+    Refusal,
+    Value,
+)
+from quorate.spec.types import (
+    BoolType,
+    DictType,
+    EnumType,
+    IntType,
+    ListType,
+    Members,
+    NoneType,
+    OtherType,
+    RecordType,
+    SetType,
+    SortType,
+    TupleType,
+    Type,
+    UnionType,
+)
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import FALSE, TRUE, Scalar, Symbol, Term, and_, if_, not_, or_
+
+Row: TypeAlias = tuple[Scalar, ...]
+Tables: TypeAlias = dict[Symbol, dict[Row, Scalar]]
+IsTotal: TypeAlias = Callable[[str], bool]
+"""Whether a dict always has every key, by the name that its relation would have."""
+Literals: TypeAlias = Callable[[type], list[Value]]
+"""The members of a sort."""
+ABSENT: Any = object()
+LARGEST_INNER_SET = 8
+"""A set of sets has a cell for each subset."""
+LONGEST_LIST = 16
+"""The terms for a change of a list grow with the square of its bound."""
+
+
+def alternatives(type_: Type) -> list[Type]:
+    """The options of a union, with all labels as one and None last."""
+    options = type_.options if isinstance(type_, UnionType) else (type_,)
+    labels = [label for o in options if isinstance(o, EnumType) for label in o.values]
+    others = [option for option in options if not isinstance(option, EnumType | NoneType)]
+    has_none = NoneType() in options or any(label is None for label in labels)
+    labels = [*{(type(label), label): label for label in labels if label is not None}.values()]
+    merged = [EnumType(tuple(labels))] if labels else []
+    return [*others, *merged, *([NoneType()] if has_none else [])]
+
+
+def scalar(type_: Type) -> tuple[Kind, fo.Domain] | None:
+    """If one symbol holds a value of the type."""
+    first, *rest = alternatives(type_)
+    if not isinstance(first, Kind) or rest not in ([], [NoneType()]):
+        return None
+    domain = values.domain_of(first)
+    return INT if isinstance(first, IntType) else first, fo.Maybe(domain) if rest else domain
+
+
+def fields_of(type_: RecordType | TupleType) -> tuple[type, dict[str, Type]]:
+    if isinstance(type_, RecordType):
+        return type_.record, dict(type_.fields)
+    return tuple, {str(position): item for position, item in enumerate(type_.items)}
+
+
+def is_mutable(type_: Type) -> bool:
+    return isinstance(type_, DictType | ListType) or (
+        isinstance(type_, SetType) and not type_.frozen
+    )
+
+
+def check_type(type_: Type) -> None:
+    """Refuses types whose values the encoding cannot tell apart, or cannot keep from changing."""
+    for part in types.parts(type_):
+        if isinstance(part, RecordType | TupleType) and any(map(is_mutable, types.parts(part))):
+            raise Refusal("a record or tuple cannot hold a set, dict or list; use a frozenset")
+        if isinstance(part, ListType):
+            _check_list(part)
+        if any(_overlap(*pair) for pair in itertools.combinations(alternatives(part), 2)):
+            raise Refusal("the options of this union overlap; put each in a dataclass of its own")
+
+
+def _check_list(type_: ListType) -> None:
+    name = type_.cls.__name__
+    if type_.longest is None or type_.longest > LONGEST_LIST:
+        raise Refusal(
+            f"a {name} needs a bound of up to {LONGEST_LIST}; "
+            f"write Annotated[{name}[...], q.Length(3)]"
+        )
+    if any(map(is_mutable, types.parts(type_.item))):
+        raise Refusal(f"a {name} cannot hold a set, dict or list; use a frozenset or a tuple")
+
+
+def _overlap(first: Type, second: Type) -> bool:
+    """Whether two options of a union have one encoding, or values that are equal."""
+    if not (
+        isinstance(first, RecordType | TupleType) and isinstance(second, RecordType | TupleType)
+    ):
+        return not _classes(first).isdisjoint(_classes(second))
+    (one, own), (other, theirs) = fields_of(first), fields_of(second)
+    if len(own) != len(theirs) or one is other:
+        return len(own) == len(theirs)
+    return (
+        issubclass(one, tuple)
+        and issubclass(other, tuple)
+        and all(
+            any(_overlap(*pair) for pair in itertools.product(alternatives(a), alternatives(b)))
+            for a, b in zip(own.values(), theirs.values(), strict=True)
+        )
+    )
+
+
+def _classes(type_: Type) -> set[Any]:
+    match type_:
+        case BoolType() | IntType():
+            return {int}
+        case EnumType(labels):
+            return {*labels, *(int for label in labels if isinstance(label, int))}
+        case SetType() | DictType() | ListType():
+            return {type(type_)}
+    return {type_}
+
+
+def shapes(type_: Type, members: Literals) -> list[Case]:
+    """Disjoint cases with fresh variables, which together have every value of the type. A frozenset
+    takes a Boolean variable for each member of its sort."""
+    if found := scalar(type_):
+        variable = fo.fresh(found[1])
+        return [Case((variable,), TRUE, Atom(variable, found[0]))]
+    match alternatives(type_):
+        case [NoneType()]:
+            return [Case((), TRUE, NONE)]
+        case [RecordType() | TupleType() as product]:
+            cls, fields = fields_of(product)
+            return [
+                Case(
+                    tuple(variable for case in row for variable in case.variables),
+                    TRUE,
+                    Product(cls, tuple(case.item for case in row)),
+                )
+                for row in itertools.product(*(shapes(part, members) for part in fields.values()))
+            ]
+        case [SetType(SortType(sort), frozen=True)] if len(members(sort)) <= LARGEST_INNER_SET:
+            flags = tuple(Case((), fo.fresh(fo.Truth()), member) for member in members(sort))
+            return [Case(tuple(f.condition for f in flags), TRUE, Container(frozenset, flags))]
+        case [_]:
+            raise Refusal(
+                f"a set in an item or a key is a frozenset of a sort of up to {LARGEST_INNER_SET} "
+                "members; keep one item for each of its members, or keep the sets in a dict"
+            )
+        case options:
+            return [case for option in options for case in shapes(option, members)]
+
+
+def has_type(value: Value, type_: Type) -> Term:
+    return and_(*(fo.implies(c, _has_type(part, type_)) for c, part in values.branches(value)))
+
+
+def _has_type(value: Value, type_: Type) -> Term:
+    found = scalar(type_)
+    if isinstance(value, Atom) and found and value.kind == found[0]:
+        return values.convert(value, *found)[0]
+    fits = [
+        (condition, or_(*(_option_has_type(option, t) for t in alternatives(type_))))
+        for condition, option in values.options(value)
+    ]
+    return and_(*(fo.implies(condition, fit) for condition, fit in fits))
+
+
+def _option_has_type(value: Value, type_: Type) -> Term:
+    match value, type_:
+        case Atom(term, IntType()), IntType(low, high):
+            return logic.within(term, fo.Numbers(low, high))
+        case Atom(_, kind), BoolType() | SortType():
+            return TRUE if kind == type_ else FALSE
+        case Atom(_, kind), EnumType(labels):
+            atoms = (atom for atom in map(values.plain, labels) if isinstance(atom, Atom))
+            return or_(*(values.equal(value, atom) for atom in atoms if atom.kind == kind))
+        case Known(known), EnumType() | NoneType():
+            return TRUE if types.has_type(known, type_, {}) else FALSE
+        case Product(cls, items), RecordType() | TupleType():
+            expected, fields = fields_of(type_)
+            if cls is expected and len(items) == len(fields):
+                return and_(*map(has_type, items, fields.values()))
+        case Container(cls), SetType(item, frozen) if cls is (frozenset if frozen else set):
+            return values.for_all(value, lambda member: has_type(member, item))
+        case ListValue(cls, length), ListType(_, item, int(longest)) if cls is type_.cls:
+            cases = values.as_container(value).cases
+            typed = (fo.implies(case.condition, has_type(case.item, item)) for case in cases)
+            return and_(logic.within(length, fo.Numbers(None, longest)), *typed)
+        case Container(cls, cases), DictType(key, item) if cls is dict:
+            conditions = []
+            for position, case in enumerate(cases):
+                fits = and_(has_type(case.item, key), has_type(case.value, item))
+                if fits is not TRUE:
+                    replaced = values.contains(value.with_cases(cases[position + 1 :]), case.item)
+                    holds = or_(not_(case.condition), replaced, fits)
+                    conditions.append(logic.forall(case.variables, holds))
+            return and_(*conditions)
+    return FALSE
+
+
+def concrete(item: Value, scalars: Mapping[Term, Scalar], members: Members) -> Any:
+    """The Python value of the item of a shape."""
+    match item:
+        case Atom(term, kind):
+            return _decoded(scalars.get(term, term.data), kind, members)
+        case Product(cls, items):
+            return _built(cls, [concrete(part, scalars, members) for part in items])
+        case Container(_, cases):
+            return frozenset(
+                concrete(c.item, scalars, members) for c in cases if scalars[c.condition]
+            )
+    return None
+
+
+def _built(cls: type, items: list[Any]) -> Any:
+    if cls is tuple:
+        return tuple(items)
+    return cls(**dict(zip(types.field_names(cls), items, strict=True)))
+
+
+def _decoded(value: Any, kind: Kind, members: Members) -> Any:
+    if value is not None and isinstance(kind, SortType):
+        return members[kind.sort][value]
+    if value is not None and isinstance(kind, EnumType):
+        return next(label for term, label in values.labelled(kind) if term.data == value)
+    return value
+
+
+@dataclass(frozen=True)
+class Position:
+    """Where a layout is: the name for its symbols, the domains of the keys that lead to it, the
+    Python that reads it, and the Python conditions on which it is there."""
+
+    name: str
+    text: str
+    members: Literals
+    arguments: tuple[fo.Domain, ...] = ()
+    conditions: tuple[str, ...] = ()
+
+    def only_if(self, condition: str) -> "Position":
+        return replace(self, conditions=(*self.conditions, condition))
+
+    def reading(self, text: str, otherwise: str) -> str:
+        """Python that has the value of a symbol also where it is absent."""
+        if not self.conditions:
+            return text
+        return f"({text} if {' and '.join(self.conditions)} else {otherwise})"
+
+
+class Layout(ABC):
+    """`keys` are the terms, and `row` the values, of the keys that lead here."""
+
+    @abstractmethod
+    def spellings(self) -> dict[Symbol, str]:
+        """Its symbols, each with the Python that reads it."""
+
+    @abstractmethod
+    def read(self, keys: tuple[Term, ...]) -> Value: ...
+
+    @abstractmethod
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        """The value of each symbol, over its parameters. Adds to `lacking` the names of dicts that
+        were laid out with every key but may lack one."""
+
+    @abstractmethod
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        """Whether the symbols are the encoding of a value."""
+
+    @abstractmethod
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        """`value` may be ABSENT."""
+
+    @abstractmethod
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any: ...
+
+
+@dataclass
+class ScalarLayout(Layout):
+    symbol: Symbol
+    kind: Kind
+    text: str
+    is_wrapped: bool
+    """The symbol is None exactly if the member is absent."""
+
+    def spellings(self) -> dict[Symbol, str]:
+        return {self.symbol: self.text}
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        term = self.symbol(*keys)
+        return Atom(logic.unwrapped(term) if self.is_wrapped else term, self.kind)
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        term = values.convert(value, self.kind, self.symbol.result)[1]
+        return {self.symbol: if_(present, term, logic.default(self.symbol.result))}
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        is_default = fo.equal(self.symbol(*keys), logic.default(self.symbol.result))
+        return fo.equal(present, not_(is_default)) if self.is_wrapped else or_(present, is_default)
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        if value is ABSENT:
+            value = logic.default(self.symbol.result).data
+        elif value is not None and isinstance(self.kind, SortType):
+            value = value.index
+        elif value is not None and isinstance(self.kind, EnumType):
+            value = next(term.data for term, label in values.labelled(self.kind) if label == value)
+        tables.setdefault(self.symbol, {})[row] = value
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        return _decoded(tables[self.symbol][row], self.kind, members)
+
+
+@dataclass
+class ProductLayout(Layout):
+    """A record or a tuple; or None, which has no fields."""
+
+    cls: type | None
+    fields: dict[str, Layout]
+
+    def spellings(self) -> dict[Symbol, str]:
+        return {s: text for part in self.fields.values() for s, text in part.spellings().items()}
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        items = tuple(part.read(keys) for part in self.fields.values())
+        return Product(self.cls, items) if self.cls else NONE
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        items: tuple[Value, ...] = (values.NOTHING,) * len(self.fields)
+        for _, part in values.branches(value):
+            if isinstance(part, Product) and (part.cls, len(part.items)) == (self.cls, len(items)):
+                items = part.items
+        terms: dict[Symbol, Term] = {}
+        for layout, item in zip(self.fields.values(), items, strict=True):
+            terms |= layout.write(item, present, lacking)
+        return terms
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        return and_(*(part.is_canonical(keys, present) for part in self.fields.values()))
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        for position, (name, part) in enumerate(self.fields.items()):
+            if value is ABSENT:
+                item = ABSENT
+            else:
+                item = value[position] if self.cls is tuple else getattr(value, name)
+            part.encode(item, row, tables, members)
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        items = [part.decode(row, tables, members) for part in self.fields.values()]
+        return self.cls and _built(self.cls, items)
+
+
+@dataclass
+class ListLayout(Layout):
+    """The `length`, and a layout for each position up to the bound."""
+
+    cls: type
+    length: ScalarLayout
+    items: list[Layout]
+
+    def spellings(self) -> dict[Symbol, str]:
+        parts = (self.length, *self.items)
+        return {symbol: text for part in parts for symbol, text in part.spellings().items()}
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        items = tuple(part.read(keys) for part in self.items)
+        return ListValue(self.cls, self.length.symbol(*keys), items)
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        lists = (part for _, part in values.branches(value) if isinstance(part, ListValue))
+        empty = ListValue(self.cls, fo.number(0), ())
+        own = next((part for part in lists if part.cls is self.cls), empty)
+        terms = self.length.write(values.integer(own.length), present, lacking)
+        for n, part in enumerate(self.items):
+            if n < len(own.items):
+                has = and_(present, fo.less(fo.number(n), own.length))
+                terms |= part.write(own.items[n], has, lacking)
+            else:
+                terms |= part.write(values.NOTHING, FALSE, lacking)
+        return terms
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        length = self.length.symbol(*keys)
+        items = (
+            part.is_canonical(keys, fo.less(fo.number(n), length))
+            for n, part in enumerate(self.items)
+        )
+        return and_(self.length.is_canonical(keys, present), *items)
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        items = [] if value is ABSENT else value
+        self.length.encode(len(items), row, tables, members)
+        for part, item in itertools.zip_longest(self.items, items, fillvalue=ABSENT):
+            part.encode(item, row, tables, members)
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        length = self.length.decode(row, tables, members)
+        return self.cls(part.decode(row, tables, members) for part in self.items[:length])
+
+
+@dataclass
+class UnionLayout(Layout):
+    """The `tag` says which option it is; each option has its value of the tag."""
+
+    tag: Symbol
+    text: str
+    options: list[tuple[Term, Type, Layout]]
+
+    def spellings(self) -> dict[Symbol, str]:
+        inner = (part.spellings().items() for _, _, part in self.options)
+        return {self.tag: self.text, **dict(itertools.chain(*inner))}
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        tag = self.tag(*keys)
+        return values.choice((fo.equal(tag, t), part.read(keys)) for t, _, part in self.options)
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        terms: dict[Symbol, Term] = {}
+        tag = default = logic.default(self.tag.result)
+        for literal, type_, part in self.options:
+            chosen = [pair for pair in values.options(value) if _is_option(pair[1], type_)]
+            is_chosen = and_(present, or_(*(condition for condition, _ in chosen)))
+            terms |= part.write(value, is_chosen, lacking)
+            tag = tag if literal is default else if_(is_chosen, literal, tag)
+        return {self.tag: tag, **terms}
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        tag = self.tag(*keys)
+        return and_(
+            or_(present, fo.equal(tag, logic.default(tag.domain))),
+            *(p.is_canonical(keys, and_(present, fo.equal(tag, t))) for t, _, p in self.options),
+        )
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        tags = tables.setdefault(self.tag, {})
+        tags[row] = logic.default(self.tag.result).data
+        for literal, type_, part in self.options:
+            is_chosen = types.has_type(value, type_, members)
+            part.encode(value if is_chosen else ABSENT, row, tables, members)
+            if is_chosen:
+                tags[row] = literal.data
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        part = next(part for t, _, part in self.options if t.data == tables[self.tag][row])
+        return part.decode(row, tables, members)
+
+
+def _is_option(option: Value, type_: Type) -> bool:
+    """Whether a value of a union is of this option of it."""
+    match option, type_:
+        case Product(cls, items), RecordType() | TupleType():
+            return cls is fields_of(type_)[0] and len(items) == len(fields_of(type_)[1])
+        case Container(cls), SetType() | DictType():
+            return (cls is dict) == isinstance(type_, DictType)
+        case ListValue(cls), ListType():
+            return cls is type_.cls
+    return _option_has_type(option, type_) is not FALSE
+
+
+@dataclass
+class Table:
+    """The items of a set, or the keys of a dict, that have one shape. A dict that always has all of
+    them needs no `relation`. `value` is the layout of a dict's values."""
+
+    name: str
+    shape: Case
+    depth: int
+    relation: Symbol | None
+    text: str
+    value: Layout
+    _items: dict[tuple[int, ...], Any] = field(default_factory=dict)
+
+    def has(self, keys: tuple[Term, ...]) -> Term:
+        return self.relation(*keys) if self.relation else TRUE
+
+    @cached_property
+    def item(self) -> Value:
+        """Over the parameters of the symbols."""
+        parameters = {
+            variable: fo.variable(f"${self.depth + n}", variable.domain)
+            for n, variable in enumerate(self.shape.variables)
+        }
+        return values.substituted(self.shape.item, parameters)
+
+    def items(self, members: Members) -> list[tuple[Row, Any]]:
+        sizes = {sort.__name__: len(every) for sort, every in members.items()}
+        key, variables = tuple(sizes.values()), self.shape.variables
+        if key not in self._items:
+            self._items[key] = [
+                (row, concrete(self.shape.item, dict(zip(variables, row, strict=True)), members))
+                for row in itertools.product(*(fo.values(v.domain, sizes) for v in variables))
+            ]
+        return self._items[key]  # type: ignore[no-any-return]
+
+
+@dataclass
+class ContainerLayout(Layout):
+    cls: type
+    tables: list[Table]
+
+    def spellings(self) -> dict[Symbol, str]:
+        spellings: dict[Symbol, str] = {}
+        for table in self.tables:
+            spellings |= {table.relation: table.text} if table.relation else {}
+            spellings |= table.value.spellings()
+        return spellings
+
+    def read(self, keys: tuple[Term, ...]) -> Value:
+        cases = []
+        for table in self.tables:
+            shape = table.shape.substituted({})
+            inner = (*keys, *shape.variables)
+            cases.append(replace(shape, condition=table.has(inner), value=table.value.read(inner)))
+        return Container(self.cls, tuple(cases))
+
+    def write(self, value: Value, present: Term, lacking: set[str]) -> dict[Symbol, Term]:
+        own = (part for _, part in values.branches(value) if values.is_a(part, self.cls))
+        collection = next(own, Container(self.cls, ()))
+        assert isinstance(collection, Container)
+        terms: dict[Symbol, Term] = {}
+        for table in self.tables:
+            if self.cls is dict:
+                has, item = values.lookup(collection, table.item)
+            else:
+                has, item = values.contains(collection, table.item), NONE
+            if table.relation:
+                terms[table.relation] = and_(present, has)
+            elif not logic.is_valid(fo.implies(present, has)):
+                lacking.add(table.name)
+            terms |= table.value.write(
+                item, and_(present, has if table.relation else TRUE), lacking
+            )
+        return terms
+
+    def is_canonical(self, keys: tuple[Term, ...], present: Term) -> Term:
+        conditions = []
+        for table in self.tables:
+            variables = table.shape.substituted({}).variables
+            inner = (*keys, *variables)
+            has = table.has(inner)
+            conditions += [
+                logic.forall(variables, or_(present, not_(has)) if table.relation else TRUE),
+                logic.forall(variables, table.value.is_canonical(inner, and_(present, has))),
+            ]
+        return and_(*conditions)
+
+    def encode(self, value: Any, row: Row, tables: Tables, members: Members) -> None:
+        for table in self.tables:
+            for key, item in table.items(members):
+                has = value is not ABSENT and item in value
+                if table.relation:
+                    tables.setdefault(table.relation, {})[row + key] = has
+                if self.cls is dict:
+                    table.value.encode(value[item] if has else ABSENT, row + key, tables, members)
+
+    def decode(self, row: Row, tables: fo.Interpretation, members: Members) -> Any:
+        return self.cls(
+            {
+                item: table.value.decode(row + key, tables, members)
+                for table in self.tables
+                for key, item in table.items(members)
+                if not table.relation or tables[table.relation][row + key]
+            }
+        )
+
+
+def layout_of(type_: Type, at: Position, is_total: IsTotal) -> Layout:
+    if found := scalar(type_):
+        kind, domain = found
+        is_wrapped = bool(at.conditions) and isinstance(domain, fo.Members)
+        result = fo.Maybe(domain) if is_wrapped and isinstance(domain, fo.Members) else domain
+        absent = values.spelling(
+            _decoded(logic.default(result).data, kind, {}) if at.conditions else 0
+        )
+        text = at.reading(at.text, absent.replace("{", "{{").replace("}", "}}"))
+        return ScalarLayout(Symbol(at.name, at.arguments, result), kind, text, is_wrapped)
+    first, *others = alternatives(type_)
+    if others:
+        return _union_layout([first, *others], at, is_total)
+    match first:
+        case RecordType() | TupleType():
+            cls, fields = fields_of(first)
+            layouts = {}
+            for name, part in fields.items():
+                text = f"{at.text}[{name}]" if cls is tuple else f"{at.text}.{name}"
+                layouts[name] = layout_of(
+                    part, replace(at, name=f"{at.name}.{name}", text=text), is_total
+                )
+            return ProductLayout(cls, layouts)
+        case SetType(item, frozen):
+            return ContainerLayout(frozenset if frozen else set, _tables(item, None, at, is_total))
+        case DictType(key, value):
+            return ContainerLayout(dict, _tables(key, value, at, is_total))
+        case ListType(cls, item, int(longest)):
+            return _list_layout(cls, item, longest, at, is_total)
+        case _:
+            return ProductLayout(None, {})
+
+
+def _list_layout(cls: type, item: Type, longest: int, at: Position, is_total: IsTotal) -> Layout:
+    symbol = Symbol(f"{at.name}.length", at.arguments, fo.Numbers(0, longest))
+    length = ScalarLayout(symbol, INT, at.reading(f"len({at.text})", "0"), is_wrapped=False)
+    positions = (
+        replace(at.only_if(f"len({at.text}) > {n}"), name=f"{at.name}.{n}", text=f"{at.text}[{n}]")
+        for n in range(longest)
+    )
+    return ListLayout(cls, length, [layout_of(item, own, is_total) for own in positions])
+
+
+def _union_layout(options: list[Type], at: Position, is_total: IsTotal) -> Layout:
+    if options[1:] == [NoneType()]:
+        tag = Symbol(f"{at.name}.is_set", at.arguments, fo.Truth())
+        is_set = f"{at.text} is not None"
+        some, none = (layout_of(option, at.only_if(is_set), is_total) for option in options)
+        both = [(TRUE, options[0], some), (FALSE, options[1], none)]
+        return UnionLayout(tag, at.reading(f"({is_set})", "False"), both)
+    names = _unique([_type_name(option) for option in options])
+    tag = Symbol(f"{at.name}.type", at.arguments, fo.Labels(tuple(names)))
+    text, layouts = f"type({at.text}).__name__", []
+    for name, option in zip(names, options, strict=True):
+        inner = replace(at.only_if(f"{text} == {name!r}"), name=f"{at.name}.{name}")
+        layouts.append((fo.literal(name, tag.result), option, layout_of(option, inner, is_total)))
+    return UnionLayout(tag, at.reading(text, repr(names[0])), layouts)
+
+
+def _type_name(type_: Type) -> str:
+    match type_:
+        case RecordType(cls) | SortType(cls) | ListType(cls):
+            return cls.__name__
+        case EnumType(labels):
+            return type(labels[0]).__name__
+        case NoneType():
+            return "NoneType"
+        case SetType(frozen=frozen):
+            return "frozenset" if frozen else "set"
+        case BoolType() | IntType() | TupleType() | DictType() | UnionType() | OtherType():
+            return type(type_).__name__.removesuffix("Type").lower()
+        case _:
+            assert_never(type_)
+
+
+def _unique(names: list[str]) -> list[str]:
+    return [f"{name}.{n}" if names.count(name) > 1 else name for n, name in enumerate(names)]
+
+
+def _tables(key: Type, value: Type | None, at: Position, is_total: IsTotal) -> list[Table]:
+    cases, tables = shapes(key, at.members), []
+    classes = [
+        case.item.cls.__name__ if isinstance(case.item, Product) else "item" for case in cases
+    ]
+    for shape, suffix in zip(cases, _unique(classes), strict=True):
+        values.check_bounded(shape)
+        name = f"{at.name}.{suffix}" if len(cases) > 1 else at.name
+        arguments = (*at.arguments, *(variable.domain for variable in shape.variables))
+        item = _item_text(shape.item, itertools.count(len(at.arguments)))
+        # Nested dicts share a name, so the depth tells their relations apart.
+        has = name if value is None else f"{name}.has{at.text.count('[') or ''}"
+        is_full = value is not None and is_total(has)
+        inner = replace(at, name=name, text=f"{at.text}[{item}]", arguments=arguments)
+        inner = inner if is_full else inner.only_if(f"{item} in {at.text}")
+        text = at.reading(f"({item} in {at.text})", "False")
+        relation = None if is_full else Symbol(has, arguments, fo.Truth())
+        layout = layout_of(value or NoneType(), inner, is_total)
+        tables.append(Table(has, shape, len(at.arguments), relation, text, layout))
+    return tables
+
+
+def _item_text(item: Value, positions: Iterator[int]) -> str:
+    if isinstance(item, Container):
+        flags = "".join(f"{{{next(positions)}}}, " for _ in item.cases)
+        member = item.cases[0].item
+        sort = member.kind.sort.__name__  # type: ignore[attr-defined]
+        return f"frozenset(m for m, has in zip({sort}, ({flags})) if has)"
+    if not isinstance(item, Product):
+        return "None" if item is NONE else f"{{{next(positions)}}}"
+    texts = [_item_text(part, positions) for part in item.items]
+    if item.cls is tuple:
+        return f"({', '.join(texts)}{',' * (len(texts) == 1)})"
+    if not dataclasses.is_dataclass(item.cls):
+        return f"{item.cls.__name__}({', '.join(texts)})"
+    fields = dataclasses.fields(item.cls)
+    named = (
+        f"{f.name}={text}" if f.kw_only else text for f, text in zip(fields, texts, strict=True)
+    )
+    return f"{item.cls.__name__}({', '.join(named)})"

@@ -1,0 +1,191 @@
+"""Loops over collections that have no order.
+
+The body is run once, for any item. If the log shows that no iteration can see what another one
+does, its writes are then made for all items at once. That is so for a variable if each iteration
+has its own cells of it, or if nothing reads it and its writes commute.
+"""
+
+import ast
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from quorate.spec.compiler import values
+from quorate.spec.compiler.execution import (
+    REPLACING,
+    Change,
+    Execution,
+    Read,
+    Reference,
+    Root,
+    Write,
+    immutable,
+)
+from quorate.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value
+from quorate.system.first_order.terms import TRUE, Term
+
+
+class DependsOnOrder(Refusal):
+    def __init__(self, loop: ast.For, what: str, remedy: str) -> None:
+        super().__init__(
+            f"{what} may depend on the order of the loop in line {loop.lineno}; {remedy}"
+        )
+        self.loop = loop
+
+
+@dataclass(frozen=True, eq=False)
+class FromAnyIteration(Value):
+    """What a variable holds that the loop may have assigned in an iteration that is not known."""
+
+    loop: ast.For
+
+
+Accesses = list[tuple[Case, Read | Write]]
+_OWN_CELLS = (
+    "change only cells indexed by the loop variable and read the others before the loop, "
+    "or use +=, add, any, all, min or max"
+)
+
+
+@dataclass(frozen=True)
+class UnorderedLoop:
+    """`assigned` are the local variables that the body assigns, and `exits` the flags for `return`
+    and `break`. The items of different `cases` differ if they are `distinct`. `sources` are the
+    sets or dicts that are iterated."""
+
+    node: ast.For
+    cases: Sequence[Case]
+    distinct: bool
+    sources: Sequence[Reference]
+    assigned: Collection[Root]
+    exits: Collection[Root]
+
+    def run(self, execution: Execution, body: Callable[[Case], None]) -> None:
+        requires = execution.requires
+        accesses = self._accesses(execution, body)
+        writes = [(case, access) for case, access in accesses if isinstance(access, Write)]
+        exits = {write.condition for _, write in writes if write.root in self.exits}
+        if exits and execution.requires > requires:
+            raise DependsOnOrder(self.node, "which require is reached", "write it with all or any")
+        unknown = set()
+        for root in dict.fromkeys(write.root for _, write in writes):
+            own = [(case, access) for case, access in accesses if access.root is root]
+            if root in self.assigned:
+                own = [(case, access) for case, access in own if isinstance(access, Write)]
+            if exits:
+                independent = _is_set_on_exit(own, exits)
+            else:
+                independent = _commute(own) or (root not in self.assigned and self._are_apart(own))
+            if not independent and root not in self.assigned:
+                raise DependsOnOrder(self.node, root.name, _OWN_CELLS)
+            unknown |= set() if independent else {root}
+        for case, write in writes:
+            _check_not_iterated(write, self.sources, case.item)
+            if write.root not in unknown:
+                variables = case.variables + write.variables
+                condition = execution.simplified(write.condition)
+                execution.write(replace(write, variables=variables, condition=condition))
+        for root in unknown:
+            execution.write(Write(root, (), Change.ASSIGN, FromAnyIteration(self.node)))
+
+    def _accesses(self, execution: Execution, body: Callable[[Case], None]) -> Accesses:
+        """To what exists before the loop. Only the reads stay in the log."""
+        accesses: Accesses = []
+        guards: list[Term] = []
+        logged, guarded = len(execution.log), len(execution.guards)
+        for case in self.cases:
+            with execution.for_each(case):
+                execution.store |= dict.fromkeys(self.assigned, FromAnyIteration(self.node))
+                body(case)
+            accesses += [(case, a) for a in execution.log[logged:] if a.root in execution.store]
+            # Any case may come first, so the guards of one do not hide the errors of another.
+            guards += execution.guards[guarded:]
+            del execution.log[logged:], execution.guards[guarded:]
+        execution.guards += guards
+        execution.log += [access for _, access in accesses if isinstance(access, Read)]
+        return accesses
+
+    def _are_apart(self, accesses: Accesses) -> bool:
+        """Whether no two iterations touch the same cell."""
+        cells = [(case, _cell(access)) for case, access in _conflicting(accesses)]
+        if len({case for case, _ in cells}) > 1:
+            positions = [{n for n, key in enumerate(keys) if key is c.item} for c, keys in cells]
+            return self.distinct and bool(set.intersection(*positions))
+        places = [set(_places(Product(tuple, keys), ())) for _, keys in cells]
+        return {term for term, _ in set.intersection(*places)} >= set(cells[0][0].variables)
+
+
+def _cell(access: Read | Write) -> tuple[Value, ...]:
+    match access:
+        case Write(change=Change.ADD | Change.REMOVE, operand=Container(cases=[Case((), _, item)])):
+            return (*access.keys, item)
+    return access.keys
+
+
+def _places(key: Value, path: tuple[int, ...]) -> Iterator[tuple[Term, tuple[int, ...]]]:
+    if isinstance(key, Atom):
+        yield key.term, path
+    elif isinstance(key, Product):
+        for position, item in enumerate(key.items):
+            yield from _places(item, (*path, position))
+
+
+def _conflicting(accesses: Accesses) -> Accesses:
+    """Without the reads of keys that no write can add, remove or replace."""
+    depths = [len(a.keys) for _, a in accesses if isinstance(a, Write) and a.change in REPLACING]
+    return [
+        (case, access)
+        for case, access in accesses
+        if isinstance(access, Write)
+        or not access.presence
+        or any(depth <= len(access.keys) for depth in depths)
+    ]
+
+
+def _commute(accesses: Accesses) -> bool:
+    writes = [(case, access) for case, access in accesses if isinstance(access, Write)]
+    first = writes[0][1]
+    if len(_conflicting(accesses)) > len(writes):
+        return False
+    if any((w.change, len(w.keys)) != (first.change, len(first.keys)) for _, w in writes):
+        return False
+    return first.change is not Change.ASSIGN or all(
+        _is_same(write.operand, first.operand, case.variables + write.variables)
+        for case, write in writes
+    )
+
+
+def _is_set_on_exit(accesses: Accesses, exits: set[Term]) -> bool:
+    """Whether the same cell gets the same value exactly when the loop is left."""
+    writes = [(case, access) for case, access in accesses if isinstance(access, Write)]
+    first = writes[0][1]
+    cell = Product(tuple, first.keys)
+    return (
+        first.change is Change.ASSIGN
+        and _commute(accesses)
+        and {write.condition for _, write in writes} == exits
+        and all(
+            _is_same(Product(tuple, w.keys), cell, c.variables + w.variables) for c, w in writes
+        )
+    )
+
+
+def _is_same(value: Value, other: Value, variables: tuple[Term, ...]) -> bool:
+    """Whether it is the other value in every iteration."""
+    try:
+        for part in (value, other):
+            if not values.is_a(part, set, dict):
+                immutable(part)
+    except Refusal:
+        return False
+    return not values.mentions(value, variables) and values.equal(value, other) is TRUE
+
+
+def _check_not_iterated(write: Write, sources: Sequence[Reference], item: Value) -> None:
+    """Python raises an exception if a set or dict changes its size while a loop runs over it."""
+    for source in sources:
+        depth = len(source.keys)
+        if write.root is not source.root or len(write.keys) != depth + (write.change in REPLACING):
+            continue
+        keeps_keys = write.change is Change.ASSIGN and write.keys[depth] is item
+        if not keeps_keys:
+            raise Refusal(f"the loop changes {write.root.name}; loop over a copy, set(...)")

@@ -1,0 +1,111 @@
+"""The syntax trees of the functions of a spec, and the checks of its classes."""
+
+import ast
+import dataclasses
+import inspect
+import linecache
+import os
+from dataclasses import dataclass
+from functools import lru_cache
+from types import CodeType, FunctionType
+from typing import Any
+
+from quorate.errors import InputError, Place
+from quorate.spec.instance import place_of
+from quorate.spec.language import OrderedSort, Sort, Spec
+from quorate.spec.reading import codes_in
+
+
+class NotCompiled(InputError):
+    """Python that CPython can run, but the compiler does not take."""
+
+
+@dataclass(frozen=True)
+class Source:
+    function: FunctionType
+    tree: ast.FunctionDef
+    lines: tuple[str, ...]
+
+    def place(self, node: Any) -> Place:
+        # The parser counts bytes.
+        column = len(self.lines[node.lineno - 1].encode()[: node.col_offset].decode()) + 1
+        return Place(self.function.__code__.co_filename, node.lineno, column=column)
+
+
+def source_of(function: FunctionType, text: str | None = None) -> Source:
+    """`text` is that of the whole file, for a function that has none."""
+    code = function.__code__
+    place = Place(code.co_filename, code.co_firstlineno, function.__name__)
+    if text is None:
+        linecache.checkcache(code.co_filename)
+        text = "".join(linecache.getlines(code.co_filename, function.__globals__))
+    if not text:
+        reason = "its source cannot be found; save the spec in a .py file and import it from there"
+        raise NotCompiled(reason, place)
+    if code.co_name == "<lambda>" or code.co_flags & _SUSPENDS:
+        raise NotCompiled("only plain functions are compiled; write it with def and return", place)
+    lines, trees, codes = _parsed(text)
+    key = (code.co_name, code.co_firstlineno)
+    # pytest rewrites the asserts of test modules, and notebooks compile cells in pieces.
+    is_comparable = os.path.exists(code.co_filename) and "@pytest_ar" not in function.__globals__
+    if key not in trees or (is_comparable and codes.get(key) != _fingerprint(code)):
+        raise InputError("the file has changed since it was imported; import it again", place)
+    return Source(function, trees[key], lines)
+
+
+_SUSPENDS = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
+_Key = tuple[str, int]
+
+
+@lru_cache(maxsize=32)
+def _parsed(text: str) -> tuple[tuple[str, ...], dict[_Key, ast.FunctionDef], dict[_Key, Any]]:
+    try:
+        module = ast.parse(text)
+        flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT
+        code = compile(module, "", "exec", flags, dont_inherit=True)
+    except SyntaxError:
+        return (), {}, {}
+    trees = {
+        (node.name, min(part.lineno for part in (node, *node.decorator_list))): node  # type: ignore[attr-defined]
+        for node in ast.walk(module)
+        if isinstance(node, ast.FunctionDef)
+    }
+    codes = {(c.co_name, c.co_firstlineno): _fingerprint(c) for c in codes_in(code)}
+    return tuple(text.split("\n")), trees, codes
+
+
+def _fingerprint(code: CodeType) -> list[Any]:
+    return [
+        (c.co_code, c.co_names, [k for k in c.co_consts if not inspect.iscode(k)])
+        for c in codes_in(code)
+    ]
+
+
+_HARMLESS = {"__repr__", "__str__", "__format__", "__init_subclass__", "__annotate_func__"}
+
+
+def check_class(cls: type) -> None:
+    """Refuses a spec, sort, enum or record that changes what Python's operators do."""
+    for base in cls.__mro__:
+        if base in (Sort, OrderedSort, Spec) or base.__module__ in ("builtins", "enum", "typing"):
+            continue
+        for name, member in vars(base).items():
+            if not (inspect.isfunction(member) and name.startswith("__") and name.endswith("__")):
+                continue
+            code = member.__code__
+            is_generated = code.co_filename == "<string>" or member.__module__ in _LIBRARIES
+            if name not in _HARMLESS and not is_generated:
+                reason = f"{name} is not compiled; remove it, and call a method with a plain name"
+                raise NotCompiled(
+                    reason, Place(code.co_filename, code.co_firstlineno, cls.__name__)
+                )
+    if dataclasses.is_dataclass(cls) and not issubclass(cls, Sort | Spec):
+        options = getattr(vars(cls).get("__dataclass_params__"), "__getattribute__", None)
+        fields = dataclasses.fields(cls)
+        is_plain = options and all(map(options, ("frozen", "eq", "init")))
+        if not is_plain or not all(field.compare and field.init for field in fields):
+            reason = "a record is compared by all its fields; write @dataclass(frozen=True) alone"
+            raise NotCompiled(reason, place_of(cls))
+
+
+_LIBRARIES = ("collections", "dataclasses", "enum")

@@ -1,0 +1,610 @@
+"""Puts the first-order system of a spec together from its attributes and methods."""
+
+import ast
+import textwrap
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from typing import Any, TypeAlias
+
+from quorate.errors import InputError, Place
+from quorate.spec import language, types
+from quorate.spec.compiler import layout, library, logic, values
+from quorate.spec.compiler.constants import Constants, NewString
+from quorate.spec.compiler.execution import Execution, Root
+from quorate.spec.compiler.expressions import SpecObject, Unroll
+from quorate.spec.compiler.layout import IsTotal, Layout, Position, Tables
+from quorate.spec.compiler.source import NotCompiled, check_class
+from quorate.spec.compiler.statements import Statements
+from quorate.spec.compiler.values import Mistake, Product, Refusal, Value
+from quorate.spec.instance import MISSING, Attribute, Late, Method, SpecInstance, place_of
+from quorate.spec.interpreter import Arguments, Interpreter, SpecState
+from quorate.spec.language import Role
+from quorate.spec.reading import required_in
+from quorate.spec.types import EnumType, RecordType, SortType, TupleType, Type
+from quorate.system.actions import ActionKind
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import (
+    FALSE,
+    TRUE,
+    Domain,
+    FirstOrderSystem,
+    Interpretation,
+    Invariant,
+    Scalar,
+    StepInvariant,
+    Symbol,
+    Term,
+    Transition,
+    and_,
+    not_,
+    or_,
+)
+
+
+@dataclass(frozen=True)
+class Reachable:
+    """A closed formula that holds in some reachable state."""
+
+    name: str
+    formula: Term
+
+
+@dataclass(frozen=True)
+class Response:
+    """A `leads_to` property. It is about every value of the `parameters` that is `admissible`."""
+
+    name: str
+    parameters: tuple[Symbol, ...]
+    admissible: Term
+    trigger: Term
+    goal: Term
+
+
+Property: TypeAlias = Invariant | StepInvariant | Reachable | Response
+
+
+@dataclass(frozen=True)
+class ErrorCheck:
+    """The system with one more variable, `failed`. An action that raises an exception or leaves a
+    type sets it and changes nothing else; if `init` does, it is set at the start. A step for which
+    an `each_step` property raises one is taken, and sets it too. The `invariant` says that it is
+    not set, and that no other property raises an exception.
+
+    `all`, `any` and loops over sorts, sets and dicts count as raising one if they do so for some
+    order of the items.
+    """
+
+    system: FirstOrderSystem
+    invariant: Invariant
+    failed: Symbol
+
+
+@dataclass(frozen=True)
+class Requirement:
+    """A call of `require`, or one part of an `and` in it: where it is, its condition as written,
+    and the actions that reach it."""
+
+    place: Place
+    text: str
+    actions: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class CompiledSpec:
+    """`properties` are by the names of their methods, lemmas too; a property does not hold where it
+    raises an exception. `errors` is None if the text shows that there can be none.
+
+    If the system `names_members`, it is only about the sizes of the `instance` and has no symmetry.
+    Member 0 as the default of OR_ELSE names no member: nothing depends on which one it is.
+    `spellings` has the Python for each variable, with `{0}`, `{1}`, ... for its arguments.
+    The symbols of a parameter `node` of a method `join` are named `join.node`, or begin so.
+    """
+
+    instance: SpecInstance
+    system: FirstOrderSystem
+    properties: Mapping[str, Property]
+    errors: ErrorCheck | None
+    names_members: bool
+    spellings: Mapping[Symbol, str]
+    requirements: tuple[Requirement, ...]
+    _compiler: "_Compiler" = field(repr=False, compare=False)
+
+    def encode(self, state: SpecState) -> Interpretation:
+        return self._encoded(self._compiler.layouts, state)
+
+    def decode(self, interpretation: Interpretation) -> SpecState:
+        state = self._decoded(self._compiler.layouts, interpretation)
+        start = Interpreter(self.instance).start
+        return {
+            a.name: state[a.name] if a.name in state else start(a) for a in self.instance.attributes
+        }
+
+    def encode_arguments(self, method: str, arguments: Arguments) -> Interpretation:
+        return self._encoded(self._compiler.parameters[method], arguments)
+
+    def decode_arguments(self, method: str, interpretation: Interpretation) -> Arguments:
+        return self._decoded(self._compiler.parameters[method], interpretation)
+
+    def _encoded(self, layouts: Mapping[str, Layout], named: Mapping[str, Any]) -> Interpretation:
+        tables: Tables = {}
+        for name, part in layouts.items():
+            part.encode(named[name], (), tables, self.instance.members)
+        return tables
+
+    def _decoded(self, layouts: Mapping[str, Layout], tables: Interpretation) -> dict[str, Any]:
+        return {
+            name: part.decode((), tables, self.instance.members) for name, part in layouts.items()
+        }
+
+    def spell(self, value: Scalar, domain: Domain) -> str:
+        """A literal as Python."""
+        inner = domain.inner if isinstance(domain, fo.Maybe) else domain
+        return str(value) if value is not None and inner in self._compiler.spelt else repr(value)
+
+    def compile_lemma(self, source: str) -> Invariant:
+        """The text of one method, with the names of the spec's module."""
+        return self._compiler.lemma(textwrap.dedent(source))
+
+
+def compile_spec(instance: SpecInstance, without: Collection[Requirement] = ()) -> CompiledSpec:
+    """Leaves out the requirements `without`. Raises `InputError` for what it cannot compile."""
+    places, strings = {requirement.place for requirement in without}, list[str]()
+    while True:
+        try:
+            return _settled(_Compiler(instance, places, strings))
+        except NewString as new:
+            strings += new.args
+
+
+def _settled(compiler: "_Compiler") -> CompiledSpec:
+    while True:
+        # Dicts are taken to have every key, and loops to be independent, until that proves wrong.
+        try:
+            partial = set(compiler.partial)
+            compiled = compiler.compiled()
+            if compiler.partial == partial:
+                return compiled
+        except Unroll as unroll:
+            compiler.unrolled.add(unroll.loop)
+
+
+FAILED = Symbol("has-failed", (), fo.Truth())
+_BEFORE, _AFTER = "before init.", "after the step."
+"""Prefixes for symbols that do not appear in the result."""
+
+
+@contextmanager
+def _refusing(owner: Any, key: str = "") -> Iterator[None]:
+    try:
+        yield
+    except Refusal as refusal:
+        raise refusal.at(place_of(owner, key)) from None
+    except types.UnsupportedType as refusal:
+        raise NotCompiled(str(refusal), place_of(owner, key)) from None
+    except RecursionError:
+        reason = "its formulas are nested too deeply; shorten its loops or split it"
+        raise NotCompiled(reason, place_of(owner, key)) from None
+
+
+def _check_method(method: Method) -> None:
+    if method.is_process:
+        reason = "a process is not compiled; write each of its steps as an action"
+    elif method.is_refinement:
+        reason = "a refinement is not compiled; write the properties of the other spec here"
+    elif method.is_fair_to_each:
+        reason = "fairness for each value is not compiled; number processes with a q.Sort"
+    else:
+        return
+    raise NotCompiled(reason, place_of(method.function))
+
+
+def _is_from_state(method: Method, parameter: str, type_: Type) -> bool:
+    """Whether a parameter with strings is required to be within an attribute."""
+    return any(map(types.is_text, types.parts(type_))) and parameter in dict(
+        required_in(method.function)
+    )
+
+
+def _symbols(layouts: Mapping[str, Layout]) -> dict[Symbol, str]:
+    return {symbol: text for part in layouts.values() for symbol, text in part.spellings().items()}
+
+
+def _is_canonical(layouts: Mapping[str, Layout]) -> Term:
+    return and_(*(part.is_canonical((), TRUE) for part in layouts.values()))
+
+
+def _identity(symbol: Symbol) -> Term:
+    return symbol(*symbol.parameters)
+
+
+def _copies(layouts: Mapping[str, Layout]) -> dict[Term, Term]:
+    """What each symbol looks like when its value is written again, and the same in short."""
+    written = (part.write(part.read(()), TRUE, set()).items() for part in layouts.values())
+    return {term: _identity(symbol) for terms in written for symbol, term in terms}
+
+
+class _Compiler:
+    def __init__(self, instance: SpecInstance, without: set[Place], strings: Sequence[str]) -> None:
+        self.instance = instance
+        self.without = without
+        self.partial: set[str] = set()
+        self.unrolled: set[ast.For] = set()
+        self.spelt: set[Domain] = set()
+        """The labels whose names are Python already."""
+        self.constants = Constants(instance, strings)
+        self.starts: dict[str, Value] = {}
+        self.roots: dict[str, Root] = {}
+        self.layouts: dict[str, Layout] = {}
+        self.parameters: dict[str, dict[str, Layout]] = {}
+        self.requirements: dict[Place, Requirement] = {}
+        for cls in (instance.spec, *instance.sorts):
+            check_class(cls)
+        for method in instance.methods:
+            _check_method(method)
+        for attribute in instance.attributes:
+            name = attribute.name
+            with _refusing(instance.spec, name):
+                type_ = self._checked(attribute.type, is_known=attribute.start is not MISSING)
+                if attribute.start is not MISSING:
+                    self.starts[name] = self._start(attribute, type_)
+            value = self.starts.get(name) if attribute.is_constant else None
+            self.roots[name] = Root(name, type_, attribute.is_constant, value=value)
+
+    def _start(self, attribute: Attribute, type_: Type) -> Value:
+        self.constants.check_start(attribute)
+        if not isinstance(late := attribute.start, Late):
+            return self.constants.start(attribute)
+        value = self._evaluated(ast.parse(late.source, mode="eval").body, dict(late.scope), type_)
+        if layout.has_type(value, type_) is not TRUE:
+            raise Refusal("this start is not compiled; assign it in @q.init")
+        return value
+
+    def _evaluated(self, start: ast.expr, scope: dict[str, Any], type_: Type) -> Value:
+        """A start that loops over a sort."""
+        match start, type_:
+            case ast.Call(callee, [inner], []), types.DictType(key, item) if (
+                eval(ast.unparse(callee), scope) is language.each
+            ):
+                value = self._evaluated(inner, scope, item)
+                shapes = layout.shapes(key, self.constants.members)
+                return values.container(dict, (replace(case, value=value) for case in shapes))
+        text, execution = f"def start():\n    return {ast.unparse(start)}", Execution({}, False)
+        own: dict[str, Any] = {}
+        exec(compile(text, "<start>", "exec", dont_inherit=True), scope, own)
+        statements = Statements(execution, self.constants, set(), set(), {own["start"]: text})
+        try:
+            value = execution.stored(statements.call(own["start"], [], {}), None)
+        except InputError as error:
+            raise Refusal(error.reason) from None
+        if execution.errors:
+            raise Refusal("this start may raise an exception; assign it in @q.init")
+        return value
+
+    def _checked(self, type_: Type, *, is_known: bool) -> Type:
+        """The type for the layout. Strings are finitely many only if the value `is_known` to come
+        from the spec."""
+        type_ = self.constants.finite(type_) if is_known else type_
+        for part in types.parts(type_):
+            if isinstance(part, types.OtherType):
+                raise Refusal(part.reason)
+        layout.check_type(type_)
+        for part in types.parts(type_):
+            if isinstance(part, RecordType):
+                check_class(part.record)
+            for option in layout.alternatives(part):
+                if isinstance(option, EnumType) and any(type(v) is not str for v in option.values):
+                    self.spelt.add(values.domain_of(option))
+                    for label in option.values:
+                        self.constants.lift(label)
+        return type_
+
+    def _state_layouts(self, prefix: str, is_total: IsTotal) -> dict[str, Layout]:
+        layouts = {}
+        for name, root in self.roots.items():
+            if root.type and not root.value:
+                with _refusing(self.instance.spec, name):
+                    at = Position(prefix + name, f"self.{name}", self.constants.members)
+                    layouts[name] = layout.layout_of(root.type, at, is_total)
+        return layouts
+
+    def _is_total(self, name: str) -> bool:
+        return name.removeprefix(_AFTER) not in self.partial
+
+    def _parameter_layouts(self, method: Method) -> dict[str, Layout]:
+        layouts = self.parameters[method.name] = {}
+        for name, type_ in method.parameters:
+            with _refusing(method.function, name):
+                checked = self._checked(type_, is_known=_is_from_state(method, name, type_))
+                at = Position(f"{method.name}.{name}", name, self.constants.members)
+                layouts[name] = layout.layout_of(checked, at, lambda _: False)
+        return layouts
+
+    def _execution(self, may_change_state: bool) -> Execution:
+        store = {self.roots[name]: part.read(()) for name, part in self.layouts.items()}
+        return Execution(store, may_change_state)
+
+    def _run(
+        self,
+        execution: Execution,
+        method: Method,
+        arguments: Mapping[str, Value],
+        after: Sequence[Value] = (),
+        text: str | None = None,
+    ) -> list[Term]:
+        """Returns the truth of a property, or of the trigger and the goal."""
+        texts = {method.function: text} if text else {}
+        statements = Statements(execution, self.constants, self.without, self.unrolled, texts)
+        with _refusing(method.function, method.name):
+            before = dict(execution.store)
+            result = statements.call(method.function, [SpecObject(self.roots), *after], arguments)
+            for place, condition in statements.requirements.items():
+                known = self.requirements.get(place, Requirement(place, condition, ()))
+                self.requirements[place] = replace(known, actions=(*known.actions, method.name))
+            if execution.may_change_state:
+                for root, old in before.items():
+                    if root.type and execution.store[root] is not old:
+                        execution.fail(not_(layout.has_type(execution.store[root], root.type)))
+                return []
+            if result is values.NONE:
+                raise Mistake("the property returns nothing; end it with return")
+            if method.role is Role.LEADS_TO and isinstance(result, values.Atom):
+                raise Mistake("leads_to needs two conditions; write `return trigger, goal`")
+            results = library.unpacked(result, 2) if method.role is Role.LEADS_TO else [result]
+            if method.role is not Role.LEADS_TO and values.is_a(result, tuple):
+                raise Mistake("a tuple is always true; join its parts with `and`")
+            if any(values.is_a(p, list) or statements.library.is_list(p) for p in results):
+                raise Mistake("a list is true whatever its items are; write all(...) or any(...)")
+            return [statements.truth(part) for part in results]
+
+    def compiled(self) -> CompiledSpec:
+        instance = self.instance
+        self.requirements = {}
+        self.layouts, after = (self._state_layouts(p, self._is_total) for p in ("", _AFTER))
+        initial, fails_at_start = self._initial()
+        actions = [self._action(method) for method in instance.actions]
+        transitions = tuple(transition for transition, _ in actions)
+        failures: dict[str, list[Term]] = {transition.name: [] for transition in transitions}
+        properties: dict[str, Property] = {}
+        raises = []
+        for method in instance.methods:
+            if method.role is Role.EACH_STEP:
+                properties[method.name] = self._step_invariant(method, after, transitions, failures)
+            elif method.role is Role.END:
+                # Only the explicit search needs it, but that relies on what the compiler checks.
+                raises.append(self._property(replace(method, role=Role.SOMETIMES))[1])
+            elif method.role not in (Role.INIT, Role.ACTION, Role.FAULT):
+                properties[method.name], error = self._property(method)
+                raises.append(FALSE if method.role is Role.LEMMA else error)
+        encodings = {name: part.is_canonical((), TRUE) for name, part in self.layouts.items()}
+        lemmas = [
+            *(
+                Invariant(f"encoding of {name}", f)
+                for name, f in encodings.items()
+                if f is not TRUE
+            ),
+            *(properties[method.name] for method in instance.with_role(Role.LEMMA)),
+        ]
+        sorts = (values.domain_of(SortType(sort)) for sort in instance.sorts)
+        spellings = _symbols(self.layouts)
+        system = FirstOrderSystem(
+            instance.spec.__name__,
+            tuple(sort for sort in sorts if isinstance(sort, fo.Members)),
+            tuple(spellings),
+            initial,
+            transitions,
+            tuple(lemma for lemma in lemmas if isinstance(lemma, Invariant)),
+        )
+        errors = [(error, or_(*failures[transition.name])) for transition, error in actions]
+        return CompiledSpec(
+            instance,
+            system,
+            properties,
+            _error_check(system, fails_at_start, errors, or_(*raises)),
+            self.constants.names_members,
+            spellings,
+            tuple(self.requirements.values()),
+            self,
+        )
+
+    def _action(self, method: Method) -> tuple[Transition, Term]:
+        """The transition, and when the action fails."""
+        parameters, execution = self._parameter_layouts(method), self._execution(True)
+        before = dict(execution.store)
+        execution.require(_is_canonical(parameters))
+        self._run(execution, method, {name: part.read(()) for name, part in parameters.items()})
+        updates = {}
+        for name, part in self.layouts.items():
+            value = execution.store[self.roots[name]]
+            if value is not before[self.roots[name]]:
+                copies = _copies({name: part})
+                with _refusing(method.function, method.name):
+                    written = part.write(value, TRUE, self.partial)
+                for symbol, term in written.items():
+                    if copies.get(term, term) is not _identity(symbol):
+                        updates[symbol] = copies.get(term, term)
+        kind = ActionKind.FAULT if method.role is Role.FAULT else ActionKind.CLUSTER
+        guard = logic.conjunction(*execution.guards)
+        transition = Transition(method.name, tuple(_symbols(parameters)), guard, updates, kind)
+        return transition, or_(*execution.errors)
+
+    def _initial(self, total: frozenset[str] = frozenset()) -> tuple[Term, Term]:
+        """The initial states, and those with which `init` fails. Arbitrary starting values and the
+        parameters of `init` are inputs, which are then expressed by the state or quantified.
+        `total` are the dicts among them that `init` requires to have every key."""
+        partial = set(self.partial)
+        arbitrary = self._state_layouts(_BEFORE, total.__contains__)
+        inputs = {name: part for name, part in arbitrary.items() if name not in self.starts}
+        store = {name: part.read(()) for name, part in inputs.items()} | self.starts
+        execution = Execution({self.roots[name]: store[name] for name in self.layouts}, True)
+        requirements = dict(self.requirements)
+        for method in self.instance.with_role(Role.INIT):
+            parameters = self._parameter_layouts(method)
+            inputs |= {f"{method.name}.{name}": part for name, part in parameters.items()}
+            self._run(execution, method, {name: part.read(()) for name, part in parameters.items()})
+        guard, error = logic.conjunction(*execution.guards), or_(*execution.errors)
+        full = {
+            symbol.name
+            for symbol in guard.symbols
+            if symbol.name.startswith(_BEFORE) and symbol.result == fo.Truth()
+            if all(
+                fo.closed(_identity(symbol)) in logic.conjuncts(term)
+                for term in (guard, *execution.errors)
+            )
+        }
+        if full - total:
+            self.requirements = requirements
+            return self._initial(total | full)
+        copies, equations = _copies(inputs), []
+        renamed: dict[Symbol, Term] = {}
+        for name, part in self.layouts.items():
+            for symbol, term in part.write(
+                execution.store[self.roots[name]], TRUE, self.partial
+            ).items():
+                source = copies.get(term)
+                if source and source.data not in renamed and _is_like(source.data, symbol):
+                    renamed[source.data] = _identity(symbol)
+                else:
+                    equations.append(
+                        logic.forall(symbol.parameters, fo.equal(_identity(symbol), term))
+                    )
+
+        def over_state(formula: Term) -> Term:
+            used = formula.symbols | renamed.keys()
+            relevant = {
+                n: part for n, part in inputs.items() if not used.isdisjoint(part.spellings())
+            }
+            formula = fo.substituted(and_(_is_canonical(relevant), formula), {}, renamed)
+            hidden = {s: text for s, text in _symbols(inputs).items() if s in formula.symbols}
+            for symbol, text in hidden.items():
+                if symbol.arguments and not self.partial - partial:
+                    value = text.format(*"_" * len(symbol.arguments))
+                    reason = (
+                        f"the start is computed from any value of {value}; "
+                        "leave the attributes without a value, and q.require what they start with"
+                    )
+                    raise InputError(
+                        reason, place_of(self.instance.with_role(Role.INIT)[0].function)
+                    )
+            variables = {
+                symbol: fo.fresh(symbol.result) for symbol in hidden if not symbol.arguments
+            }
+            return logic.exists(tuple(variables.values()), fo.substituted(formula, {}, variables))
+
+        return over_state(and_(guard, *equations)), over_state(error)
+
+    def _for_parameters(
+        self, method: Method, after: Mapping[str, Layout] | None = None, text: str | None = None
+    ) -> tuple[Term, Term]:
+        """That a property is true for all its parameters, or for some; and that it can fail."""
+        with _refusing(method.function, method.name):
+            every = TupleType(tuple(type_ for _, type_ in method.parameters))
+            if any(layout.is_mutable(part) for part in types.parts(every)):
+                raise Refusal(
+                    "a property cannot range over sets or dicts; "
+                    "declare the parameter as a q.Const attribute without a value"
+                )
+            for type_ in every.items:
+                self._checked(type_, is_known=False)
+            shapes = layout.shapes(every, self.constants.members)
+        is_existential = method.role is Role.SOMETIMES
+        formulas, errors = [], []
+        for shape in shapes:
+            assert isinstance(shape.item, Product)
+            execution, roots = self._execution(False), dict(self.roots)
+            for name, part in (after or {}).items():
+                roots[name] = replace(roots[name])
+                execution.store[roots[name]] = part.read(())
+            arguments = dict(zip(dict(method.parameters), shape.item.items, strict=True))
+            following = [] if after is None else [SpecObject(roots)]
+            holds, *_ = self._run(execution, method, arguments, following, text)
+            quantifier = logic.exists if is_existential else logic.forall
+            formulas.append(quantifier(shape.variables, and_(*execution.guards, holds)))
+            errors.append(logic.exists(shape.variables, or_(*execution.errors)))
+        return (or_ if is_existential else and_)(*formulas), or_(*errors)
+
+    def _property(self, method: Method) -> tuple[Property, Term]:
+        """The property, and the states in which it fails."""
+        if method.role is not Role.LEADS_TO:
+            formula, error = self._for_parameters(method)
+            return (Reachable if method.role is Role.SOMETIMES else Invariant)(
+                method.name, formula
+            ), error
+        parameters, execution = self._parameter_layouts(method), self._execution(False)
+        arguments = {name: part.read(()) for name, part in parameters.items()}
+        trigger, goal = self._run(execution, method, arguments)
+        error, symbols = or_(*execution.errors), tuple(_symbols(parameters))
+        response = Response(
+            method.name,
+            symbols,
+            _is_canonical(parameters),
+            or_(error, trigger),
+            and_(not_(error), goal),
+        )
+        return response, error if error is FALSE else self._for_parameters(method)[1]
+
+    def _step_invariant(
+        self,
+        method: Method,
+        after: Mapping[str, Layout],
+        actions: Sequence[Transition],
+        failures: Mapping[str, list[Term]],
+    ) -> StepInvariant:
+        """Adds to the `failures` of each action the steps for which the property fails."""
+        formula, error = self._for_parameters(method, after)
+        pairs = [*zip(_symbols(after), _symbols(self.layouts), strict=True)]
+        formulas = {}
+        for action in actions:
+            updates = {new: action.updates.get(old, _identity(old)) for new, old in pairs}
+            formulas[action.name] = fo.substituted(formula, {}, updates)
+            failures[action.name].append(and_(action.guard, fo.substituted(error, {}, updates)))
+        return StepInvariant(method.name, formulas)
+
+    def lemma(self, source: str) -> Invariant:
+        try:
+            module = ast.parse(source, _LEMMA)
+        except SyntaxError as error:
+            raise InputError(f"{error.msg}; correct it", Place(_LEMMA, error.lineno)) from None
+        tree = module.body[0] if len(module.body) == 1 else None
+        if not isinstance(tree, ast.FunctionDef):
+            raise InputError("a lemma is one method; begin it with def", _LEMMA)
+        tree.decorator_list = []
+        text = ast.unparse(module)
+        scope: dict[str, Any] = {"q": language}
+        for method in self.instance.methods:
+            scope |= method.function.__globals__
+        exec(compile(text, _LEMMA, "exec", dont_inherit=True), scope)
+        spec = type("WithLemma", (self.instance.spec,), {_LEMMA: language.lemma(scope[tree.name])})
+        method = replace(replace(self.instance, spec=spec).methods[-1], name=tree.name)
+        return Invariant(tree.name, self._for_parameters(method, text=text)[0])
+
+
+_LEMMA = "<lemma>"
+
+
+def _is_like(first: Symbol, second: Symbol) -> bool:
+    return (first.arguments, first.result) == (second.arguments, second.result)
+
+
+def _error_check(
+    system: FirstOrderSystem, at_start: Term, in_steps: Sequence[tuple[Term, Term]], in_states: Term
+) -> ErrorCheck | None:
+    """`in_steps` has, for each action, when it fails, and when a property of its step does."""
+    if or_(at_start, in_states, *(or_(*pair) for pair in in_steps)) is FALSE:
+        return None
+    actions = []
+    for action, (error, of_property) in zip(system.actions, in_steps, strict=True):
+        updates = {s: fo.if_(error, _identity(s), term) for s, term in action.updates.items()}
+        if or_(error, of_property) is not FALSE:
+            updates[FAILED] = or_(error, of_property)
+        guard = and_(not_(FAILED()), or_(action.guard, error))
+        actions.append(replace(action, guard=guard, updates=updates))
+    failing = replace(
+        system,
+        variables=(*system.variables, FAILED),
+        initial=fo.if_(FAILED(), at_start, system.initial),
+        actions=tuple(actions),
+    )
+    return ErrorCheck(
+        failing, Invariant("no-errors", and_(not_(FAILED()), not_(in_states))), FAILED
+    )

@@ -1,0 +1,748 @@
+"""Symbolic values: Python values whose parts are first-order terms. They never change.
+
+A set is a union of cases, each of the form {item | variables: condition}. A dict is the same with a
+value for each item; of two cases with the same key, the later one counts.
+"""
+
+import enum
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from itertools import zip_longest
+from typing import Any, TypeAlias
+
+from quorate.errors import InputError, Place
+from quorate.spec.compiler import logic
+from quorate.spec.compiler.logic import Variables
+from quorate.spec.compiler.source import NotCompiled
+from quorate.spec.language import OrderedSort
+from quorate.spec.types import BoolType, EnumType, IntType, SortType
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import FALSE, TRUE, Domain, Op, Term, and_, if_, not_, or_
+
+Kind: TypeAlias = BoolType | IntType | EnumType | SortType
+BOOL, INT = BoolType(), IntType()
+
+
+class Refusal(Exception):
+    """What cannot be compiled, and what to write instead. Whoever knows the place adds it."""
+
+    def at(self, place: Place) -> InputError:
+        return NotCompiled(str(self), place)
+
+
+class Mistake(Refusal):
+    """CPython would run it, but hardly as its author means it."""
+
+    def at(self, place: Place) -> InputError:
+        return InputError(str(self), place)
+
+
+@dataclass(frozen=True, eq=False)
+class Value:
+    """Compared by identity; `equal` is Python's `==`."""
+
+
+@dataclass(frozen=True, eq=False)
+class Atom(Value):
+    """A bool, an int, a label or a member. It may be None if the term is a `Maybe`."""
+
+    term: Term
+    kind: Kind
+
+
+@dataclass(frozen=True, eq=False)
+class Known(Value):
+    """None, a string, a member of an enum, a class, a function or a module."""
+
+    value: Any
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return plain, (self.value,)
+
+
+@dataclass(frozen=True, eq=False)
+class Product(Value):
+    """A record or a tuple."""
+
+    cls: type
+    items: tuple[Value, ...]
+
+
+@dataclass(frozen=True, eq=False)
+class Choice(Value):
+    """One of values that no single one can stand for. The conditions exclude each other."""
+
+    branches: tuple[tuple[Term, Value], ...]
+
+
+NONE = Known(None)
+NOTHING = Choice(())
+"""The result of an expression that always raises an exception."""
+
+
+@dataclass(frozen=True, eq=False)
+class Case:
+    """The `item` for all values of the `variables` that satisfy the `condition`. In a dict, the key
+    `item` determines the variables."""
+
+    variables: Variables
+    condition: Term
+    item: Value
+    value: Value = NONE
+
+    def substituted(self, definitions: Mapping[Term, Term]) -> "Case":
+        """The variables that are not defined are renamed, so that none is captured."""
+        renamed = {v: fo.fresh(v.domain) for v in self.variables if v not in definitions}
+        mapping = {**definitions, **renamed}
+        return Case(
+            tuple(renamed.values()),
+            fo.substituted(self.condition, mapping),
+            substituted(self.item, mapping),
+            substituted(self.value, mapping),
+        )
+
+    def only_if(self, condition: Term) -> "Case":
+        return replace(self, condition=and_(self.condition, condition))
+
+
+@dataclass(frozen=True, eq=False)
+class Container(Value):
+    """A set, a frozenset or a dict; or a list or an iterator, in which items may repeat. If one of
+    the last two is `ordered`, its cases have no variables and are in Python's order."""
+
+    cls: type
+    cases: tuple[Case, ...]
+    ordered: bool = False
+
+    def with_cases(self, cases: Iterable[Case]) -> "Container":
+        return replace(self, cases=tuple(case for case in cases if case.condition is not FALSE))
+
+
+@dataclass(frozen=True, eq=False)
+class ListValue(Value):
+    """A list or a deque that can be stored and changed: the first `length` of the `items`."""
+
+    cls: type
+    length: Term
+    items: tuple[Value, ...]
+
+
+SETS = (set, frozenset)
+
+
+def container(cls: type, cases: Iterable[Case], ordered: bool = False) -> Container:
+    return Container(cls, (), ordered).with_cases(cases)
+
+
+def listing(cls: type, items: Iterable[Value]) -> Container:
+    cases = (Case((), TRUE, item) for item in items)
+    return container(cls, cases, ordered=cls not in SETS)
+
+
+def as_container(sequence: ListValue) -> Container:
+    numbered = enumerate(sequence.items)
+    cases = (Case((), fo.less(fo.number(n), sequence.length), item) for n, item in numbered)
+    return container(list, cases, ordered=True)
+
+
+def boolean(term: Term) -> Atom:
+    return Atom(term, BOOL)
+
+
+def integer(term: Term) -> Atom:
+    return Atom(term, INT)
+
+
+def plain(value: Any) -> Value:
+    """A Python value without parts."""
+    if type(value) is bool:
+        return boolean(TRUE if value else FALSE)
+    if type(value) is int:
+        return integer(fo.number(value))
+    return NONE if value is None else Known(value)
+
+
+def spelling(label: Any) -> str:
+    return f"{type(label).__name__}.{label.name}" if isinstance(label, enum.Enum) else repr(label)
+
+
+def domain_of(kind: Kind) -> fo.Truth | fo.Labels | fo.Members | fo.Numbers:
+    match kind:
+        case BoolType():
+            return fo.Truth()
+        case IntType(low, high):
+            return fo.Numbers(low, high)
+        case SortType(sort):
+            return fo.Members(sort.__name__, issubclass(sort, OrderedSort))
+        case EnumType(labels):
+            all_text = all(type(label) is str for label in labels)
+            return fo.Labels(labels if all_text else tuple(map(spelling, labels)))
+
+
+def labelled(kind: EnumType) -> Iterator[tuple[Term, Any]]:
+    """The literal of each label, and its Python value."""
+    domain = domain_of(kind)
+    for name, label in zip(fo.values(domain, {}), kind.values, strict=True):
+        yield fo.literal(name, domain), label
+
+
+def is_a(value: Value, *classes: type) -> bool:
+    """A named tuple is a tuple."""
+    if isinstance(value, Product):
+        return issubclass(value.cls, classes)
+    return isinstance(value, Container) and value.cls in classes
+
+
+def is_object(option: Value) -> bool:
+    """Whether it can be changed in place."""
+    return isinstance(option, ListValue) or is_a(option, set, dict)
+
+
+def is_mutable(value: Value) -> bool:
+    return any(is_object(part) for _, part in branches(value))
+
+
+def branches(value: Value) -> tuple[tuple[Term, Value], ...]:
+    return value.branches if isinstance(value, Choice) else ((TRUE, value),)
+
+
+def choice(parts: Iterable[tuple[Term, Value]]) -> Value:
+    """The value whose condition holds, where one does."""
+    result: Value = NOTHING
+    for condition, value in reversed([*parts]):
+        if condition is not FALSE:
+            result = merge(condition, value, result)
+    return result
+
+
+def options(value: Value) -> Iterator[tuple[Term, Value]]:
+    """The branches, with None and each label as one of its own."""
+    for condition, part in branches(value):
+        if not isinstance(part, Atom):
+            yield condition, part
+            continue
+        absent = logic.is_none(part.term)
+        split: list[tuple[Term, Value]] = [(absent, NONE)]
+        if isinstance(part.kind, EnumType):
+            split += [(_same(part.term, t), plain(label)) for t, label in labelled(part.kind)]
+        else:
+            split.append((not_(absent), Atom(logic.unwrapped(part.term), part.kind)))
+        yield from ((and_(condition, c), option) for c, option in split if c is not FALSE)
+
+
+def parts(value: Value) -> Iterator[Value]:
+    """The value, and every value within it."""
+    yield value
+    match value:
+        case Product(items=inner) | ListValue(items=inner):
+            pass
+        case Choice():
+            inner = tuple(part for _, part in value.branches)
+        case Container(cases=cases):
+            inner = tuple(part for case in cases for part in (case.item, case.value))
+        case _:
+            inner = ()
+    for part in inner:
+        yield from parts(part)
+
+
+def mentions(value: Value, variables: Iterable[Term]) -> bool:
+    free: set[Term] = set()
+    for part in parts(value):
+        match part:
+            case Atom(term=term) | ListValue(length=term):
+                free |= term.free
+            case Choice():
+                free.update(*(condition.free for condition, _ in part.branches))
+            case Container(cases=cases):
+                free.update(*(case.condition.free for case in cases))
+    return not free.isdisjoint(variables)
+
+
+def substituted(value: Value, definitions: Mapping[Term, Term]) -> Value:
+    if not definitions or not mentions(value, definitions):
+        return value
+    match value:
+        case Atom(term, kind):
+            return Atom(fo.substituted(term, definitions), kind)
+        case Product(cls, items):
+            return Product(cls, tuple(substituted(item, definitions) for item in items))
+        case ListValue(cls, length, items):
+            items = tuple(substituted(item, definitions) for item in items)
+            return ListValue(cls, fo.substituted(length, definitions), items)
+        case Container(cases=cases):
+            return value.with_cases(
+                case.substituted({v: t for v, t in definitions.items() if v not in case.variables})
+                for case in cases
+            )
+    return choice(
+        (fo.substituted(condition, definitions), substituted(part, definitions))
+        for condition, part in branches(value)
+    )
+
+
+# Conditional values
+
+
+def merge(condition: Term, then: Value, otherwise: Value) -> Value:
+    """`then if condition else otherwise`."""
+    if condition is TRUE or then is otherwise or otherwise is NOTHING:
+        return then
+    if condition is FALSE or then is NOTHING:
+        return otherwise
+    then, otherwise = _as_labels(then, otherwise), _as_labels(otherwise, then)
+    merged, others = [], [*branches(otherwise)]
+    for first, left in branches(then):
+        for second, right in others:
+            if joined := _joined(condition, left, right):
+                merged.append((if_(condition, first, second), joined))
+                others.remove((second, right))
+                break
+        else:
+            merged.append((and_(condition, first), left))
+    merged += [(and_(not_(condition), second), right) for second, right in others]
+    merged = [branch for branch in merged if branch[0] is not FALSE]
+    return merged[0][1] if len(merged) == 1 else Choice(tuple(merged))
+
+
+def _as_labels(value: Value, like: Value) -> Value:
+    """With each string or member of an enum as a label of the other value's type, if it is one."""
+    if not (isinstance(like, Atom) and isinstance(like.kind, EnumType)):
+        return value
+    atoms = {(type(label), label): Atom(term, like.kind) for term, label in labelled(like.kind)}
+    return choice(
+        (c, atoms.get((type(part.value), part.value), part) if isinstance(part, Known) else part)
+        for c, part in branches(value)
+    )
+
+
+def _joined(condition: Term, left: Value, right: Value) -> Value | None:
+    """One value for both, if they are of one kind."""
+    match left, right:
+        case _ if left is right:
+            return left
+        case Known(a), Known(b) if type(a) is type(b) and a == b:
+            return left
+        case Known(None), Atom(term, kind):
+            term = logic.wrapped(term)
+            return Atom(if_(condition, logic.default(term.domain), term), kind)
+        case Atom(term, kind), Known(None):
+            maybe = term.arguments[0] if term.op is Op.OR_ELSE else None
+            if maybe and condition is not_(logic.is_none(maybe)):
+                return Atom(maybe, kind)
+            term = logic.wrapped(term)
+            return Atom(if_(condition, term, logic.default(term.domain)), kind)
+        case Atom(a, kind), Atom(b) if kind == right.kind:
+            if isinstance(a.domain, fo.Maybe) or isinstance(b.domain, fo.Maybe):
+                a, b = logic.wrapped(a), logic.wrapped(b)
+            return Atom(if_(condition, a, b), kind)
+        case Product(cls, a), Product(_, b) if cls is right.cls and len(a) == len(b):
+            return Product(cls, tuple(merge(condition, *pair) for pair in zip(a, b, strict=True)))
+        case ListValue(cls, _, a), ListValue(_, _, b) if cls is right.cls:
+            items = (merge(condition, *pair) for pair in zip_longest(a, b, fillvalue=NOTHING))
+            return ListValue(cls, if_(condition, left.length, right.length), tuple(items))
+        case Container(cls, a), Container(_, b) if cls is right.cls:
+            ordered = left.ordered and right.ordered
+            return container(cls, _merged_cases(condition, a, b), ordered)
+    return None
+
+
+def _merged_cases(
+    condition: Term, left: tuple[Case, ...], right: tuple[Case, ...]
+) -> Iterator[Case]:
+    shared = 0
+    for first, other in zip(left, right, strict=False):
+        second = other
+        if first.item is not other.item or first.variables != other.variables:
+            if not (_ranges(first) and _ranges(first) == _ranges(other)):
+                break
+            second = other.substituted({other.variables[0]: first.variables[0]})
+        shared += 1
+        value = merge(condition, first.value, second.value)
+        yield replace(
+            first, condition=if_(condition, first.condition, second.condition), value=value
+        )
+    yield from (case.only_if(condition) for case in left[shared:])
+    yield from (case.only_if(not_(condition)) for case in right[shared:])
+
+
+def _ranges(case: Case) -> tuple[Kind, Domain] | None:
+    """What the item ranges over, if it is the only variable."""
+    if isinstance(case.item, Atom) and case.variables == (case.item.term,):
+        return case.item.kind, case.item.term.domain
+    return None
+
+
+# Python's operations
+
+
+def as_number(option: Value) -> Term | None:
+    """Of one of the `options` of a value."""
+    match option:
+        case Atom(term, IntType()):
+            return term
+        case Atom(term, BoolType()):
+            return if_(term, fo.number(1), fo.number(0))
+        case Known(int(value)):
+            return fo.number(int(value))
+    return None
+
+
+def truth(value: Value) -> Term:
+    def of(option: Value) -> Term:
+        match option:
+            case Atom(term, BoolType()):
+                return term
+            case Atom(term, IntType()):
+                return not_(fo.equal(term, fo.number(0)))
+            case Known(known):
+                return TRUE if known else FALSE
+            case Product(cls, items):
+                return TRUE if items or not issubclass(cls, tuple) else FALSE
+            case ListValue(length=length):
+                return fo.less(fo.number(0), length)
+            case Container(cls, cases):
+                if cls is Iterator:
+                    raise Mistake("an iterator is true even if it is empty; write any(...)")
+                return or_(*(logic.exists(case.variables, case.condition) for case in cases))
+        return TRUE
+
+    return or_(*(and_(condition, of(option)) for condition, option in options(value)))
+
+
+def _same(left: Term, right: Term) -> Term:
+    terms = (left, right)
+    if any(isinstance(t.domain, fo.Maybe) or logic.is_unwrapped_member(t) for t in terms):
+        left, right = map(logic.wrapped, terms)
+    return fo.equal(left, right)
+
+
+def equal(left: Value, right: Value) -> Term:
+    match left, right:
+        case Atom(a, kind), Atom(b) if kind == right.kind:
+            return _same(a, b)
+        case Atom(term), Known(None):
+            return logic.is_none(term)
+        case Known(None), Atom(term):
+            return logic.is_none(term)
+        case (Choice(), _) | (_, Choice()):
+            split: Callable[[Value], Iterable[tuple[Term, Value]]] = branches
+            compare = equal
+        case _:
+            split, compare = options, _equal_options
+    return or_(*(and_(c, d, compare(a, b)) for c, a in split(left) for d, b in split(right)))
+
+
+def _equal_options(left: Value, right: Value) -> Term:
+    if is_a(left, list, Iterator) or is_a(right, list, Iterator):
+        raise Refusal("only sets, dicts and tuples that are written out can be compared; use set()")
+    if (a := as_number(left)) and (b := as_number(right)):
+        return fo.equal(a, b)
+    match left, right:
+        case Known(first), Known(second):
+            return TRUE if first == second else FALSE
+        case Product(cls, items), Product() if cls is right.cls and len(items) == len(right.items):
+            return and_(*map(equal, items, right.items))
+        case ListValue(cls, length), ListValue() if cls is right.cls:
+            pairs = zip(as_container(left).cases, right.items, strict=False)
+            same = (fo.implies(case.condition, equal(case.item, item)) for case, item in pairs)
+            return and_(fo.equal(length, right.length), *same)
+        case Container(), Container() if (left.cls is dict) == (right.cls is dict):
+            return and_(subset(left, right), subset(right, left), _same_values(left, right))
+    if not all(
+        isinstance(v, Atom | Known | Product | Container | ListValue) for v in (left, right)
+    ):
+        raise Refusal("this cannot be compared; compare attributes or their values")
+    _check_unequal(left, right)
+    return FALSE
+
+
+def _check_unequal(left: Value, right: Value) -> None:
+    """Python compares tuples by their items alone, whatever their classes."""
+    if not (isinstance(left, Product) and isinstance(right, Product)):
+        return
+    are_alike = is_a(left, tuple) and is_a(right, tuple) and len(left.items) == len(right.items)
+    if are_alike and and_(*map(equal, left.items, right.items)) is not FALSE:
+        raise Refusal(
+            f"a {left.cls.__name__} may be equal to a {right.cls.__name__}, as tuples are; "
+            "use one class, or frozen dataclasses"
+        )
+
+
+def _same_values(left: Container, right: Container) -> Term:
+    if left.cls is not dict:
+        return TRUE
+    return for_all(left, lambda key: equal(lookup(left, key)[1], lookup(right, key)[1]))
+
+
+def less(left: Value, right: Value, or_equal: bool = False) -> tuple[Term, Term]:
+    """`<` or `<=`, and the condition on which it raises TypeError."""
+    results, errors = [], []
+    for first, a in options(left):
+        for second, b in options(right):
+            result, error = _less_options(a, b, or_equal)
+            results.append(and_(first, second, result))
+            errors.append(and_(first, second, error))
+    return or_(*results), or_(*errors)
+
+
+def _less_options(left: Value, right: Value, or_equal: bool) -> tuple[Term, Term]:
+    a, b = as_number(left), as_number(right)
+    match left, right:
+        case Atom(_, SortType(sort)), Atom() if left.kind == right.kind:
+            if not issubclass(sort, OrderedSort):
+                raise Mistake(f"{sort.__name__} has no order; derive it from q.OrderedSort")
+            a, b = left.term, right.term
+        case Known(str(first)), Known(str(second)):
+            return (TRUE if first < second or (or_equal and first == second) else FALSE), FALSE
+        case Container(), Container() if left.cls in SETS and right.cls in SETS:
+            return and_(subset(left, right), TRUE if or_equal else not_(subset(right, left))), FALSE
+        case Product(), Product() if _have_order(left, right):
+            return _lexicographic(left.items, right.items, or_equal)
+        case ListValue(cls), ListValue() if cls is right.cls:
+            return _less_lists(left, right, or_equal)
+    if is_a(left, list) or is_a(right, list):
+        raise Refusal("these lists cannot be compared; write tuples")
+    if a and b:
+        return not_(fo.less(b, a)) if or_equal else fo.less(a, b), FALSE
+    return FALSE, TRUE
+
+
+def _have_order(left: Product, right: Product) -> bool:
+    are_tuples = is_a(left, tuple) and is_a(right, tuple)
+    return are_tuples or (left.cls is right.cls and "__lt__" in vars(left.cls))
+
+
+def _less_lists(left: ListValue, right: ListValue, or_equal: bool) -> tuple[Term, Term]:
+    shorter = fo.less(left.length, right.length)
+    result, error = not_(fo.less(right.length, left.length)) if or_equal else shorter, FALSE
+    pairs = zip(as_container(left).cases, as_container(right).cases, strict=False)
+    for a, b in reversed([*pairs]):
+        decides = and_(a.condition, b.condition, not_(equal(a.item, b.item)))
+        smaller, fails = less(a.item, b.item)
+        result, error = if_(decides, smaller, result), if_(decides, fails, error)
+    return result, error
+
+
+def _lexicographic(
+    left: tuple[Value, ...], right: tuple[Value, ...], or_equal: bool
+) -> tuple[Term, Term]:
+    result, error = TRUE if len(left) < len(right) + or_equal else FALSE, FALSE
+    for a, b in reversed([*zip(left, right, strict=False)]):
+        same, (smaller, fails) = equal(a, b), less(a, b)
+        result, error = if_(same, result, smaller), if_(same, error, fails)
+    return result, error
+
+
+def convert(value: Value, kind: Kind, domain: Domain) -> tuple[Term, Term]:
+    """Whether the value equals one of the domain, and that one."""
+    optional = isinstance(domain, fo.Maybe)
+    if isinstance(value, Atom) and value.kind == kind:
+        term = logic.wrapped(value.term) if optional else logic.unwrapped(value.term)
+        present = TRUE if optional else not_(logic.is_none(value.term))
+        return and_(present, logic.within(term, domain)), term
+    found: list[tuple[Term, Term]] = []
+    for condition, part in branches(value) if isinstance(value, Choice) else options(value):
+        number = as_number(part)
+        atoms: list[tuple[Term, Value]] = []
+        if isinstance(value, Choice):
+            atoms = [(TRUE, part)]
+        elif part is NONE:
+            found.append((condition if optional else FALSE, logic.default(domain)))
+        elif isinstance(kind, EnumType):
+            atoms = [(equal(part, plain(label)), Atom(t, kind)) for t, label in labelled(kind)]
+        elif number and kind == INT:
+            atoms = [(TRUE, integer(number))]
+        elif number and kind == BOOL:
+            atoms = [(fo.equal(number, fo.number(b)), plain(bool(b))) for b in (0, 1)]
+        for is_equal, atom in atoms:
+            fits, term = convert(atom, kind, domain)
+            found.append((and_(condition, is_equal, fits), term))
+    found = [pair for pair in found if pair[0] is not FALSE]
+    result = found[-1][1] if found else logic.default(domain)
+    for condition, term in reversed(found[:-1]):
+        result = if_(condition, term, result)
+    conditions = or_(*(condition for condition, _ in found))
+    return TRUE if logic.is_valid(conditions) else conditions, result
+
+
+# Sets and dicts
+
+
+def matched(case: Case, item: Value) -> Case:
+    """The part of the case whose item equals this one."""
+    definitions: dict[Term, Term] = {}
+    conditions: list[Term] = []
+    unmatched: list[tuple[Value, Value]] = []
+
+    def visit(pattern: Value, value: Value) -> None:
+        match pattern:
+            case Atom(term, kind) if term in case.variables and term not in definitions:
+                fits, definitions[term] = convert(value, kind, term.domain)
+                conditions.append(fits)
+            case Container(_, flags) if _is_flags(
+                pattern, set(case.variables) - definitions.keys()
+            ):
+                sets = [(c, part) for c, part in branches(value) if is_a(part, *SETS)]
+                merged = container(
+                    set,
+                    (k.only_if(c) for c, s in sets if isinstance(s, Container) for k in s.cases),
+                )
+                definitions.update((flag.condition, contains(merged, flag.item)) for flag in flags)
+                conditions.append(or_(*(condition for condition, _ in sets)))
+                conditions.append(subset(merged, listing(set, (flag.item for flag in flags))))
+            case Product(cls, items):
+                fits = FALSE
+                for condition, part in branches(value):
+                    if not (isinstance(part, Product) and len(part.items) == len(items)):
+                        continue
+                    if part.cls is not cls:
+                        _check_unequal(pattern, part)
+                        continue
+                    conditions.append(fits := condition)
+                    for pair in zip(items, part.items, strict=True):
+                        visit(*pair)
+                if fits is FALSE:
+                    conditions.append(FALSE)
+            case _:
+                unmatched.append((pattern, value))
+
+    visit(case.item, item)
+    if FALSE in conditions:
+        return Case((), FALSE, item, NOTHING)
+    patterns = Product(tuple, tuple(pattern for pattern, _ in unmatched))
+    rest = replace(case, item=patterns).substituted(definitions)
+    same = equal(rest.item, Product(tuple, tuple(value for _, value in unmatched)))
+    return replace(rest, item=item, condition=and_(*conditions, same, rest.condition))
+
+
+def _is_flags(value: Value, variables: Collection[Term]) -> bool:
+    """Whether it is a set with one of the variables for each member that it can have."""
+    if not isinstance(value, Container) or value.cls is not frozenset:
+        return False
+    flags = {case.condition for case in value.cases if case.condition in variables}
+    items = {case.item.term for case in value.cases if isinstance(case.item, Atom)}
+    literals = [term for term in items if term.op is Op.LITERAL]
+    return len(flags) == len(literals) == len(value.cases) > 0
+
+
+def contains(collection: Container, item: Value) -> Term:
+    matches = (matched(replace(case, value=NONE), item) for case in collection.cases)
+    return or_(*(logic.exists(match.variables, match.condition) for match in matches))
+
+
+def lookup(dictionary: Container, key: Value) -> tuple[Term, Value]:
+    """Whether the dict has the key, and its value if so."""
+    matches = [matched(case, key) for case in dictionary.cases]
+    present = or_(*(match.condition for match in matches))
+    value = choice((match.condition, match.value) for match in reversed(matches))
+    return TRUE if logic.is_valid(present) else present, value
+
+
+def for_all(collection: Container, holds: Callable[[Value], Term]) -> Term:
+    cases = (case.substituted({}) for case in keys(collection).cases)
+    return and_(*(logic.forall(c.variables, fo.implies(c.condition, holds(c.item))) for c in cases))
+
+
+def subset(left: Container, right: Container) -> Term:
+    return for_all(left, lambda item: contains(right, item))
+
+
+def keys(collection: Container) -> Container:
+    if collection.cls is not dict:
+        return collection
+    return container(set, (replace(case, value=NONE) for case in collection.cases))
+
+
+def filtered(collection: Container, keep: Callable[[Value], Term]) -> Container:
+    return collection.with_cases(case.only_if(keep(case.item)) for case in collection.cases)
+
+
+def leaves(value: Value) -> Iterator[Value]:
+    """What the records and tuples in it are made of."""
+    if isinstance(value, Product):
+        for item in value.items:
+            yield from leaves(item)
+    else:
+        yield value
+
+
+def determined(case: Case) -> Case:
+    """The same items, with variables that the item determines. The value is kept, so it may mention
+    variables that are gone."""
+    own: dict[Term, None] = {}
+    equations = []
+
+    def visit(item: Value) -> Value:
+        if not mentions(item, case.variables):
+            return item
+        if isinstance(item, Product):
+            return Product(item.cls, tuple(map(visit, item.items)))
+        if isinstance(item, Container) and _is_flags(item, case.variables):
+            own.update(dict.fromkeys(flag.condition for flag in item.cases))
+            return item
+        if not isinstance(item, Atom):
+            raise Refusal("these items differ in type or hold sets; collect each kind on its own")
+        variable = item.term
+        if variable not in case.variables:
+            domain: Domain = variable.domain
+            if item.kind == INT:
+                numbers = logic.numbers(*logic.bounds(variable))
+                domain = fo.Maybe(numbers) if isinstance(domain, fo.Maybe) else numbers
+            variable = fo.fresh(domain)
+            equations.append(fo.equal(variable, item.term))
+        own[variable] = None
+        return Atom(variable, item.kind)
+
+    item = visit(case.item)
+    others = tuple(variable for variable in case.variables if variable not in own)
+    condition = logic.exists(others, and_(case.condition, *equations))
+    return Case(tuple(own), condition, item, case.value)
+
+
+def distinct(collection: Container) -> list[Case]:
+    """Cases with fresh variables in which each item of a set, or key of a dict, occurs once."""
+    collection = keys(collection)
+    cases = [
+        determined(Case(case.variables, and_(case.condition, condition), item)).substituted({})
+        for case in sorted(collection.cases, key=lambda case: not case.variables)
+        for condition, item in branches(case.item)
+    ]
+    if len(cases) == 1:
+        return cases
+    result: list[Case] = []
+    for case in cases:
+        earlier = container(set, (replace(other, condition=TRUE) for other in result))
+        if (covered := contains(earlier, case.item)) is not TRUE:
+            result.append(
+                replace(case, condition=and_(contains(collection, case.item), not_(covered)))
+            )
+    return result
+
+
+def check_bounded(case: Case) -> Case:
+    for variable in case.variables:
+        domain = variable.domain.inner if isinstance(variable.domain, fo.Maybe) else variable.domain
+        if isinstance(domain, fo.Numbers) and None in (domain.low, domain.high):
+            raise Refusal("these items or keys are ints without bounds; bound them with q.Range")
+    return case
+
+
+def check_spelling(left: Value, right: Value, every_label: list[Any]) -> None:
+    """Refuses to compare a label with a string that it can never be."""
+    for typed, written in ((left, right), (right, left)):
+        kinds = [part.kind for part in parts(typed) if isinstance(part, Atom)]
+        labels = [label for kind in kinds if isinstance(kind, EnumType) for label in kind.values]
+        # A field with one label tells the classes of a union apart, so others are compared with it.
+        labels += every_label if len(labels) == 1 else []
+        if labels:
+            check_labels(written, labels + [p.value for p in parts(typed) if isinstance(p, Known)])
+
+
+def check_labels(written: Value, labels: list[Any]) -> None:
+    for part in parts(written):
+        label = part.value if isinstance(part, Known) else None
+        if isinstance(label, str | enum.Enum) and label not in labels:
+            known = ", ".join(dict.fromkeys(spelling(v) for v in labels if v is not None))
+            remedy = f"write one of {known}" if known else "add it to the type, as a Literal"
+            raise Mistake(f"{spelling(label)} is not a value of this type; {remedy}")

@@ -1,0 +1,158 @@
+"""Finds out why a spec does what it does: which `require` fails, and which property, on what."""
+
+import contextlib
+import itertools
+import traceback
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from quorate.errors import Place
+from quorate.spec import language
+from quorate.spec.instance import Method
+from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState
+from quorate.spec.language import Disabled, Role
+from quorate.spec.types import UnsupportedType, copied
+from quorate.spec.values import ordered, place, shown
+
+NO_ERRORS, NO_DEADLOCK = "no-errors", "no-deadlock"
+TRIGGER = "the trigger of "
+"""Before the name of a `leads_to`, this stands for the claim that its trigger can hold."""
+SAFETY = (Role.ALWAYS, Role.EACH_STEP)
+
+
+@dataclass(frozen=True)
+class Violation:
+    """A property that fails for these `arguments`, or a method that raises `error`. For `leads_to`,
+    `since` is the number of the state with the trigger."""
+
+    method: Method
+    arguments: Arguments
+    error: SpecError | None = None
+    since: int = 0
+
+    @property
+    def name(self) -> str:
+        """Of the claim."""
+        return NO_ERRORS if self.error else self.method.name.replace("_", "-")
+
+
+class Debugger(Interpreter):
+    def refusal(self, method: Method, state: SpecState, arguments: Arguments) -> Place | None:
+        """The `require` that fails, with its source as the key."""
+        try:
+            with self._running(method.name):
+                method.function(self._object(state), **copied(dict(arguments)))
+        except Disabled as disabled:
+            frame = traceback.extract_tb(disabled.__traceback__)[-2]
+            return Place(frame.filename, frame.lineno, frame.line or "").relative()
+        return None
+
+    def violation(self, method: Method, states: Sequence[SpecState]) -> Violation | None:
+        """Of a safety property in the last of the states, or in the step to it."""
+        needed = 2 if method.role is Role.EACH_STEP else 1
+        for arguments in self.choices(method) if len(states) >= needed else ():
+            try:
+                if not self.evaluate(method, arguments, *states[-needed:]):
+                    return Violation(method, arguments)
+            except SpecError as error:
+                return Violation(method, arguments, error)
+        return None
+
+    def unsafe(self, states: Sequence[SpecState]) -> Violation | None:
+        """The first safety property that fails there."""
+        violations = (self.violation(m, states) for m in self.instance.with_role(*SAFETY))
+        return next(filter(None, violations), None)
+
+    def unanswered(self, method: Method, run: SpecRun) -> Violation | None:
+        """The trigger of a `leads_to` that the lasso never answers with the goal."""
+        states = states_of(run)
+        for arguments in self.choices(method):
+            pairs = [self.evaluate(method, arguments, state) for state in states]
+            for number, (trigger, _) in enumerate(pairs):
+                later = pairs[min(number, run.loop_start or 0) :]
+                if trigger and not any(goal for _, goal in later):
+                    return Violation(method, arguments, since=number)
+        return None
+
+    def error(self, states: Sequence[SpecState]) -> Violation | None:
+        """An action or a property that raises an error in the last of the states, or in a step
+        from there; or `init`, if it is the only state."""
+        for method in self.instance.methods:
+            count = 2 if method.role is Role.EACH_STEP else 1
+            if method.role is Role.INIT or len(states) < count:
+                continue
+            with contextlib.suppress(UnsupportedType):
+                for arguments in self.choices(method, states[-1]):
+                    try:
+                        if method in self.instance.actions:
+                            self.step(method, states[-1], arguments)
+                        else:
+                            self.evaluate(method, arguments, *states[-count:])
+                    except SpecError as error:
+                        return Violation(method, arguments, error)
+        for method in self.instance.with_role(Role.EACH_STEP):
+            for step, arguments in itertools.product(self.steps(states[-1]), self.choices(method)):
+                try:
+                    self.evaluate(method, arguments, states[-1], step.state)
+                except SpecError as error:
+                    return Violation(method, arguments, error)
+        for method in self.instance.with_role(Role.INIT) if len(states) == 1 else ():
+            try:
+                for _ in self.initial_states():
+                    pass
+            except SpecError as error:
+                if str(error).startswith(f"{method.name} "):
+                    return Violation(method, {}, error)
+        return None
+
+    def reads(
+        self, method: Method, arguments: Arguments, state: SpecState
+    ) -> dict[tuple[Any, ...], Any]:
+        """The attributes that a method reads, and of a dict only the keys that it looks up."""
+        keys: dict[str, set[Any]] = {}
+
+        class Watched(dict[Any, Any]):
+            name = ""
+
+            def __getitem__(self, key: Any) -> Any:
+                keys[self.name].add(key)
+                return super().__getitem__(key)
+
+        def get(spec: Any, name: str) -> Any:
+            value = object.__getattribute__(spec, name)
+            if name in state:
+                keys.setdefault(name, set())
+                if isinstance(value, dict):
+                    value = Watched(value)
+                    value.name = name
+            return value
+
+        spec = self._object(state)
+        spec.__class__ = type("Watching", (type(spec),), {"__getattribute__": get})
+        with contextlib.suppress(SpecError, Disabled), self._running(method.name):
+            method.function(spec, **copied(dict(arguments)))
+        read: dict[tuple[Any, ...], Any] = {}
+        for name in (name for name in state if name in keys):
+            if keys[name] and keys[name] <= state[name].keys():
+                read |= {(name, key): state[name][key] for key in ordered(keys[name])}
+            else:
+                read[name,] = state[name]
+        return read
+
+
+def states_of(run: SpecRun) -> list[SpecState]:
+    return [run.initial, *(step.state for step in run.steps)]
+
+
+def assignments(values: dict[tuple[Any, ...], Any]) -> Iterator[str]:
+    return (f"{place(path)} = {shown(value)}" for path, value in values.items())
+
+
+def raised_at(error: SpecError) -> Place | None:
+    """The line of the spec that raised an exception."""
+    if error.__cause__ is None:
+        return None
+    frames = traceback.extract_tb(error.__cause__.__traceback__)
+    frame = [frame for frame in frames if frame.filename != language.__file__][-1]
+    return Place(frame.filename, frame.lineno, frame.line or "").relative()

@@ -1,0 +1,366 @@
+"""A spec with the members of its sorts and the values of its constants."""
+
+import ast
+import inspect
+import sys
+import typing
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
+from typing import Annotated, Any, ClassVar
+
+from quorate.errors import InputError, Place
+from quorate.spec import processes
+from quorate.spec.language import (
+    ANY,
+    CONSTANT,
+    LATE,
+    Each,
+    Fairness,
+    Mark,
+    Role,
+    Size,
+    Sort,
+    Spec,
+)
+from quorate.spec.reading import (
+    class_values,
+    codes_of,
+    functions_of,
+    named_by,
+    required_in,
+    tree_of,
+)
+from quorate.spec.types import (
+    DictType,
+    IntType,
+    ListType,
+    Members,
+    OtherType,
+    SortType,
+    TupleType,
+    Type,
+    UnsupportedType,
+    exact,
+    parts,
+    type_of,
+    unaliased,
+    with_ints,
+    within,
+)
+from quorate.text import enumerated
+
+MISSING: Any = object()
+"""The start of an attribute that may begin with any value of its type."""
+
+
+_LARGEST_USUAL, _MOST_LARGE = 30, 8
+
+
+@dataclass(frozen=True)
+class Late:
+    """A start such as `set(Node)`, which is evaluated when the members are known."""
+
+    source: str
+    scope: Mapping[str, Any] = field(compare=False)
+
+    def __repr__(self) -> str:
+        return self.source
+
+
+@dataclass(frozen=True)
+class Tried:
+    """The values for an int without bounds: the `usual` ones, and those around each of the `large`
+    numbers that a spec names, so that a guard such as `n == 100` is noticed."""
+
+    usual: range
+    large: tuple[int, ...]
+
+    @property
+    def values(self) -> tuple[int, ...]:
+        around = (number + step for number in self.large for step in (-1, 0, 1))
+        return tuple(dict.fromkeys((*self.usual, *around)))
+
+    def __str__(self) -> str:
+        around = f", and around {enumerated([*map(str, self.large)])}" if self.large else ""
+        return f"from {self.usual[0]} to {self.usual[-1]}{around}"
+
+
+@dataclass(frozen=True)
+class Attribute:
+    """A state variable or a constant. `start` is as it was written, perhaps `each(...)`."""
+
+    name: str
+    type: Type
+    start: Any
+    is_constant: bool
+
+
+@dataclass(frozen=True)
+class Method:
+    """An action or a property. `parameters` leave out `self`, and the next state of `each_step`.
+
+    A parameter in `sources` takes the values that are within that attribute. One in `tried` has an
+    int without bounds, for which only some values are tried."""
+
+    name: str
+    role: Role
+    fair: Fairness
+    parameters: tuple[tuple[str, Type], ...]
+    function: Callable[..., Any]
+    is_fair_to_each: bool = False
+    sources: Mapping[str, str] = field(default_factory=dict, hash=False)
+    tried: Mapping[str, Tried] = field(default_factory=dict, hash=False)
+    is_process: bool = False
+    is_refinement: bool = False
+
+    def fairness_class(self, arguments: Mapping[str, Any]) -> Hashable:
+        """Equal for the steps among which fairness does not choose."""
+        names = (n for n, t in self.parameters if self.is_fair_to_each or isinstance(t, SortType))
+        return self.name, *(exact(arguments[name]) for name in names)
+
+    def is_at_edge(self, arguments: Mapping[str, Any]) -> bool:
+        """Whether an argument has an int beside one that is not tried."""
+        return any(
+            type(value) is int and value not in tried.usual[1:-1]
+            for name, tried in self.tried.items()
+            for value in within(arguments[name])
+        )
+
+
+@dataclass(frozen=True, eq=False)
+class SpecInstance:
+    """`sizes` has, by the name of a sort, its number of members, their names, or ANY; a sort that
+    it leaves out has the first of its own sizes. `constants` replace the values in the class; in
+    them, a member of a sort may be given by its name.
+
+    Reading the class raises `InputError` for what is not in the language.
+    """
+
+    spec: type[Spec]
+    sizes: Mapping[str, int | Sequence[str] | Size] = field(default_factory=dict)
+    constants: Mapping[str, Any] = field(default_factory=dict)
+    lists_parameters: bool = False
+    """Endless parameters of actions get `sources` or are `tried`, so that Python can run them."""
+
+    @cached_property
+    def _annotations(self) -> Mapping[str, Any]:
+        hints = _hints(self.spec)
+        return {
+            name: hint for name, hint in hints.items() if typing.get_origin(hint) is not ClassVar
+        }
+
+    def _start(self, name: str) -> Any:
+        late = self._late.get(name, getattr(self.spec, name, MISSING))
+        return self.constants.get(name, late)
+
+    @cached_property
+    def _late(self) -> Mapping[str, Late]:
+        late: dict[str, Late] = {}
+        for base in reversed(self.spec.__mro__):
+            late = {name: start for name, start in late.items() if name not in vars(base)}
+            late |= _late_starts(base) if LATE in vars(base) else {}
+        return late
+
+    def _type(self, annotation: Any, owner: Any, name: str) -> Type:
+        constants = {n: self._start(n) for n, a in self._annotations.items() if _is_constant(a)}
+        try:
+            return type_of(annotation, constants)
+        except UnsupportedType as error:
+            raise InputError(str(error), place_of(owner, name)) from None
+
+    @cached_property
+    def attributes(self) -> tuple[Attribute, ...]:
+        declared = [
+            Attribute(
+                name, self._type(hint, self.spec, name), self._start(name), _is_constant(hint)
+            )
+            for name, hint in self._annotations.items()
+        ]
+        names = (name for name, mark in self._marks.items() if mark.is_process)
+        return (*declared, *(own for name in names for own in _of_process(self._method(name))))
+
+    @cached_property
+    def _marks(self) -> Mapping[str, Mark]:
+        marks: dict[str, Mark] = {}
+        for base in reversed(self.spec.__mro__):
+            marks |= {n: f.__quorate__ for n, f in vars(base).items() if hasattr(f, "__quorate__")}
+        return marks
+
+    @cached_property
+    def methods(self) -> tuple[Method, ...]:
+        """In the order of the source, base classes first. A method that overrides a marked one has
+        its role."""
+        methods = []
+        for name, mark in self._marks.items():
+            if mark.at_start:
+                methods.append(Method(f"{name}_at_start", Role.ALWAYS, None, (), mark.at_start))
+            methods.append(self._method(name))
+        return tuple(methods)
+
+    def _method(self, name: str) -> Method:
+        function, mark = getattr(self.spec, name), self._marks[name]
+        if mark.is_process:
+            function = processes.step_of(function)
+        elif inspect.isgeneratorfunction(function) or inspect.iscoroutinefunction(function):
+            reason = "a call would not run this method; with yield, mark it with @q.process"
+            raise InputError(reason, place_of(function))
+        elif mark.at_start and not hasattr(function, "__quorate__"):
+            raise InputError("this replaces a mapping; mark it with @q.refines", place_of(function))
+        hints = _hints(function)
+        names = [*inspect.signature(function).parameters][1 + (mark.role is Role.EACH_STEP) :]
+        for parameter in names:
+            if parameter not in hints:
+                reason = "the parameter has no type; write one, as in node: Node"
+                raise InputError(reason, place_of(function, parameter))
+        parameters = tuple((p, self._type(hints[p], function, p)) for p in names)
+        method = Method(name, mark.role, mark.fair, parameters, function, mark.each)
+        method = replace(method, is_process=mark.is_process, is_refinement=bool(mark.at_start))
+        is_listed = mark.role in (Role.ACTION, Role.FAULT) and not mark.is_process
+        return self._listed(method) if self.lists_parameters and is_listed else method
+
+    def _listed(self, method: Method) -> Method:
+        endless = {name for name, type_ in method.parameters if any(map(_is_endless, parts(type_)))}
+        required = required_in(method.function) if endless else ()
+        sources = {p: own for p, own in required if p in endless and own in self._annotations}
+        tried = dict.fromkeys(endless - sources.keys(), self._ints) if endless else {}
+        types = (type_ for name, type_ in method.parameters if name in tried)
+        if [part for type_ in types for part in parts(type_)].count(IntType()) > 2:
+            # Their combinations would be too many.
+            tried = dict.fromkeys(tried, replace(self._ints, large=()))
+        parameters = tuple(
+            (name, with_ints(type_, tried[name].values) if name in tried else type_)
+            for name, type_ in method.parameters
+        )
+        return replace(method, parameters=parameters, sources=sources, tried=tried)
+
+    @cached_property
+    def _ints(self) -> Tried:
+        """The usual ones go from -2 to two above the largest small number that the spec names."""
+        named = [*self.constants.values(), *self.sizes.values()]
+        named += (value for _, value in class_values(self.spec))
+        for function in functions_of(self.spec):
+            named += (value for _, value in named_by(function))
+            named += (code.co_consts for code in codes_of(function))
+        values = (v.stop if isinstance(v, range) else v for v in within(named))
+        numbers = sorted({value for value in values if type(value) is int}, key=abs)
+        usual = range(-2, max((2, *(n for n in numbers if n <= _LARGEST_USUAL))) + 3)
+        return Tried(usual, tuple(n for n in numbers if n not in usual)[:_MOST_LARGE])
+
+    def with_role(self, *roles: Role) -> tuple[Method, ...]:
+        return tuple(method for method in self.methods if method.role in roles)
+
+    @property
+    def actions(self) -> tuple[Method, ...]:
+        return self.with_role(Role.ACTION, Role.FAULT)
+
+    @cached_property
+    def ends(self) -> tuple[Method, ...]:
+        """Where a run may end: as the spec says, or when all its processes have."""
+        names = [method.name for method in self.methods if method.is_process]
+        ended = Method("ended", Role.END, None, (), partial(processes.have_ended, names=names))
+        return (*self.with_role(Role.END), *([ended] if names else []))
+
+    @cached_property
+    def sorts(self) -> tuple[type[Sort], ...]:
+        """Those of the attributes and parameters, and those that the methods name."""
+        types = [attribute.type for attribute in self.attributes]
+        types += [type_ for method in self.methods for _, type_ in method.parameters]
+        typed = (p.sort for type_ in types for p in parts(type_) if isinstance(p, SortType))
+        methods = (f for base in self.spec.__mro__ for f in vars(base).values())
+        return tuple(dict.fromkeys((*typed, *_sorts_named(list(methods)))))
+
+    @cached_property
+    def members(self) -> Members:
+        """Of the sorts whose size is not ANY."""
+        members = {}
+        for sort in self.sorts:
+            size = self.sizes.get(sort.__name__, sort.sizes[0])
+            if size is not ANY:
+                prefix = sort.__name__.lower()
+                names = [f"{prefix}{n + 1}" for n in range(size)] if isinstance(size, int) else size
+                members[sort] = tuple(sort(index, name) for index, name in enumerate(names))
+        return members
+
+    def member(self, sort: type[Sort], name: str) -> Any:
+        return {member.name: member for member in self.members[sort]}[name]
+
+
+def _of_process(method: Method) -> Iterator[Attribute]:
+    text, keys = OtherType(str, ""), tuple(type_ for _, type_ in method.parameters)
+    for part, type_, start in (
+        (processes.PC, text, processes.START),
+        (processes.LOCALS, DictType(text, OtherType(None, "")), dict[str, Any]()),
+    ):
+        if keys:
+            each = DictType(TupleType(keys) if keys[1:] else keys[0], type_)
+            yield Attribute(method.name + part, each, Each(start), is_constant=False)
+        else:
+            yield Attribute(method.name + part, type_, start, is_constant=False)
+
+
+def _is_endless(type_: Type) -> bool:
+    if isinstance(type_, ListType):
+        return type_.longest is None
+    return type_ == IntType() or (isinstance(type_, OtherType) and not type_.fields)
+
+
+def _late_starts(cls: type) -> Mapping[str, Late]:
+    """Raises `InputError` if anything else in the class has looped over a sort."""
+    tree, first = tree_of(cls), place_of(cls).line or 1
+    lines, late = {line - first + 1 for line in vars(cls)[LATE]}, {}
+    scope = {**vars(sys.modules[cls.__module__]), **vars(cls)}
+    for statement in tree.body if isinstance(tree, ast.ClassDef) else ():
+        match statement:
+            case ast.AnnAssign(ast.Name(name), _, ast.expr() as value):
+                own = set(range(statement.lineno, (statement.end_lineno or 0) + 1))
+                if lines & own:
+                    late[name] = Late(ast.unparse(value), scope)
+                    lines -= own
+    used = {
+        n.id
+        for s in getattr(tree, "body", ())
+        if not isinstance(s, ast.FunctionDef)
+        for n in ast.walk(s)
+        if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Load)
+    }
+    if lines or used & late.keys():
+        reason = (
+            "in a class, only the start of an annotated attribute may loop over a sort, and "
+            "nothing may be computed from it; use @q.init"
+        )
+        raise InputError(reason, place_of(cls))
+    return late
+
+
+def _is_constant(annotation: Any) -> bool:
+    annotation = unaliased(annotation)
+    return typing.get_origin(annotation) is Annotated and CONSTANT in annotation.__metadata__
+
+
+def _hints(owner: Any) -> Mapping[str, Any]:
+    try:
+        return typing.get_type_hints(owner, include_extras=True)
+    except (NameError, SyntaxError, TypeError) as error:
+        reason = f"an annotation cannot be read ({error}); define its types at the top of the file"
+        raise InputError(reason, place_of(owner)) from None
+
+
+def _sorts_named(functions: list[Any]) -> Iterator[type[Sort]]:
+    for marked in functions:
+        if inspect.isfunction(function := getattr(marked, "__wrapped__", marked)):
+            for code in codes_of(function):
+                for value in map(function.__globals__.get, code.co_names):
+                    if isinstance(value, type) and issubclass(value, Sort):
+                        yield value
+                    elif inspect.isfunction(value) and value not in functions:
+                        functions.append(value)
+
+
+def place_of(owner: Any, key: str = "") -> Place:
+    """Where a class or function is defined."""
+    owner = inspect.unwrap(owner)
+    try:
+        return Place(inspect.getsourcefile(owner) or "", inspect.getsourcelines(owner)[1], key)
+    except (OSError, TypeError):
+        return Place(owner.__name__, key=key)

@@ -1,0 +1,214 @@
+"""Runs a spec in CPython. It shares nothing with the compiler but the reading of annotations, so it
+is an independent check of compiled steps."""
+
+import contextlib
+import copy
+import itertools
+from collections.abc import Iterable, Iterator, Mapping
+from contextvars import ContextVar
+from dataclasses import dataclass
+from typing import Any, TypeAlias
+
+from quorate.errors import InputError, QuorateError
+from quorate.spec.instance import MISSING, Attribute, Late, Method, SpecInstance, place_of
+from quorate.spec.language import MEMBERS, Disabled, Each, Role
+from quorate.spec.types import (
+    DictType,
+    ListType,
+    Members,
+    RecordType,
+    SetType,
+    SortType,
+    TupleType,
+    Type,
+    UnionType,
+    changeable_in,
+    copied,
+    exact,
+    frozen,
+    has_type,
+    values_of,
+    within,
+)
+
+SpecState: TypeAlias = Mapping[str, Any]
+"""The value of every attribute, constants too. Nobody changes it."""
+
+Arguments: TypeAlias = Mapping[str, Any]
+
+
+RUNNING: ContextVar[SpecInstance] = ContextVar("running")
+"""The instance whose method is being called."""
+
+
+class SpecError(QuorateError):
+    """A method of the spec raised an exception, or gave an attribute a value outside its type."""
+
+
+@dataclass(frozen=True)
+class SpecStep:
+    action: str
+    arguments: Arguments
+    state: SpecState
+
+
+@dataclass(frozen=True)
+class SpecRun:
+    """`loop_start` is the number of the state that equals the last one, as in a `Trace`."""
+
+    initial: SpecState
+    steps: tuple[SpecStep, ...] = ()
+    loop_start: int | None = None
+
+
+def key(state: SpecState) -> tuple[Any, ...]:
+    """Equal for equal states of one instance, and hashable."""
+    return tuple(map(frozen, state.values()))
+
+
+@dataclass(frozen=True)
+class Interpreter:
+    instance: SpecInstance
+
+    @property
+    def members(self) -> Members:
+        return self.instance.members
+
+    def start(self, attribute: Attribute) -> Any:
+        """The starting value of an attribute that has one."""
+        start = attribute.start
+        if isinstance(start, Late):
+            with self._running(f"the start of {attribute.name}"):
+                start = eval(start.source, dict(start.scope))
+        ids = changeable_in(start) if self.instance.lists_parameters else []
+        if len(ids) > len(set(ids)):
+            reason = "this has one changeable object in several places; use q.each, or make copies"
+            raise InputError(reason, place_of(self.instance.spec, attribute.name))
+        value = self.value(start, attribute.type)
+        if not has_type(value, attribute.type, self.members):
+            reason = f"{value!r} is not of the declared type; correct one of them"
+            raise InputError(reason, place_of(self.instance.spec, attribute.name))
+        return value
+
+    def value(self, written: Any, type_: Type) -> Any:
+        """With `each(...)` filled in, and members for their names."""
+        members = self.members
+        match written, type_:
+            case Each(value), DictType(key_type, value_type):
+                return {k: self.value(value, value_type) for k in values_of(key_type, members)}
+            case dict(), DictType(key_type, value_type):
+                # A defaultdict or a Counter stays one.
+                entries = copy.copy(written)
+                entries.clear()
+                for k, v in written.items():
+                    entries[self.value(k, key_type)] = self.value(v, value_type)
+                return entries
+            case set() | frozenset(), SetType(item, is_frozen):
+                return (frozenset if is_frozen else set)(self.value(v, item) for v in written)
+            case list(), ListType(item=item):
+                return [self.value(v, item) for v in written]
+            case tuple(), TupleType(items) if len(written) == len(items):
+                return tuple(map(self.value, written, items))
+            case str(), SortType(sort):
+                return next((m for m in members[sort] if m.name == written), written)
+            case _, UnionType(options):
+                readings = (self.value(written, option) for option in options)
+                return next((v for v in readings if has_type(v, type_, members)), written)
+        return copied(written)
+
+    def initial_states(self) -> Iterator[SpecState]:
+        attributes, members = self.instance.attributes, self.members
+        starts = (
+            values_of(a.type, members) if a.start is MISSING else [self.start(a)]
+            for a in attributes
+        )
+        states: Iterator[SpecState] = (
+            {attribute.name: value for attribute, value in zip(attributes, row, strict=True)}
+            for row in itertools.product(*starts)
+        )
+        for method in self.instance.with_role(Role.INIT):
+            states = self._after(states, method)
+        return states
+
+    def _after(self, states: Iterator[SpecState], method: Method) -> Iterator[SpecState]:
+        return (step.state for state in states for step in self.steps_of(method, state))
+
+    def choices(self, method: Method, state: SpecState | None = None) -> Iterator[Arguments]:
+        """Every value of the parameters. Those with a source need the `state`."""
+        members = self.members
+
+        def values(name: str, type_: Type) -> Iterable[Any]:
+            if name not in method.sources:
+                return values_of(type_, members)
+            inner = within((state or {})[method.sources[name]])
+            # A subclass of a record counts too.
+            options = type_.options if isinstance(type_, UnionType) else (type_,)
+            records = tuple(option.record for option in options if isinstance(option, RecordType))
+            fitting = {
+                exact(value): value
+                for value in inner
+                if has_type(value, type_, members)
+                or (isinstance(value, records) and type(value) not in records)
+            }
+            return sorted(fitting.values(), key=repr)
+
+        columns = (values(*parameter) for parameter in method.parameters)
+        for row in itertools.product(*columns):
+            yield dict(zip(dict(method.parameters), row, strict=True))
+
+    def step(self, method: Method, state: SpecState, arguments: Arguments) -> SpecState | None:
+        """The next state; None if the action is not possible. Raises `SpecError`."""
+        spec = self._object(state)
+        try:
+            with self._running(method.name):
+                method.function(spec, **{name: copied(v) for name, v in arguments.items()})
+        except Disabled:
+            return None
+        for attribute in self.instance.attributes:
+            value = vars(spec)[attribute.name]
+            if not has_type(value, attribute.type, self.members):
+                raise SpecError(
+                    f"{method.name} sets {attribute.name} to {value!r}, which is outside its type"
+                )
+        return {name: vars(spec)[name] for name in state}
+
+    def steps_of(self, method: Method, state: SpecState) -> Iterator[SpecStep]:
+        for arguments in self.choices(method, state):
+            after = self.step(method, state, arguments)
+            if after is not None:
+                yield SpecStep(method.name, arguments, after)
+
+    def steps(self, state: SpecState) -> Iterator[SpecStep]:
+        for method in self.instance.actions:
+            yield from self.steps_of(method, state)
+
+    def evaluate(self, method: Method, arguments: Arguments, *states: SpecState) -> Any:
+        """What a property returns in one state, or in two for `each_step`. Raises `SpecError`."""
+        with self._running(method.name):
+            return method.function(*map(self._object, states), **arguments)
+
+    def reachable(self) -> Iterator[SpecState]:
+        """Every state once, the nearest first."""
+        seen = {key(state): state for state in self.initial_states()}
+        states = [*seen.values()]
+        for state in states:
+            yield state
+            for step in self.steps(state):
+                if seen.setdefault(key(step.state), step.state) is step.state:
+                    states.append(step.state)
+
+    def _object(self, state: SpecState) -> Any:
+        spec = object.__new__(self.instance.spec)
+        vars(spec).update((name, copied(value)) for name, value in state.items())
+        return spec
+
+    @contextlib.contextmanager
+    def _running(self, what: str) -> Iterator[None]:
+        token, running = MEMBERS.set(self.members), RUNNING.set(self.instance)
+        try:
+            yield
+        except (Exception, SystemExit) as error:
+            raise SpecError(f"{what} raises {error!r}") from error
+        finally:
+            MEMBERS.reset(token)
+            RUNNING.reset(running)

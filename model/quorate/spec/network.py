@@ -1,0 +1,184 @@
+"""A network for specs, written in the spec language (docs/specs.md#the-network)."""
+
+import inspect
+import typing
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
+
+from quorate.spec.language import Const, Range, Spec, fault, require
+from quorate.spec.reading import ON_NETWORK, is_users
+
+_OWN_NAMES = ("send", "receive", "in_flight", "lose", "repeat", "network", "network_capacity")
+
+
+class Network(Spec):
+    """A spec that can `send` and `receive` its `messages`, a class or a union of classes.
+
+    They arrive in any order, or if `ordered`, in the order in which one sender has sent them to one
+    receiver. `loses` and `repeats` add the faults `lose` and `repeat`. `send` waits while the
+    `capacity` is reached, by copies of its message or by the messages in its ordered channel. A
+    subclass keeps the options that it does not give.
+    """
+
+    _options: ClassVar[dict[str, Any]] = {}
+    _is_ordered: ClassVar[bool] = False
+    _is_unbounded: ClassVar[bool] = False
+    """`repeat` can make a third copy of a message at any time, so that need not be counted."""
+    _has_equal_tuples: ClassVar[bool] = False
+    """Named tuples of different classes are equal if their items are."""
+
+    if TYPE_CHECKING:
+        network: dict[Any, Any]
+        """The number of copies of each message; or for each sender and receiver, a list."""
+        network_capacity: int
+
+    def __init_subclass__(
+        cls,
+        violates: str | tuple[str, ...] = (),
+        *,
+        messages: Any = None,
+        loses: bool | None = None,
+        repeats: bool | None = None,
+        ordered: bool | None = None,
+        capacity: int | None = None,
+    ) -> None:
+        super().__init_subclass__(violates)
+        _refuse_own_names(cls)
+        options = {"loses": loses, "repeats": repeats}
+        for name, is_wanted in options.items():
+            if is_wanted is False and cls._options.get(name):
+                raise TypeError(f"a subclass cannot remove a fault; move {name}=True to a subclass")
+        given = {**options, "messages": messages, "ordered": ordered, "capacity": capacity}
+        given = {name: value for name, value in given.items() if value is not None}
+        has_methods = any(hasattr(member, "__quorate__") for member in vars(cls).values())
+        if given or (has_methods and not cls._options):
+            cls._options = cls._options | given
+            _declare(cls, **cls._options)
+        for function in filter(inspect.isfunction, vars(cls).values()):
+            setattr(function, ON_NETWORK, True)
+
+    def send(self, message: Any) -> None:
+        """Makes the action impossible while there is no room for the message."""
+        if self._is_ordered:
+            channel = self.network.setdefault((message.sender, message.receiver), [])
+            require(len(channel) < self.network_capacity)
+            channel.append(message)
+        elif self._is_unbounded:
+            self.network[self._key(message)] = 2 if self._key(message) in self.network else 1
+        else:
+            copies = self.network.get(self._key(message), 0)
+            require(copies < self.network_capacity)
+            self.network[self._key(message)] = copies + 1
+
+    def receive(self, message: Any) -> None:
+        """Takes the message out of the network. The action is possible only if it can arrive."""
+        if self._is_ordered:
+            ends = (message.sender, message.receiver)
+            require(ends in self.network and self._key(self.network[ends][0]) == self._key(message))
+            self.network[ends].pop(0)
+            if not self.network[ends]:
+                del self.network[ends]
+        else:
+            require(self._key(message) in self.network)
+            if self.network[self._key(message)] == 1:
+                del self.network[self._key(message)]
+            else:
+                self.network[self._key(message)] -= 1
+
+    def in_flight(self) -> list[Any]:
+        """The messages in the network. Without order, each is there once."""
+        if self._is_ordered:
+            return [message for channel in self.network.values() for message in channel]
+        if self._has_equal_tuples:
+            return [message for _, message in self.network]
+        return list(self.network)
+
+    def _key(self, message: Any) -> Any:
+        if self._has_equal_tuples:
+            return type(message).__name__, message
+        return message
+
+
+def _refuse_own_names(spec: type) -> None:
+    """The search and the pictures rely on what these names mean."""
+    mixins = [base for base in spec.__mro__ if not issubclass(base, Network)]
+    for cls in filter(is_users, (spec, *mixins)):
+        for name in _OWN_NAMES:
+            if name in vars(cls) or name in inspect.get_annotations(cls):
+                raise TypeError(f"{name} is a name of q.Network; choose another in {cls.__name__}")
+
+
+def _declare(
+    spec: type[Network],
+    messages: Any = None,
+    *,
+    loses: bool = False,
+    repeats: bool = False,
+    ordered: bool = False,
+    capacity: int = 2,
+) -> None:
+    """Gives the class the attributes and the faults, whose types depend on its messages."""
+    classes = _classes(messages)
+    if type(capacity) is not int or capacity < 1:
+        raise TypeError("the capacity of a network is a number from 1; write capacity=2")
+    lengths = [len(cls._fields) for cls in classes if hasattr(cls, "_fields")]
+    spec._is_ordered, spec._has_equal_tuples = ordered, len(set(lengths)) < len(lengths)
+    spec._is_unbounded = repeats and not ordered
+    key = tuple[str, messages] if spec._has_equal_tuples else messages
+    declared: dict[str, Any] = {}
+    if not spec._is_unbounded:
+        declared["network_capacity"], spec.network_capacity = Const[int], capacity
+    if ordered:
+        ends = _type_of_end(classes, "sender"), _type_of_end(classes, "receiver")
+        declared["network"] = dict[tuple[*ends], list[messages]]  # type: ignore[valid-type]
+    else:
+        copies = Annotated[int, Range(1, 2 if spec._is_unbounded else "network_capacity")]
+        declared["network"] = dict[key, copies]  # type: ignore[valid-type]
+    spec.__annotations__ = inspect.get_annotations(spec) | declared
+    spec.network = {}
+
+    def lose(self: Network, message: Any) -> None:
+        self.receive(message)
+
+    def repeat(self: Network, message: Any) -> None:
+        self.receive(message)
+        if self._is_ordered:
+            channel = self.network.setdefault((message.sender, message.receiver), [])
+            require(len(channel) + 2 <= self.network_capacity)
+            channel[:0] = [message, message]
+        else:
+            self.send(message)
+            self.send(message)
+
+    for method, is_wanted in ((lose, loses), (repeat, repeats)):
+        if is_wanted:
+            method.__annotations__ = {"message": messages}
+            setattr(spec, method.__name__, fault(method))
+
+
+def _classes(messages: Any) -> tuple[Any, ...]:
+    messages = getattr(messages, "__value__", messages)  # An alias by the type statement.
+    classes = typing.get_args(messages) or (messages,)
+    for cls in classes:
+        is_frozen = getattr(getattr(cls, "__dataclass_params__", None), "frozen", False)
+        if not (is_frozen or hasattr(cls, "_fields")):
+            raise TypeError(
+                "a network takes frozen dataclasses or named tuples; write messages=Request | Reply"
+            )
+    return classes
+
+
+def _type_of_end(classes: tuple[Any, ...], end: str) -> Any:
+    """`end` is a field of each class, or a name that is the same for all its messages."""
+    types = []
+    for cls in classes:
+        fields = typing.get_type_hints(cls, include_extras=True)
+        if end in fields:
+            types.append(fields[end])
+        elif isinstance(getattr(cls, end, None), str):
+            types.append(Literal[getattr(cls, end)])
+        else:
+            raise TypeError(
+                f"{cls.__name__} has no {end}, which an ordered network needs; add the field, or a "
+                f'line such as {end} = "server"'
+            )
+    return typing.Union[*types]

@@ -1,0 +1,131 @@
+"""The words of the spec language that try actions within a property: `enabled` and `refines`."""
+
+import contextlib
+import functools
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any, TypeVar
+
+from quorate.spec.instance import MISSING, Method, SpecInstance
+from quorate.spec.interpreter import RUNNING, Interpreter, SpecError, SpecState
+from quorate.spec.language import MEMBERS, Disabled, Mark, Role, Spec
+from quorate.spec.types import Members, copied, has_type
+from quorate.spec.values import shown
+
+_Mapping = TypeVar("_Mapping", bound=Callable[[Any], Mapping[str, Any]])
+
+
+def enabled(action: Any, /, *arguments: Any) -> bool:
+    """`enabled(self.send, node)` is true if the action is possible with these first arguments, and
+    some values of the others. `enabled(self)` is true if any action but a fault is."""
+    instance = RUNNING.get()
+    spec: Any
+    if isinstance(action, Spec):
+        spec, methods = action, [*instance.with_role(Role.ACTION)]
+    else:
+        spec = getattr(action, "__self__", None)
+        methods = [m for m in instance.actions if m.name == getattr(action, "__name__", "")]
+    if spec is None or not methods or any(len(m.parameters) < len(arguments) for m in methods):
+        raise TypeError("enabled takes an action and its arguments: q.enabled(self.send, node)")
+    python, state = _Inner(instance), _state_of(spec, instance)
+    tries = (step for method in methods for step in python.tries(method, state, arguments))
+    return any(step() is not None for step in tries)
+
+
+def _state_of(spec: Any, instance: SpecInstance) -> SpecState:
+    return {attribute.name: getattr(spec, attribute.name) for attribute in instance.attributes}
+
+
+class _Inner(Interpreter):
+    """Runs within a call. It keeps the members of that, whose hashes a search may have changed."""
+
+    @property
+    def members(self) -> Members:
+        return MEMBERS.get()
+
+    def tries(
+        self, action: Method, state: SpecState, first: Sequence[Any] = ()
+    ) -> Iterator[Callable[[], SpecState | None]]:
+        """Each gives the next state, or None, for one choice of the other arguments."""
+
+        def step(arguments: Mapping[str, Any]) -> SpecState | None:
+            spec = self._object(state)
+            with contextlib.suppress(Disabled), self._running(action.name):
+                action.function(spec, *map(copied, first), **copied(dict(arguments)))
+                return _state_of(spec, self.instance)
+            return None
+
+        rest = replace(action, parameters=action.parameters[len(first) :])
+        return (functools.partial(step, arguments) for arguments in self.choices(rest, state))
+
+
+def refines(abstract: Any) -> Callable[[_Mapping], _Mapping]:
+    """The method returns the attributes of the `abstract` spec, by their names. Each start must be
+    one of that spec, and each step one of its steps or change nothing there."""
+    if Spec not in getattr(abstract, "__mro__", ()):
+        raise TypeError("refines takes the other spec, as in @q.refines(Register)")
+
+    def marked(mapping: Any) -> Any:
+        def mapped(spec: Any) -> SpecState:
+            return _completed(_abstract(abstract, RUNNING.get()), mapping(spec))
+
+        @functools.wraps(mapping)
+        def steps(spec: Any, after: Any) -> bool:
+            return _is_step(_abstract(abstract, RUNNING.get()), mapped(spec), mapped(after))
+
+        @functools.wraps(mapping)
+        def starts(spec: Any) -> bool:
+            own = RUNNING.get()
+            is_start = _text(_state_of(spec, own)) in _starts(own)
+            return not is_start or _text(mapped(spec)) in _starts(_abstract(abstract, own))
+
+        name = abstract.__name__
+        steps.__doc__ = f"each step is one of {name}, or changes nothing there"
+        starts.__doc__ = f"each start is one of {name}"
+        steps.__quorate__ = Mark(Role.EACH_STEP, at_start=starts)  # type: ignore[attr-defined]
+        return steps
+
+    return marked
+
+
+@functools.lru_cache(maxsize=8)
+def _abstract(spec: Any, concrete: SpecInstance) -> SpecInstance:
+    instance = SpecInstance(spec, concrete.sizes, lists_parameters=True)
+    for action in (action for action in instance.actions if action.tried):
+        raise TypeError(f"{action.name} of {spec.__name__} takes any int; bound it with q.Range")
+    for sort in (sort for sort in instance.sorts if sort not in concrete.sorts):
+        raise TypeError(f"only {spec.__name__} has the sort {sort.__name__}; use it in both specs")
+    return instance
+
+
+def _completed(instance: SpecInstance, given: Mapping[str, Any]) -> SpecState:
+    """With the constants that are left out."""
+    fixed = (a for a in instance.attributes if a.is_constant and a.start is not MISSING)
+    python, names = _Inner(instance), [a.name for a in instance.attributes]
+    state = {**{a.name: python.start(a) for a in fixed}, **given}
+    if state.keys() != {*names}:
+        raise TypeError(f"the mapping must be a dict with the keys {', '.join(names)}")
+    return {name: state[name] for name in names}
+
+
+def _text(state: SpecState) -> str:
+    """Equal for equal states, whatever the hashes of their members."""
+    return shown([*state.values()])
+
+
+@functools.lru_cache(maxsize=8)
+def _starts(instance: SpecInstance) -> frozenset[str]:
+    return frozenset(map(_text, Interpreter(instance).initial_states()))
+
+
+def _is_step(instance: SpecInstance, before: SpecState, after: SpecState) -> bool:
+    if before == after:
+        return True
+    python = _Inner(instance)
+    if not all(has_type(after[a.name], a.type, python.members) for a in instance.attributes):
+        return False
+    for step in (step for action in instance.actions for step in python.tries(action, before)):
+        with contextlib.suppress(SpecError):  # An action that raises an error is no step.
+            if step() == after:
+                return True
+    return False

@@ -1,0 +1,409 @@
+"""Asks z3 whether first-order formulas have a model of any finite size.
+
+z3 gets their translation (`translation`), in which sums are unknown functions. When its model gives
+a sum a wrong value, the laws of counting that this violates are added, and it is asked again. So
+`Unsatisfiable` rests on the translation, on `Law.formula` and on z3, and not on the search here.
+"""
+
+import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import combinations_with_replacement, islice, product
+from typing import Any
+
+import z3
+
+from quorate.system.counting.laws import Law, Observed, Rule, scaled, violations
+from quorate.system.cpu_time import solved
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.evaluation import evaluate, rows
+from quorate.system.first_order.terms import Domain, Interpretation, Op, Scalar, Sizes, Symbol, Term
+from quorate.system.first_order.translation import RESERVED, Translation, leaves, skolemized
+
+EFFORT = 400_000
+"""z3's resource limit in a first attempt: about a tenth of a second, but the same on every
+machine. Quantifiers make z3 either quick or very slow, so it starts again with another seed, other
+settings and a higher limit."""
+
+ATTEMPTS = 12
+
+_SMALL = (2, 3, 4)
+_FEW = f"{RESERVED}member"
+_FEW_SUMS = 8
+_MOST_ROUNDS = 200
+_LAWS_AT_ONCE = 8
+_COMMON = 5
+"""So many shapes of laws are what most arguments about majorities need."""
+_MOST_ROWS = 2_000
+
+
+@dataclass(frozen=True)
+class Unsatisfiable:
+    """No size has a model. That follows from the formulas with the indices `core`, after all were
+    `skolemized`, and from the `laws`."""
+
+    core: tuple[int, ...]
+    laws: tuple[Law, ...]
+
+
+@dataclass(frozen=True)
+class Undecided:
+    reason: str
+
+
+def quantifier_solver(context: Any, attempt: int) -> Any:
+    solver = z3.SimpleSolver(ctx=context)
+    solver.set("rlimit", EFFORT << attempt)
+    solver.set("random_seed", attempt)
+    solver.set("ematching", attempt % 2 == 0)
+    if attempt % 4 == 2:
+        # Outside EPR, one instance for each model can follow an endless chain of new terms.
+        solver.set("mbqi.max_cexs", 5)
+    return solver
+
+
+class _Lazy(dict[Any, Any]):
+    def __init__(self, compute: Callable[[Any], Any]) -> None:
+        self._compute = compute
+
+    def __missing__(self, key: Any) -> Any:
+        self[key] = value = self._compute(key)
+        return value
+
+
+class Model:
+    """A finite model of the formulas, in which sums have their true values."""
+
+    def __init__(self, solver: "Solver", model: Any) -> None:
+        self._solver, self._model = solver, model
+        self._members: dict[Domain, list[Any]] = _Lazy(self._members_of)
+        self._values: Interpretation = _Lazy(
+            lambda symbol: _Lazy(lambda row: self.read(symbol(*symbol.parameters), row))
+        )
+
+    @cached_property
+    def sizes(self) -> Sizes:
+        return {sort.name: len(self._members[sort]) for sort in self._solver.sorts}
+
+    def interpretation(self, symbols: Iterable[Symbol]) -> Interpretation:
+        """Raises `TypeError` for a symbol with an unbounded number among its arguments."""
+        return {
+            symbol: {row: self._values[symbol][row] for row in rows(symbol, self.sizes)}
+            for symbol in symbols
+        }
+
+    def value(self, term: Term, variables: dict[Term, Scalar] | None = None) -> Any:
+        """Raises `TypeError` for a quantifier over unbounded numbers."""
+        return evaluate(term, self._values, self.sizes, variables)
+
+    def read(self, term: Term, row: Sequence[Scalar]) -> Scalar:
+        """What z3 says of a symbol or a sum whose variables $0, $1, ... have the values `row`."""
+        free = sorted(term.free, key=lambda variable: int(variable.data[1:]))
+        arguments = [
+            part
+            for variable, value in zip(free, row, strict=True)
+            for part in self._encoded(value, variable.domain)
+        ]
+        if term.op is Op.SUM:
+            context = self._model.ctx
+            arguments = [z3.IntVal(x, context) if isinstance(x, int) else x for x in arguments]
+            total = z3.substitute_vars(self._solver.sums[term], *arguments)
+            return int(self._evaluated(total).as_long())
+        *present, function = self._solver.functions[term]
+        if present and not z3.is_true(self._evaluated(present[0](*arguments))):
+            return None
+        return self._decoded(self._evaluated(function(*arguments)), term.domain)
+
+    def _evaluated(self, expression: Any) -> Any:
+        return self._model.eval(expression, model_completion=True)
+
+    def _members_of(self, domain: fo.Members | fo.Labels) -> list[Any]:
+        filler = self._solver.filler(domain)
+        sort = filler.sort()
+        if not self._solver.translation.is_free(domain):
+            return [sort.constructor(index)() for index in range(sort.num_constructors())]
+        first = self._evaluated(filler)
+        members = [first, *(x for x in self._model.get_universe(sort) or () if not x.eq(first))]
+        if isinstance(domain, fo.Labels) or not domain.ordered:
+            return members
+        pair = (fo.variable(name, domain) for name in ("$0", "$1"))
+        [less] = self._solver.functions[fo.less(*pair)]
+        return sorted(
+            members, key=lambda x: sum(z3.is_true(self._evaluated(less(y, x))) for y in members)
+        )
+
+    def _encoded(self, value: Any, domain: Domain) -> list[Any]:
+        match domain:
+            case fo.Maybe(inner):
+                if value is None:
+                    return [False, self._solver.filler(inner)]
+                return [True, *self._encoded(value, inner)]
+            case fo.Labels(names):
+                return [self._members[domain][names.index(value)]]
+            case fo.Members():
+                return [self._members[domain][value]]
+            case _:
+                return [value]
+
+    def _decoded(self, value: Any, domain: Domain) -> Scalar:
+        match domain:
+            case fo.Maybe(inner):
+                return self._decoded(value, inner)
+            case fo.Truth():
+                return bool(z3.is_true(value))
+            case fo.Numbers(low, high):
+                # z3 makes up 0 for a symbol that no formula has.
+                number = int(value.as_long())
+                number = number if low is None else max(low, number)
+                return number if high is None else min(high, number)
+            case _:
+                members = self._members[domain]
+                index = next((i for i, member in enumerate(members) if member.eq(value)), 0)
+                return domain.names[index] if isinstance(domain, fo.Labels) else index
+
+
+class Solver:
+    """Decides formulas over these `sorts`, of which some may have a `fixed` size. It translates
+    each formula once, however many queries have it."""
+
+    def __init__(self, sorts: Sequence[fo.Members], fixed: Sizes | None = None) -> None:
+        self.sorts, self.translation = sorts, Translation(fixed or {})
+        self.functions: dict[Term, list[Any]] = _Lazy(self._functions_of)
+        self.sums: dict[Term, Any] = _Lazy(self._sum_of)
+        self._context = z3.Context()
+        self._parser, self._declared = z3.ParserContext(self._context), 0
+        self._parsed: dict[str, Any] = _Lazy(self._parse)
+        self._law_formulas: dict[Law, Term] = _Lazy(lambda law: law.formula)
+        self._of_size: dict[int, Solver] = _Lazy(
+            lambda size: Solver(sorts, {sort.name: size for sort in sorts} | dict(fixed or {}))
+        )
+        self._useful: dict[Law, None] = {}
+
+    def check(
+        self, formulas: Sequence[Term], seconds: float, attempts: int = ATTEMPTS
+    ) -> Unsatisfiable | Model | Undecided:
+        """Each further attempt may take twice the effort. Raises `UntranslatableError`."""
+        deadline, formulas = time.process_time() + seconds, skolemized(formulas)
+        sums = set(self.translation.needs(formulas)[1])
+        laws = [law for law in self._useful if sums.issuperset(self._sums_in(law))]
+        small = (self._small_model(formulas, size, deadline) for size in _SMALL)
+        for attempt in range(attempts):
+            answer = self._attempt(formulas, laws, attempt, deadline)
+            if answer is None and any(total.free for total in sums) and attempt + 1 < attempts:
+                answer = self._with_usual_laws(formulas, attempt, deadline)
+                answer = answer or self._among_few(formulas, laws, attempt + 1, deadline)
+            if isinstance(answer, Undecided):
+                return next(filter(None, small), answer)
+            if answer := answer or (next(small, None) if attempt else None):
+                return answer
+            if time.process_time() >= deadline:
+                return Undecided("the time ran out")
+        return Undecided("z3 reached its resource limit")
+
+    def _with_usual_laws(
+        self, formulas: Sequence[Term], attempt: int, deadline: float
+    ) -> Unsatisfiable | None:
+        """Without waiting for a model: subsets are no larger, and disjoint sets fit into all."""
+        sums = self.translation.needs(formulas)[1]
+        laws = list[Law]()
+        for left, right in combinations_with_replacement(sums if len(sums) <= _FEW_SUMS else (), 2):
+            member, summand = left.arguments
+            if member.domain == right.arguments[0].domain and summand.op is Op.IF:
+                everybody = fo.bind(Op.SUM, member, summand.arguments[1])
+                shapes = [[(1, left), (-1, right)], [(1, right), (-1, left)]] * (left is not right)
+                shapes += [[(1, everybody), (-1, left), (-1, right)]] * (everybody in sums)
+                laws += (
+                    _law(Rule.NOT_NEGATIVE, parts) for parts in shapes if right is not everybody
+                )
+        answer = self._attempt(formulas, laws, attempt, deadline) if laws else None
+        return answer if isinstance(answer, Unsatisfiable) else None
+
+    def _among_few(
+        self, formulas: Sequence[Term], laws: list[Law], attempt: int, deadline: float
+    ) -> Unsatisfiable | Model | None:
+        """With laws, z3 often finds no model, and so no further laws. It does if each sort has only
+        a few members. Laws are kept only if they help to rule out such models."""
+        bound = fo.TRUE
+        for sort in filter(self.translation.is_free, self.sorts):
+            x, most = fo.fresh(sort), min(attempt + 2, _SMALL[-1])
+            few = (Symbol(f"{_FEW} {n}", (), sort)() for n in range(most))
+            bound = fo.and_(bound, fo.closed(fo.or_(*(fo.equal(x, member) for member in few))))
+        answer = self._attempt([*formulas, bound], laws, attempt | 1, deadline)
+        if not isinstance(answer, Unsatisfiable):
+            return answer if isinstance(answer, Model) else None
+        laws[:] = answer.laws
+        return None if len(formulas) in answer.core else answer
+
+    def _small_model(self, formulas: Sequence[Term], size: int, deadline: float) -> Model | None:
+        """z3 often fails to find a model over free sorts, but not with their size given."""
+        height = max(formula.height for formula in formulas)
+        if not any(map(self.translation.is_free, self.sorts)) or size**height > _MOST_ROWS:
+            return None
+        answer = self._of_size[size]._attempt(formulas, [], 2, deadline)
+        return answer if isinstance(answer, Model) else None
+
+    def _sums_in(self, law: Law) -> list[Term]:
+        return self.translation.needs([self._law_formulas[law]])[1]
+
+    def _attempt(
+        self, formulas: Sequence[Term], laws: list[Law], attempt: int, deadline: float
+    ) -> Unsatisfiable | Model | Undecided | None:
+        """None if z3 gives up. The laws that were missing are added to `laws`."""
+        solver = quantifier_solver(self._context, attempt)
+        labels, axioms = list[Any](), set[Term]()
+        for _ in range(_MOST_ROUNDS):
+            terms = [*formulas, *(self._law_formulas[law] for law in laws)]
+            needed, sums = self.translation.needs(terms)
+            solver.add(*(self._formula(axiom) for axiom in needed if axiom not in axioms))
+            axioms.update(needed)
+            for term in terms[len(labels) :]:
+                labels.append(z3.Bool(len(labels), self._context))
+                solver.add(z3.Implies(labels[-1], self._formula(term)))
+            answer = solved(solver, deadline - time.process_time(), *labels)
+            if answer == z3.unknown:
+                return None
+            if answer == z3.unsat:
+                core = {label.get_id() for label in solver.unsat_core()}
+                used = [index for index, label in enumerate(labels) if label.get_id() in core]
+                own = tuple(laws[index - len(formulas)] for index in used if index >= len(formulas))
+                self._useful |= dict.fromkeys(own)
+                return Unsatisfiable(tuple(index for index in used if index < len(formulas)), own)
+            model = Model(self, solver.model())
+            try:
+                counting = (term for term in formulas if self.translation.needs([term])[1])
+                if all(map(model.value, counting)):
+                    return model
+                missing = self._missing_laws(model, formulas, sums, laws)
+            except TypeError:
+                return Undecided("a formula has both sums and quantifiers over all integers")
+            if not missing:
+                break
+            if len(laws) > _LAWS_AT_ONCE << attempt + 3:
+                return None
+            laws += missing
+        return Undecided("the laws of counting do not decide it")
+
+    def _missing_laws(
+        self, model: Model, formulas: Sequence[Term], sums: Sequence[Term], known: list[Law]
+    ) -> list[Law]:
+        """The simplest laws that the model violates."""
+        missing = list[Law]()
+        constants = [
+            part
+            for part in leaves(*formulas)
+            if part.op is Op.APPLY and self.translation.is_free(part.domain)
+            if not part.data.name.startswith(_FEW)
+        ]
+        for sort in self.sorts:
+            over_sort = [term for term in sums if term.arguments[0].domain == sort]
+            observed = [
+                *dict.fromkeys(row for t in over_sort for row in _observed(model, t, constants))
+            ]
+            closed = [pair for pair in observed if not pair[0].free]
+            missing += _violated(closed, known, _COMMON) or _violated(observed, known, None)
+        return missing
+
+    def _formula(self, term: Term) -> Any:
+        return self._parsed[self.translation.formula(term)]
+
+    def _parse(self, formula: str) -> Any:
+        new, self._declared = (
+            self.translation.declarations[self._declared :],
+            len(self.translation.declarations),
+        )
+        return self._parser.from_string(f"{' '.join(new)} (assert {formula})")[-1]
+
+    def filler(self, domain: Domain) -> Any:
+        text = self.translation.filler(domain)
+        return self._parsed[f"(= {text} {text})"].arg(0)
+
+    def _functions_of(self, term: Term) -> list[Any]:
+        """z3's functions for a symbol or an order: for a `Maybe`, first that which says
+        whether it has a value."""
+        constants = {x: Symbol(f"{RESERVED}of {x.data}", (), x.domain)() for x in term.free}
+        value, present = self.translation.text(fo.substituted(term, constants))
+        texts = [present, value] if isinstance(term.domain, fo.Maybe) else [value]
+        return [self._parsed[f"(= {text} {text})"].arg(0).decl() for text in texts]
+
+    def _sum_of(self, term: Term) -> Any:
+        """z3's term for a sum, in which $n is the variable with the index n."""
+        text, sort = self.translation.text, self.translation.sort
+        free = reversed(fo.free_in_order(term))
+        bound = " ".join(f"({text(x).value} {sort(x.domain)})" for x in free)
+        value = text(term).value
+        return self._parsed[f"(forall ((x Bool) {bound}) (= {value} {value}))"].body().arg(0)
+
+
+def _observed(
+    model: Model, total: Term, constants: Sequence[Term]
+) -> Iterator[tuple[Term, Observed]]:
+    """A sum for each value of its free variables. Where possible, `constants` with these values
+    replace them: a law without variables needs no new function, and so stays in EPR."""
+    member, summand = total.arguments
+    free = fo.free_in_order(total)
+    # A law is violated or not by what z3 takes the sums inside the summand to be.
+    inner = {part: model.read(part, ()) for part in _closed_sums(summand)}
+    for row in islice(product(*(fo.values(x.domain, model.sizes) for x in free)), _MOST_ROWS):
+        variables = inner | dict(zip(free, row, strict=True))
+        summands = tuple(
+            model.value(summand, {**variables, member: value})
+            for value in fo.values(member.domain, model.sizes)
+        )
+        value = model.read(total, row)
+        assert isinstance(value, int)
+        named = dict[Term, Term]()
+        for x in free:
+            equal = (
+                c for c in constants if c.domain == x.domain and model.value(c) == variables[x]
+            )
+            unused = (c for c in equal if c.data not in total.symbols and c not in named.values())
+            named[x] = next(unused, x)
+        yield fo.substituted(total, named), Observed(summands, value)
+
+
+def _violated(
+    observed: Sequence[tuple[Term, Observed]], known: list[Law], shapes: int | None
+) -> list[Law]:
+    """Some new laws of each of the first `shapes`; without that, of the first that has any."""
+    new = list[Law]()
+    for violated in islice(violations([row for _, row in observed]) if observed else (), shapes):
+        laws = (
+            _law(rule, [(sign, observed[index][0]) for sign, index in parts])
+            for rule, parts in violated
+        )
+        new += islice(_unique(laws, known), _LAWS_AT_ONCE)
+        if new and shapes is None:
+            break
+    return new
+
+
+def _closed_sums(term: Term) -> Iterator[Term]:
+    waiting, seen = [term], set[Term]()
+    while waiting:
+        part = waiting.pop()
+        if part.height and part not in seen and part.op not in (Op.MIN, Op.MAX):
+            seen.add(part)
+            if part.op is Op.SUM and not part.free:
+                yield part
+            else:
+                waiting += part.arguments
+
+
+def _law(rule: Rule, parts: Sequence[tuple[int, Term]]) -> Law:
+    """For a combination of sums, each with free variables of its own."""
+    member = fo.variable("$member", parts[0][1].arguments[0].domain)
+    summands = []
+    for index, (sign, total) in enumerate(parts):
+        bound, summand = total.arguments
+        own = {x: fo.variable(f"{x.data}.{index}", x.domain) for x in total.free}
+        summands.append(scaled(sign, fo.substituted(summand, {**own, bound: member})))
+    return Law(rule, member, fo.add(*summands))
+
+
+def _unique(laws: Iterable[Law], known: Iterable[Law]) -> Iterator[Law]:
+    seen = set(known)
+    for law in laws:
+        if law not in seen:
+            seen.add(law)
+            yield law
