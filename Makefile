@@ -61,7 +61,7 @@ sweep: $(READY)
 	QUORATE_SWEEP=10 $(PYTEST) -m 'swept or drawn or hypothesis'
 	QUORATE_START_METHOD=spawn $(PYTEST) tests/checker tests/cli tests/families
 
-# docs/conformance.md has the long runs.
+# docs/linux/conformance.md has the long runs.
 oracles: $(READY)
 	$(VENV)/bin/python -m pytest tests/oracles
 

@@ -1,4 +1,4 @@
-"""The functions of `quorate`, called as docs/api.md describes them."""
+"""The functions of `quorate`, called as docs/reference/api.md describes them."""
 
 import json
 import re
@@ -11,7 +11,7 @@ import quorate
 from quorate.spec import language
 
 DOCS = Path(__file__).parents[1] / "docs"
-PAGE = (DOCS / "api.md").read_text(encoding="utf-8")
+PAGE = (DOCS / "reference/api.md").read_text(encoding="utf-8")
 LEASE = Path(__file__).parent / "families" / "lease.py"
 SURVIVES = "survives-crash(1)"
 PAIR = """name = "Pair"

@@ -28,7 +28,7 @@ class TrustingDriver(Driver):
 
 
 def test_the_example_of_the_docs_passes(monkeypatch):
-    page = (FOLDER.parents[1] / "docs" / "spec-to-code.md").read_text(encoding="utf-8")
+    page = (FOLDER.parents[1] / "docs" / "protocols/spec-to-code.md").read_text(encoding="utf-8")
     monkeypatch.chdir(FOLDER.parent)
     monkeypatch.syspath_prepend(FOLDER.parent)
     scope = {}

@@ -135,7 +135,7 @@ def tlc(spec, folder, **options):
 
 
 def test_the_command_of_the_docs_writes_a_readable_module(tmp_path):
-    page = (FOLDER.parents[1] / "docs" / "spec-to-code.md").read_text(encoding="utf-8")
+    page = (FOLDER.parents[1] / "docs" / "protocols/spec-to-code.md").read_text(encoding="utf-8")
     command, shown = re.search(r"\$ quorate (export .*?)\n(.*?)```", page, re.S).groups()
     shutil.copytree(FOLDER, tmp_path / "specs")
     assert quorate(*command.split(), cwd=tmp_path).stdout.replace("\\", "/") == shown

@@ -1,4 +1,4 @@
-"""Which packages may import which (docs/architecture.md)."""
+"""Which packages may import which (docs/extending/architecture.md)."""
 
 import ast
 import subprocess

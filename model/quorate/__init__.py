@@ -1,8 +1,8 @@
 """A model checker for protocols in Python and for the configurations of failover clusters.
 
-The names here are the Python API (docs/api.md) and the spec language (docs/specs.md). They are
-imported when they are first used, so that `quorate --help` and the pytest plugin do not load the
-solver.
+The names here are the Python API (docs/reference/api.md) and the spec language
+(docs/protocols/language.md). They are imported when they are first used, so that `quorate --help`
+and the pytest plugin do not load the solver.
 """
 
 from importlib import import_module

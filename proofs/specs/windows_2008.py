@@ -1,7 +1,7 @@
 """A Windows Server 2008 failover cluster: the four quorum modes, and the four steps of a failover.
 
-Rules such as Q1 are in docs/wsfc.md, with their sources. Each node has one vote, and notices a
-fault at once. The configuration never changes, and there is one group of resources.
+Rules such as Q1 are in docs/sources/wsfc.md, with their sources. Each node has one vote, and
+notices a fault at once. The configuration never changes, and there is one group of resources.
 """
 
 from typing import Literal

@@ -1,4 +1,4 @@
-"""The examples in docs/claims.md give the results that it shows."""
+"""The examples in docs/extending/claims.md give the results that it shows."""
 
 import re
 import shutil
@@ -10,7 +10,7 @@ from quorate.checker.claim_files import load_claims
 from tests.cli.running import quorate
 
 DOCS = Path(__file__).parents[2] / "docs"
-PAGE = DOCS / "claims.md"
+PAGE = DOCS / "extending/claims.md"
 CODE = re.compile(r"```python\n(.*?)```", re.DOTALL)
 SHOWN = re.compile(r"```console\n\$ quorate verify rooms\.py\n(?P<output>.*?)```", re.DOTALL)
 SECONDS = re.compile(r"(?m)\d+\.\d\d$")

@@ -15,7 +15,7 @@ from quorate.report.files.writing import write
 from tests.cli.running import in_a_process
 
 DEFINED = vars(commands) | vars(spec_commands)
-PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
+PAGE = Path(__file__).parents[2] / "docs" / "reference/cli.md"
 
 
 def test_the_version_is_the_packages():

@@ -23,7 +23,7 @@ EXPORT = "powershell.exe -ExecutionPolicy Bypass -File export.ps1"
 
 
 @pytest.mark.parametrize(
-    ("page", "exit_codes"), [("README.md", [0, 1]), ("docs/tutorial.md", [1, 0, 0])]
+    ("page", "exit_codes"), [("README.md", [0, 1]), ("docs/windows/tutorial.md", [1, 0, 0])]
 )
 def test_the_commands_of_a_page_print_what_it_shows(page, exit_codes, tmp_path, rewrite):
     (tmp_path / "docs").mkdir()
@@ -55,7 +55,7 @@ def test_the_commands_of_a_page_print_what_it_shows(page, exit_codes, tmp_path, 
 
 
 def test_the_spec_tutorial_finds_the_bug_and_proves_the_repair(tmp_path, rewrite):
-    page, spec = ROOT / "docs" / "spec-tutorial.md", tmp_path / "checkout.py"
+    page, spec = ROOT / "docs" / "protocols/tutorial.md", tmp_path / "checkout.py"
     codes = []
 
     def run(block):

@@ -1,4 +1,4 @@
-"""simulate, graph and replay, and the examples of docs/spec-to-code.md."""
+"""simulate, graph and replay, and the examples of docs/protocols/spec-to-code.md."""
 
 import json
 import re
@@ -14,7 +14,7 @@ from tests.cli.running import quorate, refused
 from tests.spec_examples import FOLDER
 
 TWO_PHASE = FOLDER / "two_phase.py"
-PAGE = (FOLDER.parents[1] / "docs" / "spec-to-code.md").read_text(encoding="utf-8")
+PAGE = (FOLDER.parents[1] / "docs" / "protocols/spec-to-code.md").read_text(encoding="utf-8")
 
 
 class Node(q.Sort):

@@ -51,7 +51,7 @@ def test_exit_codes_are_those_for_clusters(tmp_path, change, code):
 
 
 def test_example_of_the_docs_is_proved(tmp_path):
-    page = (DOCS / "claims.md").read_text(encoding="utf-8")
+    page = (DOCS / "extending/claims.md").read_text(encoding="utf-8")
     (tmp_path / "rooms.py").write_text(re.findall(r"```python\n(.*?)```", page, re.S)[0], "utf-8")
     shutil.copy(DOCS / "two-rooms.toml", tmp_path)
     run = quorate("check", tmp_path / "rooms.py", "-v")

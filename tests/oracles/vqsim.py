@@ -2,7 +2,7 @@
 
     python -m tests.oracles.vqsim 5000 [FIRST_SEED]
 
-docs/conformance.md says what is compared, and what is left out.
+docs/linux/conformance.md says what is compared, and what is left out.
 """
 
 import os

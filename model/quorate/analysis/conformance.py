@@ -1,4 +1,5 @@
-"""Drives an implementation by the steps of a spec, and compares states (docs/spec-to-code.md).
+"""Drives an implementation by the steps of a spec, and compares states
+(docs/protocols/spec-to-code.md).
 
 A *driver* is a class that is made from the first state. It has a method for each action, and
 `state()`, which returns some attributes of the spec by name.

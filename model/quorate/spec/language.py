@@ -1,4 +1,4 @@
-"""The words of the spec language (docs/specs.md). `import quorate as q` offers them.
+"""The words of the spec language (docs/protocols/language.md). `import quorate as q` offers them.
 
 They only mark classes and methods, and behave as they should when CPython runs a spec. No solver is
 imported here.

@@ -1,4 +1,4 @@
-"""A network for specs, written in the spec language (docs/specs.md#the-network)."""
+"""A network for specs, written in the spec language (docs/protocols/language.md#the-network)."""
 
 import inspect
 import typing

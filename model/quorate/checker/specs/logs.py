@@ -1,4 +1,4 @@
-"""Reads and writes logs of programs, as JSON Lines or ITF (docs/spec-to-code.md)."""
+"""Reads and writes logs of programs, as JSON Lines or ITF (docs/protocols/spec-to-code.md)."""
 
 import difflib
 import json

@@ -298,7 +298,7 @@ def _no_split_brain(cluster: Cluster) -> Claim:
         violation="two rings are quorate at once",
         shown=f"corosync: {_first_option(cluster)}",
         mutants=(stays,) if has_several else (),
-        sources=("docs/corosync.md",),
+        sources=("docs/linux/corosync.md",),
         topic=SPLIT_BRAIN,
     )
 
@@ -369,7 +369,7 @@ def _survival(scenario: QuorumScenario, name: str, what: str) -> Claim:
         why="without quorum, nothing may run",
         violation="no node has stayed quorate",
         mutants=(needs_all,) if loses_votes else (),
-        sources=("docs/corosync.md",),
+        sources=("docs/linux/corosync.md",),
         depth_bound=max(12, 3 * count),
         topic=f"Does the cluster survive {what}?",
         shown="corosync: no quorum",

@@ -1,5 +1,5 @@
 """corosync's votequorum, as of corosync 3.1.7 and corosync-qdevice 3.0.3. The rules V1 to V12 and
-D1 to D4 are listed in docs/corosync.md.
+D1 to D4 are listed in docs/linux/corosync.md.
 
 `Votequorum` has the rules and no action. Each option that needs state is a subclass, so that a
 cluster without the option has no such state. `Membership` adds every fault and repair, and

@@ -1,4 +1,5 @@
-"""Reads steps such as `crash A,B` (docs/what-if.md), and turns each into the events of the spec."""
+"""Reads steps such as `crash A,B` (docs/reference/steps.md), and turns each into the events of the
+spec."""
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

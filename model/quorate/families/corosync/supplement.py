@@ -1,5 +1,5 @@
 """Reads the file of `--with`: sites, shared risks, the place of the QDevice, and promises. Its keys
-are those of the cluster file (docs/file-format.md), in which the QDevice is the witness."""
+are those of the cluster file (docs/windows/file-format.md), in which the QDevice is the witness."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,1 +1,1 @@
-"""What is the same for every kind of cluster (docs/families.md)."""
+"""What is the same for every kind of cluster (docs/extending/families.md)."""

@@ -77,7 +77,7 @@ class PacemakerScenario(Subsystem):
         """About the property `method` of the spec."""
         parts |= {"about": "" if self.kind == "race" else self.about, "topic": topic}
         shown = f"pacemaker: {self.kind}"
-        return spec_claim(self, method, sources=("docs/pacemaker.md",), shown=shown, **parts)
+        return spec_claim(self, method, sources=("docs/linux/pacemaker.md",), shown=shown, **parts)
 
     def model(self) -> PacemakerModel:
         counts_by_laws = spec.MajorityTakeover in self.problem.specs

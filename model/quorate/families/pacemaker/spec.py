@@ -1,4 +1,4 @@
-"""The scheduler of Pacemaker 2.1. The rules P, R and O are listed in docs/pacemaker.md.
+"""The scheduler of Pacemaker 2.1. The rules P, R and O are listed in docs/linux/pacemaker.md.
 
 `Scheduling` is its choice of nodes, which `Placement` follows through the crash of a node and
 `Failure` through that of a resource. `Failback` is its choice when a node returns, and `Transition`

@@ -29,7 +29,7 @@ from quorate.text import enumerated, written
 
 Setting: TypeAlias = Literal["faults", "anything", "forced", "placement"]
 
-_SOURCES = ("docs/proxmox.md",)
+_SOURCES = ("docs/linux/proxmox.md",)
 _RECOVERY = ("fail", "fence", "recover", "start_guest")
 _MOST_FOR_ADDERS = 10
 _RESETS = "Which nodes reset themselves: only those that are cut off from a quorate side?"

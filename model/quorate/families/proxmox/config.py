@@ -1,5 +1,5 @@
 """A Proxmox VE cluster as immutable values. The rules that comments cite are listed in
-docs/proxmox.md."""
+docs/linux/proxmox.md."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

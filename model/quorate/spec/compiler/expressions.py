@@ -210,7 +210,9 @@ class Expressions(ABC):
                 return self.library.dictionary(
                     self._comprehension(clauses, lambda: self._pair(key, item))
                 )
-        what, remedy = _REFUSED.get(type(node), ("this expression", "see docs/specs.md"))
+        what, remedy = _REFUSED.get(
+            type(node), ("this expression", "see docs/protocols/language.md")
+        )
         raise Refusal(f"{what} is not compiled; {remedy}")
 
     def _items(self, nodes: Sequence[ast.expr]) -> Iterator[Value]:

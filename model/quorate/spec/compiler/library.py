@@ -405,7 +405,7 @@ class Library:
             result = self._set_method(target, content, name, arguments)
         if result is None:
             remedy = {"pop": "make the item a parameter of the action, and remove it"}
-            advice = remedy.get(name, "see docs/specs.md for the methods that are")
+            advice = remedy.get(name, "see docs/protocols/language.md for the methods that are")
             raise Refusal(f"{content.cls.__name__}.{name} is not compiled in this form; {advice}")
         return result
 
@@ -500,7 +500,9 @@ class Library:
         compiled = _FUNCTIONS.get(function)
         if compiled is None:
             name = getattr(function, "__name__", function)
-            advice = _REMEDIES.get(name, "see docs/specs.md for the functions that are")
+            advice = _REMEDIES.get(
+                name, "see docs/protocols/language.md for the functions that are"
+            )
             raise Refusal(f"{name} is not compiled; {advice}")
         bind(inspect.signature(compiled), [NONE, *arguments], named)
         return compiled(self, *arguments, **named)

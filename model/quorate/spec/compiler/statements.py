@@ -148,7 +148,9 @@ class Statements(Expressions):
             case ast.Raise(ast.Call(raised) | (ast.Name() as raised)) if self._is_exception(raised):
                 execution.fail(TRUE)
             case _:
-                what, remedy = _REFUSED.get(type(node), ("this statement", "see docs/specs.md"))
+                what, remedy = _REFUSED.get(
+                    type(node), ("this statement", "see docs/protocols/language.md")
+                )
                 raise Refusal(f"{what} is not compiled; {remedy}")
 
     def _is_exception(self, node: ast.expr) -> bool:

@@ -1,4 +1,4 @@
-"""docs/file-format.md agrees with the table of keys, and its examples can be read."""
+"""docs/windows/file-format.md agrees with the table of keys, and its examples can be read."""
 
 import pathlib
 import re
@@ -13,7 +13,7 @@ from quorate.families.windows.importers.checked import checked
 from quorate.families.windows.importers.keys import KEYS
 from quorate.families.windows.importers.schema import key_table
 
-PAGE = pathlib.Path(__file__).parents[4] / "docs" / "file-format.md"
+PAGE = pathlib.Path(__file__).parents[4] / "docs" / "windows/file-format.md"
 BEGIN = "<!-- derived from the table of keys; rewrite with: pytest --rewrite -->\n"
 END = "<!-- end of the table -->\n"
 EXAMPLES = re.findall(r"```toml\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)

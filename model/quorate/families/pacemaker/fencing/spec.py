@@ -1,4 +1,5 @@
-"""Fencing and SBD on corosync's rings. The rules N, F and B are in docs/pacemaker-fencing.md."""
+"""Fencing and SBD on corosync's rings. The rules N, F and B are in
+docs/linux/pacemaker-fencing.md."""
 
 import quorate as q
 from quorate.families.corosync.proof import Majority

@@ -1,5 +1,5 @@
-"""Reads quorate's own format: TOML 1.0 with the keys in `keys.KEYS`. docs/file-format.md describes
-it."""
+"""Reads quorate's own format: TOML 1.0 with the keys in `keys.KEYS`. docs/windows/file-format.md
+describes it."""
 
 import pathlib
 from collections.abc import Callable, Iterable, Iterator, Sequence

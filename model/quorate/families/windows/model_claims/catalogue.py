@@ -36,7 +36,10 @@ from quorate.families.windows.model_claims import (
 )
 from quorate.system import Property, Sometimes
 
-_SOURCE = "the rules of docs/wsfc.md, as docs/semantics.md and docs/groups.md read them"
+_SOURCE = (
+    "the rules of docs/sources/wsfc.md, "
+    "as docs/windows/semantics.md and docs/windows/groups.md read them"
+)
 
 
 class _AboutSteps(NamedTuple):

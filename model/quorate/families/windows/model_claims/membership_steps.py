@@ -234,7 +234,8 @@ def _may_form(cluster: ClaimedStep) -> Formula:
 
 def _faults_without_witness(cluster: ClaimedStep) -> Mapping[ActionLabel, Formula]:
     """Any node can crash. Any partition can happen that hits one partition at most, and leaves no
-    more partitions than the model has room for (docs/semantics.md, "One partition at a time")."""
+    more partitions than the model has room for (docs/windows/semantics.md, "One partition at a
+    time")."""
     state, side = cluster.state, cluster.state.side.term
     if state.witness is not None:
         return {}

@@ -21,7 +21,7 @@ _MODES = 'Microsoft, "Differences between availability modes"'
 
 
 def _documented(fact: str, section: str) -> str:
-    return f"Microsoft documents that {fact} (docs/wsfc.md, section {section})."
+    return f"Microsoft documents that {fact} (docs/sources/wsfc.md, section {section})."
 
 
 _WITNESS_COSTS = {

@@ -69,7 +69,7 @@ def _group(cluster: Cluster, group: Group) -> tuple[str, ...]:
     )
 
 
-MEMBERSHIP, GROUPS = "semantics.md", "groups.md"
+MEMBERSHIP, GROUPS = "windows/semantics.md", "windows/groups.md"
 """The pages about the two models."""
 
 SECTION = "Where the model is simpler than the world"

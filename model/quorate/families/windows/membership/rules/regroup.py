@@ -51,7 +51,7 @@ def regroup(
     two: `side` and the rest. It counts `by` its own votes, unless the step puts others in force.
     `informed` says when all its members have just stored the latest configuration.
 
-    No step hits two partitions at once (docs/semantics.md, "One partition at a time").
+    No step hits two partitions at once (docs/windows/semantics.md, "One partition at a time").
     """
     state, sets = step.state, step.state.sets
     members, up = members_at(state, concerned), step.after(state.up_variable)
