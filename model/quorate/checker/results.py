@@ -97,6 +97,11 @@ class Result:
         return self.answer.engine != IMPORTER
 
     @property
+    def is_proved(self) -> bool:
+        """Without a condition, and without steps that are refused."""
+        return self.verdict == "proved" and not self.refused
+
+    @property
     def is_undecided(self) -> bool:
         return isinstance(self.answer, HoldsTo | Unknown)
 

@@ -157,7 +157,7 @@ def _urgency(result: Result) -> tuple[int, bool]:
 
 def _is_plain(result: Result) -> bool:
     """It is proved as it should be, without a condition."""
-    return result.outcome is Outcome.AS_EXPECTED and result.verdict_text == "PROVED"
+    return result.outcome is Outcome.AS_EXPECTED and result.is_proved
 
 
 def anything_wrong(notes: Sequence[Note]) -> Answer:

@@ -212,7 +212,7 @@ def _table(shown: Sequence[Result], checked: Checked) -> Iterator[str]:
     is_short = checked.complete and len({r.claim.subject.name for r in checked.results}) == 1
 
     def is_only_named(result: Result) -> bool:
-        return is_short and result.verdict_text == "PROVED" and bool(result.as_expected)
+        return is_short and result.is_proved and bool(result.as_expected)
 
     if rest := [result for result in shown if not is_only_named(result)]:
         groups = {result.claim.about for result in checked.results} - {""}

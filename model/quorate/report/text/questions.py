@@ -88,7 +88,7 @@ def questions(results: Iterable[Result]) -> list[Question]:
 
 def _mark(result: Result) -> Mark:
     mark = Mark.of(result.outcome)
-    is_plain = result.verdict_text == "PROVED" or result.verdict == "reached"
+    is_plain = result.is_proved or result.verdict == "reached"
     return Mark.WARNING if mark is Mark.PASS and not is_plain else mark
 
 

@@ -135,7 +135,7 @@ def _without_covered(results: Sequence[Result]) -> Sequence[Result]:
     general = [
         result
         for result in results
-        if _scenario(result).is_for_any_size and result.verdict_text == "PROVED"
+        if _scenario(result).is_for_any_size and result.is_proved
     ]
     if general and all(r.as_expected is not False for r in results):
         fixed = [pair for pair in _scenario(general[0]).sizes.items() if isinstance(pair[1], int)]
