@@ -98,7 +98,8 @@ def test_ordinary_python_is_searched_and_one_line_says_why(run):
         "no-errors PROVED for 2 Node; other sizes were not checked",
         "Searched all 9 states for 2 Node.",
         "Run as plain Python. A proof for any size needs a change: spec.py:10: line: a list needs "
-        "a bound of up to 16; write Annotated[list[...], q.Length(3)].",
+        "a bound of up to 16; write Annotated[list[...], q.Length(3)], and q.require room for a "
+        "new item.",
     ]
     assert result.returncode == 0
 

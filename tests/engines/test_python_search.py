@@ -312,3 +312,27 @@ def test_a_guess_of_symmetry_finds_runs_but_proves_nothing(guard, expected, monk
     assert (
         answer == Exhausted(3, symmetry=False) if expected is Exhausted else len(answer.trace) == 6
     )
+
+
+@pytest.mark.parametrize(
+    ("guard", "parameter", "states"),
+    [("k in ('a', 'b')", "k: str", 3), ("k in range(5, 105, 50)", "k: int", 3)],
+)
+def test_a_parameter_takes_the_values_of_the_constant_that_it_is_in(guard, parameter, states):
+    spec = instance(action(f"q.require({guard})\nself.any = k", parameters=parameter))
+    assert verdict(spec, "no-errors") == Exhausted(states, symmetry=False)
+
+
+def test_a_parameter_that_may_be_a_substring_is_not_listed():
+    body = "q.require(c in self.letters)\nself.any = c"
+    spec = instance('letters: str = "ab"', action(body, parameters="c: str"))
+    assert "cannot be listed" in verdict(spec, "no-errors").reason
+
+
+def test_an_order_of_a_dict_that_reversing_hides_refutes():
+    spec = instance(
+        "d: dict[int, int] = {1: 0, 2: 0, 3: 0}",
+        action("self.d[1] = self.d.pop(1)"),
+        action("return list(self.d)[1] != 3", "holds", decorator="q.always"),
+    )
+    assert isinstance(verdict(spec, "holds"), Refuted)

@@ -160,7 +160,7 @@ class Bare:
         (q.Network, {}, {"messages": str}, "takes frozen dataclasses or named tuples"),
         (q.Network, {"step": q.action(lambda _: None)}, {}, "write messages="),
         (q.Network, {}, {"messages": Bare, "ordered": True}, "Bare has no sender"),
-        (Post, {}, {"capacity": 0}, "a number from 1"),
+        (Post, {}, {"capacity": 0}, "at least 1"),
         (Post, {"receive": lambda _: None}, {}, "receive is a name of q.Network"),
         (Numbers, {}, {"loses": False}, "cannot remove a fault"),
     ],

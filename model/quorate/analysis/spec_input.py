@@ -23,8 +23,8 @@ Sizes: TypeAlias = Mapping[str, Any]
 def instance_of(
     source: SpecSource, name: str | None, sizes: Sizes | None, constants: Mapping[str, Any] | None
 ) -> SpecInstance:
-    """`name` chooses a class of a file; by default, the one that is not broken on purpose. Raises
-    `InputError`."""
+    """`name` chooses a class of a file; by default, the one that is neither broken on purpose nor
+    refined. Raises `InputError`."""
     spec = source if isinstance(source, type) else _chosen(Path(source), name)
     place = place_of(spec) if isinstance(source, type) else Place.of(Path(source))
     numbers, names = {}, {}
@@ -52,7 +52,8 @@ def instance_of(
 def _chosen(path: Path, name: str | None) -> type[Spec]:
     specs = load_specs(path)
     if name is None:
-        fitting = [spec for spec in specs if not spec.__violates__] or specs
+        refined = {abstract for spec in specs for abstract in SpecInstance(spec).refined}
+        fitting = [s for s in specs if not s.__violates__ and s not in refined] or specs
     else:
         fitting = [spec for spec in specs if spec.__name__ == name]
     if len(fitting) != 1:

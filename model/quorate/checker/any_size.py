@@ -88,7 +88,8 @@ class AnySizeProver:
             return Unknown(f"this cannot be said of any size: {error}", INDUCTION)
         first = next(iter(objections.values()))
         return Unknown(
-            f"no inductive invariant was found for any size; as written, {first}", INDUCTION
+            f"no inductive invariant was found for any size; as written, {first}",
+            INDUCTION,
         )
 
     def _proposals(

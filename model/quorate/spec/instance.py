@@ -24,6 +24,7 @@ from quorate.spec.language import (
     Spec,
 )
 from quorate.spec.reading import (
+    Membership,
     class_values,
     codes_of,
     functions_of,
@@ -33,6 +34,7 @@ from quorate.spec.reading import (
 )
 from quorate.spec.types import (
     DictType,
+    EnumType,
     IntType,
     ListType,
     Members,
@@ -40,8 +42,10 @@ from quorate.spec.types import (
     SortType,
     TupleType,
     Type,
+    UnionType,
     UnsupportedType,
     exact,
+    is_text,
     parts,
     type_of,
     unaliased,
@@ -66,6 +70,12 @@ class Late:
 
     def __repr__(self) -> str:
         return self.source
+
+    @property
+    def sorts(self) -> list[type[Sort]]:
+        names = (n.id for n in ast.walk(ast.parse(self.source)) if isinstance(n, ast.Name))
+        values = map(self.scope.get, names)
+        return [value for value in values if isinstance(value, type) and issubclass(value, Sort)]
 
 
 @dataclass(frozen=True)
@@ -216,13 +226,28 @@ class SpecInstance:
         parameters = tuple((p, self._type(hints[p], function, p)) for p in names)
         method = Method(name, mark.role, mark.fair, parameters, function, mark.each)
         method = replace(method, is_process=mark.is_process, is_refinement=bool(mark.at_start))
-        is_listed = mark.role in (Role.ACTION, Role.FAULT) and not mark.is_process
-        return self._listed(method) if self.lists_parameters and is_listed else method
+        if mark.is_process:
+            return _with_listed_values(method, getattr(self.spec, name))
+        if self.lists_parameters and mark.role in (Role.ACTION, Role.FAULT):
+            return self._listed(_with_listed_values(method, function))
+        return method
+
+    def _may_be_text(self, required: Membership) -> bool:
+        """Whether `in` may look for a substring there."""
+        name = required.attribute
+        types = [self._type(self._annotations[name], self.spec, name)]
+        for _ in range(required.subscripts):
+            types = [item for type_ in types for item in _subscripted(type_)]
+        options = (o for t in types for o in (t.options if isinstance(t, UnionType) else [t]))
+        return any(isinstance(o, OtherType) and o.cls in (str, bytes, None) for o in options)
 
     def _listed(self, method: Method) -> Method:
-        endless = {name for name, type_ in method.parameters if any(map(_is_endless, parts(type_)))}
-        required = required_in(method.function) if endless else ()
-        sources = {p: own for p, own in required if p in endless and own in self._annotations}
+        endless, sources = _endless(method), {}
+        for required in required_in(method.function) if endless else ():
+            if required.parameter in endless and required.attribute in self._annotations:
+                type_ = dict(method.parameters)[required.parameter]
+                if not (isinstance(type_, OtherType) and self._may_be_text(required)):
+                    sources[required.parameter] = required.attribute
         tried = dict.fromkeys(endless - sources.keys(), self._ints) if endless else {}
         types = (type_ for name, type_ in method.parameters if name in tried)
         if [part for type_ in types for part in parts(type_)].count(IntType()) > 2:
@@ -251,6 +276,11 @@ class SpecInstance:
         return tuple(method for method in self.methods if method.role in roles)
 
     @property
+    def refined(self) -> set[type]:
+        """The specs that it claims to refine."""
+        return {mark.abstract for mark in self._marks.values() if mark.abstract}
+
+    @property
     def actions(self) -> tuple[Method, ...]:
         return self.with_role(Role.ACTION, Role.FAULT)
 
@@ -268,7 +298,8 @@ class SpecInstance:
         types += [type_ for method in self.methods for _, type_ in method.parameters]
         typed = (p.sort for type_ in types for p in parts(type_) if isinstance(p, SortType))
         methods = (f for base in self.spec.__mro__ for f in vars(base).values())
-        return tuple(dict.fromkeys((*typed, *_sorts_named(list(methods)))))
+        in_starts = (sort for late in self._late.values() for sort in late.sorts)
+        return tuple(dict.fromkeys((*typed, *_sorts_named(list(methods)), *in_starts)))
 
     @cached_property
     def members(self) -> Members:
@@ -297,6 +328,36 @@ def _of_process(method: Method) -> Iterator[Attribute]:
             yield Attribute(method.name + part, each, Each(start), is_constant=False)
         else:
             yield Attribute(method.name + part, type_, start, is_constant=False)
+
+
+def _subscripted(type_: Type) -> Sequence[Type]:
+    """The types that an item of it may have."""
+    match type_:
+        case DictType(value=item) | ListType(item=item):
+            return [item]
+        case TupleType(items):
+            return items
+        case UnionType(options):
+            return [item for option in options for item in _subscripted(option)]
+    return [OtherType(None, "")]
+
+
+def _endless(method: Method) -> set[str]:
+    """The parameters whose types have endless values."""
+    return {name for name, type_ in method.parameters if any(map(_is_endless, parts(type_)))}
+
+
+def _with_listed_values(method: Method, source: Any) -> Method:
+    """An int or a string that the `source` requires to be in a constant takes those values."""
+    types = dict(method.parameters)
+    if not _endless(method):
+        return method
+    for required in required_in(source):
+        type_ = types.get(required.parameter)
+        cls = int if type_ == IntType() else str if type_ and is_text(type_) else None
+        if required.values and all(type(value) is cls for value in required.values):
+            types[required.parameter] = EnumType(required.values)
+    return replace(method, parameters=tuple(types.items()))
 
 
 def _is_endless(type_: Type) -> bool:

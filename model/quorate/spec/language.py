@@ -35,23 +35,34 @@ LATE = "__needs_members__"
 """In a class, the numbers of its lines that have looped over a sort."""
 
 
+_COMPREHENSIONS = ("<dictcomp>", "<genexpr>", "<listcomp>", "<setcomp>")
+
+
 def _is_class_body(frame: FrameType) -> bool:
     return not frame.f_code.co_flags & inspect.CO_OPTIMIZED and "__qualname__" in frame.f_locals
 
 
 class _SortType(type):
     def __iter__(cls: type[_T]) -> Iterator[_T]:
-        if MEMBERS.get(None) is None and _is_class_body(caller := sys._getframe(1)):
-            # The start of an attribute is evaluated again when the members are known.
-            caller.f_locals.setdefault(LATE, []).append(caller.f_lineno)
-            return iter(())
-        return iter(_members(cls))
+        return iter(_members_for(sys._getframe(1), cls))
 
     def __len__(cls) -> int:
-        return len(_members(cls))
+        return len(_members_for(sys._getframe(1), cls))
 
     def __bool__(cls) -> bool:
         return True
+
+
+def _members_for(caller: FrameType, sort: Any) -> tuple[Any, ...]:
+    if MEMBERS.get(None) is not None:
+        return _members(sort)
+    while caller.f_back and caller.f_code.co_name in _COMPREHENSIONS:
+        caller = caller.f_back
+    if not _is_class_body(caller):
+        return _members(sort)
+    # The start of an attribute is evaluated again when the members are known.
+    caller.f_locals.setdefault(LATE, []).append(caller.f_lineno)
+    return (sort(0, sort.__name__),)
 
 
 def _members(sort: type) -> tuple[Any, ...]:
@@ -185,6 +196,8 @@ class Mark:
     is_process: bool = False
     at_start: Callable[[Any], bool] | None = None
     """The invariant that a refinement has besides its property of steps."""
+    abstract: type | None = None
+    """The spec that it refines."""
 
 
 def _marked(method: _Method, role: Role, **options: Any) -> _Method:

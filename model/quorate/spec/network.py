@@ -21,8 +21,8 @@ class Network(Spec):
 
     _options: ClassVar[dict[str, Any]] = {}
     _is_ordered: ClassVar[bool] = False
-    _is_unbounded: ClassVar[bool] = False
-    """`repeat` can make a third copy of a message at any time, so that need not be counted."""
+    _drops_copies: ClassVar[bool] = False
+    """Beyond the capacity, since `repeat` can make them again between any two steps."""
     _has_equal_tuples: ClassVar[bool] = False
     """Named tuples of different classes are equal if their items are."""
 
@@ -62,12 +62,10 @@ class Network(Spec):
             channel = self.network.setdefault((message.sender, message.receiver), [])
             require(len(channel) < self.network_capacity)
             channel.append(message)
-        elif self._is_unbounded:
-            self.network[self._key(message)] = 2 if self._key(message) in self.network else 1
         else:
             copies = self.network.get(self._key(message), 0)
-            require(copies < self.network_capacity)
-            self.network[self._key(message)] = copies + 1
+            require(self._drops_copies or copies < self.network_capacity)
+            self.network[self._key(message)] = min(copies + 1, self.network_capacity)
 
     def receive(self, message: Any) -> None:
         """Takes the message out of the network. The action is possible only if it can arrive."""
@@ -118,20 +116,21 @@ def _declare(
 ) -> None:
     """Gives the class the attributes and the faults, whose types depend on its messages."""
     classes = _classes(messages)
-    if type(capacity) is not int or capacity < 1:
-        raise TypeError("the capacity of a network is a number from 1; write capacity=2")
+    if type(capacity) is not int or capacity < (2 if repeats else 1):
+        raise TypeError(
+            "the capacity of a network is at least 1, or 2 if it repeats; write capacity=2"
+        )
     lengths = [len(cls._fields) for cls in classes if hasattr(cls, "_fields")]
     spec._is_ordered, spec._has_equal_tuples = ordered, len(set(lengths)) < len(lengths)
-    spec._is_unbounded = repeats and not ordered
+    spec._drops_copies = repeats and not ordered
     key = tuple[str, messages] if spec._has_equal_tuples else messages
-    declared: dict[str, Any] = {}
-    if not spec._is_unbounded:
-        declared["network_capacity"], spec.network_capacity = Const[int], capacity
+    declared: dict[str, Any] = {"network_capacity": Const[int]}
+    spec.network_capacity = capacity
     if ordered:
         ends = _type_of_end(classes, "sender"), _type_of_end(classes, "receiver")
         declared["network"] = dict[tuple[*ends], list[messages]]  # type: ignore[valid-type]
     else:
-        copies = Annotated[int, Range(1, 2 if spec._is_unbounded else "network_capacity")]
+        copies = Annotated[int, Range(1, "network_capacity")]
         declared["network"] = dict[key, copies]  # type: ignore[valid-type]
     spec.__annotations__ = inspect.get_annotations(spec) | declared
     spec.network = {}

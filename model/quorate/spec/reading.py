@@ -7,7 +7,9 @@ import sys
 import textwrap
 from collections.abc import Iterator
 from types import CodeType, FunctionType
-from typing import Any
+from typing import Any, NamedTuple
+
+_MOST_ITEMS = 1000
 
 
 def is_users(owner: Any) -> bool:
@@ -102,10 +104,19 @@ ON_NETWORK = "__on_network__"
 """Set on the methods of a `q.Network`, where `receive` is known to require its message."""
 
 
-def required_in(function: Any) -> Iterator[tuple[str, str]]:
-    """The parameter and the attribute of each `q.require(x in self.attribute)` that comes before
-    the function's first other statement. The attribute may have subscripts. On a network, that
-    statement counts too if it is `self.receive(x)`."""
+class Membership(NamedTuple):
+    """The `parameter` is required to be in an `attribute`, after so many `subscripts`; or in
+    `values` that depend on no state."""
+
+    parameter: str
+    attribute: str = ""
+    subscripts: int = 0
+    values: tuple[Any, ...] = ()
+
+
+def required_in(function: Any) -> Iterator[Membership]:
+    """Each `q.require(x in ...)` that comes before the function's first other statement. On a
+    network, that statement counts too if it is `self.receive(x)`."""
     tree = tree_of(function)
     if not isinstance(tree, ast.FunctionDef) or hasattr(function, "__wrapped__"):
         return
@@ -114,22 +125,42 @@ def required_in(function: Any) -> Iterator[tuple[str, str]]:
             case ast.Expr(ast.Call(ast.Name("require") | ast.Attribute(attr="require"), [test])):
                 is_and = isinstance(test, ast.BoolOp) and isinstance(test.op, ast.And)
                 for part in test.values if isinstance(test, ast.BoolOp) and is_and else [test]:
-                    yield from _membership(part, tree.args.args[0].arg)
+                    yield from _membership(part, function, tree.args.args[0].arg)
             case ast.Expr(ast.Call(ast.Attribute(ast.Name(owner), "receive"), [ast.Name(message)])):
                 if hasattr(function, ON_NETWORK) and owner == tree.args.args[0].arg:
-                    yield message, "network"
+                    yield Membership(message, "network")
                 return
             case _:
                 return
 
 
-def _membership(test: ast.expr, self_name: str) -> Iterator[tuple[str, str]]:
+def _membership(test: ast.expr, function: Any, self_name: str) -> Iterator[Membership]:
     match test:
         case ast.Compare(ast.Name(parameter), [ast.In()], [place]):
+            if values := _constant_items(place, function):
+                yield Membership(parameter, values=values)
             match place:
                 case ast.Call(ast.Attribute(owner, "keys" | "values")):
                     place = owner
+            subscripts = 0
             while isinstance(place, ast.Subscript):
-                place = place.value
+                place, subscripts = place.value, subscripts + 1
             if isinstance(place, ast.Attribute) and ast.unparse(place.value) == self_name:
-                yield parameter, place.attr
+                yield Membership(parameter, place.attr, subscripts)
+
+
+def _constant_items(node: ast.expr, function: Any) -> tuple[Any, ...]:
+    """Of a collection that is written out, or named by globals; empty for anything else."""
+    code = function.__code__
+    own = {*code.co_varnames, *code.co_cellvars, *code.co_freevars}
+    for part in ast.walk(node):
+        is_call = isinstance(part, ast.Call) and ast.unparse(part.func) != "range"
+        if is_call or (isinstance(part, ast.Name) and part.id in own):
+            return ()
+    try:
+        items = eval(ast.unparse(node), function.__globals__)
+        if type(items) in (tuple, list, set, frozenset, dict, range) and len(items) <= _MOST_ITEMS:
+            return tuple(sorted(set(items), key=repr))
+    except Exception:  # The method raises it again, as an error of the spec.
+        return ()
+    return ()

@@ -82,7 +82,7 @@ def refines(abstract: Any) -> Callable[[_Mapping], _Mapping]:
         name = abstract.__name__
         steps.__doc__ = f"each step is one of {name}, or changes nothing there"
         starts.__doc__ = f"each start is one of {name}"
-        steps.__quorate__ = Mark(Role.EACH_STEP, at_start=starts)  # type: ignore[attr-defined]
+        vars(steps)["__quorate__"] = Mark(Role.EACH_STEP, at_start=starts, abstract=abstract)
         return steps
 
     return marked

@@ -64,6 +64,7 @@ self.table[n].get(m, 0) == 1
 self.group is not None and n in self.group
 Ping(n, urgent=True).reply() in self.net
 self.items[self.x] == self.y
+list(self.role.values()).count("idle") == self.x
 self.items and self.items[-1] == len(self.other)
 self.items[: self.x] == self.other or self.items[self.x :] == [self.y]
 self.items[self.x : self.y] + self.other == list(reversed(self.items))
@@ -413,6 +414,8 @@ def test_an_attribute_without_a_value_starts_with_each_value_once(name):
         "set[Node] = set(Node)",
         "dict[Node, set[Node]] = q.each(set(Node))",
         "dict[Node, set[Node]] = {v: set(Node) - {v} for v in Node}",
+        "Round = min(Round)",
+        "bool = len(Node) > 1",
         "dict[Node, Log] = {v: [1] for v in Node}",
     ],
 )
@@ -423,6 +426,6 @@ def test_a_start_that_loops_over_a_sort_is_that_of_cpython(declared, tmp_path, m
     try:
         spec = importlib.import_module("late_start").Tested
         Agreement(SpecInstance(spec)).check_initial_states()
-        assert not compile_spec(SpecInstance(spec, {"Node": ANY})).names_members
+        assert not compile_spec(SpecInstance(spec, {"Round": ANY})).names_members
     finally:
         del sys.modules["late_start"]

@@ -85,6 +85,8 @@ ACTIONS = [
     ("self.other = »self.items[::2]", "without a step"),
     ("self.other = »self.items[self.maybe :]", "may be None"),
     ("self.x = len(»self.queue[1:])", "a deque has no slices"),
+    ("self.x = »max(self.items, default=self.items.pop(), key=abs)", "may change the items"),
+    ("q.require(»self.maybe != self.x / 2)", "test that first"),
     ("»self.items.sort()", "list.sort is not compiled"),
     ("q.require(»self.ballot == (r, 1))", "may be equal to a tuple"),
     ("q.require(»(r, 1) in self.votes)", "may be equal to a tuple"),

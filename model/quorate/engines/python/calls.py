@@ -273,9 +273,14 @@ class Calls:
         if not has_order and self.count > _ALWAYS_REPEATED and self.count % _SELDOM > 1:
             return
         maker.dicts = maker.spared = 0
+        maker.has_long_dict = maker.rotates = False
         yield self._run(call, state, maker)
-        for spared in range(1, maker.dicts + 1) if maker.dicts > 1 else ():
-            maker.dicts, maker.spared = 0, spared
+        if maker.dicts > 1:
+            for spared in range(1, maker.dicts + 1):
+                maker.dicts, maker.spared = 0, spared
+                yield self._run(call, state, maker)
+        if maker.has_long_dict:
+            maker.rotates = True
             yield self._run(call, state, maker)
 
     def _changes(self, leaf: Leaf, call: Call, state: State) -> Any:

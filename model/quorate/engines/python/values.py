@@ -166,6 +166,8 @@ class Maker:
         self._reverses_dicts = reverses is not None and not numbering.keeps_order
         self.dicts = self.spared = 0
         """The dicts that could be reversed are counted, and the one with this count is not."""
+        self.has_long_dict = self.rotates = False
+        """Reversing leaves the middle one of three keys in place, so that dict is also rotated."""
         self.unchangeable: dict[int, Any] = {}
         """By their numbers, the values that all calls share."""
         self._recipes: dict[int, Callable[[], Any]] = {}
@@ -211,8 +213,12 @@ class Maker:
         return maker
 
     def _reversed_pairs(self, items: list[Any]) -> list[tuple[Any, Any]]:
-        self.dicts += len(items) > 2
-        return _pairs(items)[:: 1 if self.dicts == self.spared else -1]
+        pairs = _pairs(items)
+        self.dicts += len(pairs) > 1
+        self.has_long_dict |= len(pairs) > 2
+        if self.rotates:
+            return pairs[1:] + pairs[:1]
+        return pairs if self.dicts == self.spared else pairs[::-1]
 
     def _reversed_set(self, number: int) -> Callable[[list[Any]], Any]:
         assert self._reverses

@@ -4,10 +4,12 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import TypeVar
 
+from quorate.checker.any_size import INDUCTION
 from quorate.checker.notes import Note
 from quorate.checker.query import ProofFound
 from quorate.checker.results import Outcome, Result
 from quorate.checker.specs.claims import summary
+from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.files import SpecScenario, sizes_in_words
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
@@ -133,9 +135,7 @@ def _verdict(result: Result) -> str:
 def _without_covered(results: Sequence[Result]) -> Sequence[Result]:
     """A proof for any size covers the sizes that agree with it in the other sorts."""
     general = [
-        result
-        for result in results
-        if _scenario(result).is_for_any_size and result.is_proved
+        result for result in results if _scenario(result).is_for_any_size and result.is_proved
     ]
     if general and all(r.as_expected is not False for r in results):
         fixed = [pair for pair in _scenario(general[0]).sizes.items() if isinstance(pair[1], int)]
@@ -149,11 +149,15 @@ def _answer(results: Sequence[Result]) -> str:
     results = _without_covered(results)
     worst_first = sorted(results, key=lambda r: (r.as_expected is not False, r.is_undecided))
     parts: list[str] = []
-    for verdict, same in _grouped(worst_first, _verdict).items():
-        word, _, condition = verdict.partition(" if ")
-        is_rest = parts and same[0].is_undecided and _scenario(same[-1]).is_for_any_size
+    for same in _grouped(worst_first, _verdict).values():
+        result = same[0]
+        word = "PROVED" if result.condition else _verdict(result)
+        if result.is_undecided and not parts and not results[0].as_expected:
+            word = word.upper()
+        is_rest = parts and result.is_undecided and _scenario(same[-1]).is_for_any_size
         sizes = " for other sizes" if is_rest else _sizes(same)
-        parts.append(f"{word}{sizes}{condition and f', if {condition}'}")
+        condition = f", if {result.condition}" if result.condition else ""
+        parts.append(word + sizes + condition)
     first = results[0]
     if _scenario(first).instance.spec.__violates__ and not first.is_undecided:
         parts[0] += ", as intended" if first.as_expected else ", but it should be violated"
@@ -162,8 +166,7 @@ def _answer(results: Sequence[Result]) -> str:
             _scenario(r).is_for_any_size for r in results
         )
         parts += ["other sizes were not checked"] if is_partial else []
-    text = "; ".join(parts)
-    return text if first.as_expected or not text.startswith("not") else f"NOT DECIDED{text[11:]}"
+    return "; ".join(parts)
 
 
 def _is_unseen(result: Result) -> bool:
@@ -245,6 +248,15 @@ def _deadlock(result: Result) -> str:
     )
 
 
+def _unseen(result: Result) -> str:
+    shown = result.claim.shown
+    assert isinstance(shown, ShownMethod)
+    how = "was not seen to" if result.is_undecided else "can never"
+    if any(action.name == shown.method for action in _scenario(result).instance.actions):
+        return f"Warning: the action {shown.method} {how} happen{_sizes([result])}."
+    return f"Warning: {shown.method} {how} hold{_sizes([result])}."
+
+
 def _remarks(results: Sequence[Result]) -> Iterator[str]:
     instance = _scenario(results[0]).instance
     yield from _coverage(results)
@@ -256,14 +268,14 @@ def _remarks(results: Sequence[Result]) -> Iterator[str]:
     for assumed in dict.fromkeys(filter(None, (result.claim.assuming for result in results))):
         yield f"Assumed for leads_to: {assumed}."
     for result in filter(_is_unseen, results):
-        what, _, verb = result.claim.sentence.rpartition(" can ")
-        how = "was not seen to" if result.is_undecided else "can never"
-        yield f"Warning: {'the action ' * (verb == 'happen')}{what} {how} {verb}{_sizes([result])}."
+        yield _unseen(result)
     yield from _without_start(results)
     undecided = (result for result in results if result.is_promised and result.is_undecided)
     for reason, same in _grouped(undecided, lambda result: result.reason).items():
         names = enumerated([f"{result.claim.name}{_sizes([result])}" for result in same])
         yield f"Not decided: {names}: {reason}."
+        if any(_scenario(r).is_for_any_size and r.answer.engine == INDUCTION for r in same):
+            yield "That is no counterexample. A @q.lemma may complete the proof."
     if not instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEADS_TO, Role.SOMETIMES, Role.END):
         yield "Warning: there is no property; mark a method with @q.always."
 

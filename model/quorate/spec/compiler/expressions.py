@@ -260,7 +260,10 @@ class Expressions(ABC):
     def _fraction(self, node: ast.expr) -> tuple[Term, Term]:
         """The numerator and the denominator."""
         if not (isinstance(node, ast.BinOp) and _divides(node)):
-            return self.library.number(self.expression(node)), fo.number(1)
+            value = self.expression(node)
+            if not all(values.as_number(option) for _, option in values.options(value)):
+                raise Refusal("the result of / can only be compared with an int; test that first")
+            return self.library.number(value), fo.number(1)
         if not isinstance(node.op, ast.Div):
             above, below = self._fraction(node.left)
             step = fo.multiply(below, self.library.number(self.expression(node.right)))
@@ -466,7 +469,10 @@ class Expressions(ABC):
             return Case((), TRUE, immutable(self.expression(body)), self.expression(item))
 
         keyed = self._comprehension([clause], pair, may_repeat=True)
+        logged = len(self.execution.log)
         otherwise = self.expression(default) if default else None
+        if any(isinstance(access, Write) for access in self.execution.log[logged:]):
+            raise Refusal("the default may change the items; compute it in a line of its own")
         return self.library.extreme(op, keyed, otherwise, has_key=True)
 
     def _union(self, node: ast.expr) -> Value:

@@ -108,7 +108,7 @@ def _check_list(type_: ListType) -> None:
     if type_.longest is None or type_.longest > LONGEST_LIST:
         raise Refusal(
             f"a {name} needs a bound of up to {LONGEST_LIST}; "
-            f"write Annotated[{name}[...], q.Length(3)]"
+            f"write Annotated[{name}[...], q.Length(3)], and q.require room for a new item"
         )
     if any(map(is_mutable, types.parts(type_.item))):
         raise Refusal(f"a {name} cannot hold a set, dict or list; use a frozenset or a tuple")

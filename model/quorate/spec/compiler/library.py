@@ -397,6 +397,9 @@ class Library:
         result: Value | None = None
         if isinstance(content, ListValue):
             result = self._list_method(self.execution.named(target), content.cls, name, arguments)
+        elif name == "count" and len(arguments) == 1 and content.cls is list:
+            wanted = immutable(arguments[0])
+            result = self._len(values.filtered(content, lambda item: values.equal(item, wanted)))
         elif name == "copy" and not arguments and content.cls in (dict, *SETS):
             result = _copy(self._content(target))
         elif content.cls is dict:

@@ -199,11 +199,10 @@ def _check_method(method: Method) -> None:
     raise NotCompiled(reason, place_of(method.function))
 
 
-def _is_from_state(method: Method, parameter: str, type_: Type) -> bool:
-    """Whether a parameter with strings is required to be within an attribute."""
-    return any(map(types.is_text, types.parts(type_))) and parameter in dict(
-        required_in(method.function)
-    )
+def _is_from_spec(method: Method, parameter: str, type_: Type) -> bool:
+    """Whether a parameter with strings is required to be within an attribute or a constant."""
+    has_text = any(map(types.is_text, types.parts(type_)))
+    return has_text and any(own.parameter == parameter for own in required_in(method.function))
 
 
 def _symbols(layouts: Mapping[str, Layout]) -> dict[Symbol, str]:
@@ -315,7 +314,7 @@ class _Compiler:
         layouts = self.parameters[method.name] = {}
         for name, type_ in method.parameters:
             with _refusing(method.function, name):
-                checked = self._checked(type_, is_known=_is_from_state(method, name, type_))
+                checked = self._checked(type_, is_known=_is_from_spec(method, name, type_))
                 at = Position(f"{method.name}.{name}", name, self.constants.members)
                 layouts[name] = layout.layout_of(checked, at, lambda _: False)
         return layouts
@@ -353,7 +352,8 @@ class _Compiler:
             results = library.unpacked(result, 2) if method.role is Role.LEADS_TO else [result]
             if method.role is not Role.LEADS_TO and values.is_a(result, tuple):
                 raise Mistake("a tuple is always true; join its parts with `and`")
-            if any(values.is_a(p, list) or statements.library.is_list(p) for p in results):
+            is_stored_list = method.role is not Role.LEADS_TO and statements.library.is_list(result)
+            if is_stored_list or any(values.is_a(part, list) for part in results):
                 raise Mistake("a list is true whatever its items are; write all(...) or any(...)")
             return [statements.truth(part) for part in results]
 
