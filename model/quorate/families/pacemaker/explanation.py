@@ -6,16 +6,16 @@ from dataclasses import replace
 
 from quorate.checker.model import Context
 from quorate.families.corosync.explanation import listed
+from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.failures import Effect, Reaction, reaction
-from quorate.families.pacemaker.fencing.explanation import partitions
+from quorate.families.pacemaker.fencing.explanation import Told, partitions
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.listing import score_text
 from quorate.families.pacemaker.ordering import RISING, Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.simulation import Placed, running
 from quorate.families.pacemaker.subsystems import Subsystem
-from quorate.families.pacemaker.table import Cell, Look, Row, RunTable, Told
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState
 from quorate.text import capital, enumerated, written
@@ -31,7 +31,7 @@ _EFFECTS: Mapping[str, Effect] = {
 
 def explain(
     scenario: Subsystem, instance: SpecInstance, run: SpecRun, context: Context
-) -> RunTable:
+) -> Counterexample:
     match scenario.kind:
         case "takeover" | "race":
             columns, rows, conclusion = partitions(scenario, instance, run)
@@ -44,11 +44,13 @@ def explain(
         case "start" | "stop" | "all":
             columns, rows, conclusion = _transition(scenario, run)
     sentences = iter(conclusion)
+    ending = [next(sentences)]
     # The configuration is not to blame for what a broken rule does.
-    ending = (next(sentences), *(() if context.mutant else sentences))
+    if not context.mutant:
+        ending += sentences
     actions = [None, *(step.action for step in run.steps)]
     rows = [replace(row, action=action) for row, action in zip(rows, actions, strict=True)]
-    return RunTable(scenario.subject.name, columns, rows, ending, context)
+    return Counterexample(RunTable(columns, rows), scenario.subject.name, tuple(ending), context)
 
 
 def _unit_name(config: Config, key: Key) -> str:
@@ -119,7 +121,7 @@ def _cells(config: Config, shown: Mapping[str, frozenset[str]]) -> dict[str, Cel
     cells = {}
     for node in config.names:
         names = tuple(name for name, nodes in shown.items() if node in nodes)
-        cells[node] = Cell(names, Look.ACTIVE) if names else Cell(("online",), Look.IDLE)
+        cells[node] = Cell((), Look.ACTIVE, names) if names else Cell(("online",), Look.IDLE)
     return cells
 
 
@@ -269,7 +271,7 @@ def _failback(scenario: Subsystem, run: SpecRun) -> Told:
 
     def row(event: str, owner: str, down: str = "") -> Row:
         cells = {node: Cell((f"score {text}",), Look.IDLE) for node, text in texts.items()}
-        cells |= {owner: Cell((name,), Look.ACTIVE), down: Cell(("offline",), Look.DOWN)}
+        cells |= {owner: Cell((), Look.ACTIVE, (name,)), down: Cell(("offline",), Look.DOWN)}
         return Row(event, [cells[node] for node in nodes])
 
     rows = [

@@ -23,6 +23,7 @@ from quorate.families.corosync.reproduction import (
 )
 from quorate.families.corosync.steps import Nodes
 from quorate.families.kit.machines import same_machine
+from quorate.families.kit.runs import Counterexample
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.daemons import Order, Pacemakers, pacemakers, why_unavailable
 from quorate.families.pacemaker.fencing.config import FenceDevice
@@ -30,7 +31,6 @@ from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.scenarios import PacemakerModel, PacemakerScenario
 from quorate.families.pacemaker.stand_ins import ATTEMPTS, Device, Level, StandIns
-from quorate.families.pacemaker.table import RunTable
 from quorate.report.text.reproduction import Comparison, PlayedStep, Reproduction
 from quorate.spec.interpreter import SpecRun, SpecState
 from quorate.text import number_of, written
@@ -97,9 +97,9 @@ def prepared(replayed: Replayed) -> Callable[[Callable[[str], None]], Reproducti
     if scenario.kind == "crash":
         plan = _failover(scenario, run)
     else:
-        table = replayed.explanation()
-        assert isinstance(table, RunTable)
-        plan = _partitions(scenario, run, [row.event for row in table.rows])
+        told = replayed.explanation()
+        assert isinstance(told, Counterexample)
+        plan = _partitions(scenario, run, [row.event for row in told.table.rows])
     refuse_unplayable(config.corosync, len(run.steps))
     if reason := why_unavailable(with_device=bool(config.corosync.device)):
         raise DaemonError(reason)

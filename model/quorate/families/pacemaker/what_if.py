@@ -5,12 +5,12 @@ from dataclasses import replace
 from functools import partial
 
 from quorate.checker.family import Loaded
-from quorate.drawing.captions import titled
 from quorate.families.corosync.cluster import Now
 from quorate.families.corosync.explanation import listed
 from quorate.families.corosync.steps import Nodes, Situation, Step, read_steps
 from quorate.families.corosync.what_if import starting
 from quorate.families.corosync.what_if import what_if as quorum_what_if
+from quorate.families.kit.runs import Cell, Look, Row, RunTable
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.explanation import causes_of
 from quorate.families.pacemaker.fencing.doubts import doubt_about
@@ -23,7 +23,6 @@ from quorate.families.pacemaker.fencing.simulation import (
 )
 from quorate.families.pacemaker.placement import Key, scheduler_of
 from quorate.families.pacemaker.simulation import TooManyPlacements, placements, running
-from quorate.families.pacemaker.table import Cell, Look, Row, drawn
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.text import agreeing, written
 
@@ -178,8 +177,8 @@ def _outcome(
                 if node in ending.unclean
                 else Cell((word,), Look.DOWN)
             )
-        names = [written(name) for name, (_, nodes) in fates.items() if node in nodes]
-        return Cell(("may run:", *names), Look.ACTIVE) if names else Cell(("up",), Look.IDLE)
+        names = tuple(written(name) for name, (_, nodes) in fates.items() if node in nodes)
+        return Cell(("may run:",), Look.ACTIVE, names) if names else Cell(("up",), Look.IDLE)
 
     rows = [
         Row(
@@ -204,12 +203,5 @@ def _outcome(
             "fenced": sorted(ending.fenced | ending.reset),
             "resources": {name: {"text": t, "nodes": sorted(n)} for name, (t, n) in fates.items()},
         },
-        partial(_picture, config, rows, summary),
+        partial(RunTable(config.names, rows).picture, f"{written(config.name)}: {summary}"),
     )
-
-
-def _picture(config: Config, rows: Sequence[Row], summary: str) -> str:
-    body = drawn(config.names, rows, is_refutation=False)
-    return titled(
-        body, [f"{written(config.name)}: {summary}"], [row.event for row in rows]
-    ).source()

@@ -6,7 +6,7 @@ from functools import cached_property, lru_cache
 from typing import Any, Literal, TypeAlias
 
 from quorate.checker.claim import Claim, Expectation
-from quorate.checker.model import Context
+from quorate.checker.model import Context, Explanation
 from quorate.checker.naming import slug
 from quorate.checker.portfolio import Engines
 from quorate.checker.specs.claims import SpecMutant, spec_claim
@@ -20,7 +20,7 @@ from quorate.families.corosync.spec import Membership, Operator
 from quorate.families.kit import stored
 from quorate.families.proxmox import proof, spec
 from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
-from quorate.families.proxmox.explanation import GuestExplanation
+from quorate.families.proxmox.explanation import explain
 from quorate.families.proxmox.model import Cut, Needs, Rules
 from quorate.spec.instance import SpecInstance
 from quorate.system import System, Trace
@@ -92,11 +92,11 @@ class GuestModel(SpecModel):
         """No lemmas are inferred from a smaller cluster, since the constants name these nodes."""
         return default
 
-    def explanation(self, trace: Trace, context: Context) -> GuestExplanation:
+    def explanation(self, trace: Trace, context: Context) -> Explanation:
         assert self.scenario is not None
         named = self.scenario.named
         instance = replace(named.build(), spec=self.instance.spec)
-        return GuestExplanation.of(self.scenario.subject, instance, self.run(trace), context)
+        return explain(self.scenario.subject, instance, self.run(trace), context)
 
 
 @dataclass(frozen=True)

@@ -1,26 +1,29 @@
 """Tells and draws what happens to nodes and guests, and names the cause of a bad end."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
-from quorate.checker.explanation import Outline, OutlineStep, heading
 from quorate.checker.model import Context
-from quorate.drawing.captions import box_meaning, captioned, fitted, titled
-from quorate.drawing.metrics import LEADING
-from quorate.drawing.rows import Rows
-from quorate.drawing.shapes import WRONG, Block, Box, Shape, Words
 from quorate.families.corosync import explanation as quorum
 from quorate.families.corosync.explanation import Standings
+from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
 from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
 from quorate.families.proxmox.model import Rules, ask
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.spec.language import Sort
-from quorate.text import LISTED, agreeing, capital, enumerated, number_of, written
+from quorate.text import agreeing, enumerated, number_of, written
 
 _FEW = 4
+_LEGEND = {
+    Look.ACTIVE: "quorate",
+    Look.WAITING: "no quorum",
+    Look.IDLE: "has not decided yet",
+    Look.RESET: "reset by its watchdog",
+}
+STYLE = Style(_LEGEND, width=108)
 
 
 def called(config: Config, guests: Iterable[Any]) -> str:
@@ -123,17 +126,45 @@ def _without_node(config: Config, rules: Any, guest: Any, name: str) -> str:
     return f"{enumerated(apart[:_FEW])} {agreeing(apart, 'keeps', 'keep')} it off {taken}{only}"
 
 
-@dataclass(frozen=True)
-class Moment:
-    """What happened, what the running nodes count, which are armed or were just `reset`, and the
-    words in the box of each node."""
+def cells(
+    config: Config,
+    now: Standings,
+    armed: frozenset[str],
+    reset: frozenset[str],
+    roles: Mapping[str, Sequence[str]],
+) -> list[Cell]:
+    """Of each node. `roles` has the words for its guests, and `reset` has just happened."""
+    rings = [*dict.fromkeys(standing.ring for standing in now.values() if standing.is_decided)]
 
-    event: str
-    now: Standings
-    counts: str = ""
-    armed: frozenset[str] = frozenset()
-    reset: frozenset[str] = frozenset()
-    labels: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    def cell(node: str) -> Cell:
+        standing, own = now.get(node), tuple(map(written, roles.get(node, ())))
+        if node in reset:
+            return Cell(("reset",), Look.RESET, own)
+        if standing is None:
+            return Cell(("down",), Look.DOWN, own)
+        watchdog = ", armed" if node in armed else ""
+        if not standing.is_decided:
+            return Cell((f"undecided{watchdog}",), Look.IDLE, own)
+        look = Look.ACTIVE if standing.is_quorate else Look.WAITING
+        lines = [_LEGEND[look] + watchdog]
+        if len(rings) > 1:
+            lines.append(f"partition {rings.index(standing.ring) + 1}")
+        return Cell(tuple(lines), look, own, standing.ring)
+
+    return [cell(node) for node in config.cluster.names]
+
+
+def explain(
+    config: Config, instance: SpecInstance, run: SpecRun, context: Context
+) -> Counterexample:
+    """The run is one of an instance that differs from this one only in names."""
+    steps = tuple(
+        SpecStep(step.action, _renamed(step.arguments, instance), _renamed(step.state, instance))
+        for step in run.steps
+    )
+    named = _NamedRun(config, instance, SpecRun(_renamed(run.initial, instance), steps), context)
+    table = RunTable(config.cluster.names, [*named.rows()], STYLE)
+    return Counterexample(table, config.name, named.conclusion(), context)
 
 
 def _renamed(value: Any, instance: SpecInstance) -> Any:
@@ -152,22 +183,13 @@ def _names(members: Iterable[Any]) -> frozenset[str]:
 
 
 @dataclass(frozen=True)
-class GuestExplanation:
+class _NamedRun:
+    """A run in the names of the configuration."""
+
     config: Config
     instance: SpecInstance
     run: SpecRun
     context: Context
-
-    @classmethod
-    def of(
-        cls, config: Config, instance: SpecInstance, run: SpecRun, context: Context
-    ) -> "GuestExplanation":
-        """The run is one of an instance that differs from this one only in names."""
-        steps = (
-            SpecStep(s.action, _renamed(s.arguments, instance), _renamed(s.state, instance))
-            for s in run.steps
-        )
-        return cls(config, instance, SpecRun(_renamed(run.initial, instance), (*steps,)), context)
 
     def _nodes(self, nodes: Iterable[Any], singular: str = "", plural: str = "") -> str:
         every = [*nodes]
@@ -179,17 +201,35 @@ class GuestExplanation:
         return [self.run.initial, *(step.state for step in self.run.steps)]
 
     @cached_property
-    def moments(self) -> list[Moment]:
-        result, states = [], self._states
-        votes = quorum.moments(self.config.cluster, self.instance, self.run)
-        for number, (state, moment) in enumerate(zip(states, votes, strict=True)):
-            step, before = self.run.steps[number - 1] if number else None, states[number - 1]
-            is_reset = step is not None and step.action == "reset"
-            reset = _names(before["running"] - state["running"] if is_reset else ())
-            event = (self._event(step, before, reset) or moment.event) if step else self._start()
-            counts, armed = moment.counts if step else "", _names(state["watched"])
-            result.append(Moment(event, moment.now, counts, armed, reset, self._labels(state)))
-        return result
+    def _votes(self) -> list[quorum.Moment]:
+        return quorum.moments(self.config.cluster, self.instance, self.run)
+
+    def _reset_by(self, number: int) -> frozenset[str]:
+        """The nodes that reset themselves in this step."""
+        if self.run.steps[number - 1].action != "reset":
+            return frozenset()
+        return _names(self._states[number - 1]["running"] - self._states[number]["running"])
+
+    def rows(self) -> Iterator[Row]:
+        yield self._row(0, self._start(), frozenset())
+        for number, step in enumerate(self.run.steps, 1):
+            reset, votes = self._reset_by(number), self._votes[number]
+            row = self._row(number, self._event(step, reset) or votes.event, reset)
+            yield replace(row, detail=votes.counts, action=step.action)
+
+    def _row(self, number: int, event: str, reset: frozenset[str]) -> Row:
+        state, now = self._states[number], self._votes[number].now
+        armed = _names(state["watched"])
+        guests = {
+            guest.name: {
+                "node": node.name,
+                "state": state["status"][guest],
+                "runs_on": sorted(_names(state["runs"][guest])),
+            }
+            for guest, node in state.get("located", {}).items()
+        }
+        data = {"nodes": quorum.as_json(now), "armed": sorted(armed), "guests": guests}
+        return Row(event, cells(self.config, now, armed, reset, self._roles(state)), data=data)
 
     def _start(self) -> str:
         state, config = self.run.initial, self.config
@@ -206,7 +246,7 @@ class GuestExplanation:
             f" {resting} in maintenance mode." if state["maintenance"] else ""
         )
 
-    def _event(self, step: SpecStep, before: SpecState, reset: frozenset[str]) -> str:
+    def _event(self, step: SpecStep, reset: frozenset[str]) -> str:
         given, after = step.arguments, step.state
         node = self._nodes([given["node"]]) if "node" in given else ""
         guest = called(self.config, [given["guest"]]) if "guest" in given else ""
@@ -236,21 +276,18 @@ class GuestExplanation:
             "set_expected": f"An operator runs pvecm expected on {node}.",
         }.get(step.action, "")
 
-    def _labels(self, state: SpecState) -> dict[str, list[str]]:
-        labels = {node.name: ["maintenance"] for node in state.get("maintenance", ())}
+    def _roles(self, state: SpecState) -> dict[str, list[str]]:
+        roles = {node.name: ["maintenance"] for node in state.get("maintenance", ())}
         for guest, node in state.get("located", {}).items():
             status = state["status"][guest]
             for place in state["runs"][guest]:
                 works = ask(self.instance, state, lambda s, g=guest, n=place: s.has_disks(g, n))  # type: ignore[misc]
-                labels.setdefault(place.name, []).append(
-                    f"{guest} {'runs' if works else 'no disk'}"
-                )
+                roles.setdefault(place.name, []).append(f"{guest} {'runs' if works else 'no disk'}")
             if node not in state["runs"][guest]:
                 word = "down" if status == "placed" else status
-                labels.setdefault(node.name, []).append(f"{guest} {word}")
-        return labels
+                roles.setdefault(node.name, []).append(f"{guest} {word}")
+        return roles
 
-    @cached_property
     def conclusion(self) -> tuple[str, ...]:
         state, config = self._states[-1], self.config
         if "located" not in state:
@@ -269,7 +306,7 @@ class GuestExplanation:
         )
 
     def _why(self) -> Iterator[str]:
-        state, now = self._states[-1], self.moments[-1].now
+        state, now = self._states[-1], self._votes[-1].now
         if self.context.mutant:
             return
         if not state["quorate"] and now:
@@ -289,9 +326,9 @@ class GuestExplanation:
         if fault["kind"] == "partition":
             sides = fault["side"], self.run.initial["running"] - fault["side"]
             when = f"If the network splits into {' | '.join(map(self._nodes, sides))}"
-        reset = self.moments[-1].reset
+        reset = self._reset_by(len(self.run.steps))
         if not self.run.steps[0].state["quorate"]:
-            when, reset = f"{when}, no node is quorate", self.moments[1].armed
+            when, reset = f"{when}, no node is quorate", _names(self.run.steps[0].state["watched"])
         # Only stopped HA guests may not have armed it.
         reset, may = (
             (certain, "") if (certain := reset & Rules.of(config).armed) else (reset, "may ")
@@ -325,128 +362,3 @@ class GuestExplanation:
             why = f"It does so because {rule.dropped} (rule R5)."
             return f"{wrong}: the manager drops {rule_name(rule)}.", why
         return (f"{wrong} now, against {rule_name(rule)}.", "The manager migrates it if it can.")
-
-    def outline(self) -> Outline:
-        def facts(moment: Moment, node: str) -> object:
-            return moment.now.get(node), moment.labels.get(node)
-
-        names, moments = self.config.cluster.names, self.moments
-        steps = tuple(
-            OutlineStep(
-                f"{moment.event} {moment.counts}".strip(),
-                tuple(node for node in names if facts(before, node) != facts(moment, node)),
-            )
-            for before, moment in zip([moments[0], *moments], moments, strict=False)
-        )
-        title = heading(self.context, self.config.name, len(self.run.steps), None)
-        return Outline(title, steps, self.conclusion, actors=names)
-
-    def text(self) -> str:
-        return self.outline().text().removesuffix("\n")
-
-    def data(self) -> dict[str, Any]:
-        actions = [None, *(step.action for step in self.run.steps)]
-        rows = zip(actions, self.outline().steps, self.moments, self._states, strict=True)
-        steps = [
-            {
-                "number": number,
-                "action": action,
-                "sentences": [step.text],
-                "nodes": quorum.as_json(moment.now),
-                "armed": sorted(moment.armed),
-                "guests": {
-                    guest.name: {
-                        "node": node.name,
-                        "state": state["status"][guest],
-                        "runs_on": sorted(_names(state["runs"][guest])),
-                    }
-                    for guest, node in state.get("located", {}).items()
-                },
-            }
-            for number, (action, step, moment, state) in enumerate(rows)
-        ]
-        conclusion = {"sentences": list(self.conclusion)}
-        return {
-            "title": self.context.title,
-            "loop_start": None,
-            "steps": steps,
-            "conclusion": conclusion,
-        }
-
-    def picture(self) -> str:
-        outline = self.outline()
-        return captioned(
-            _table(self.config, self.moments, is_refutation=True),
-            outline.heading,
-            self.conclusion[0],
-            steps=[step.text for step in outline.steps],
-            reasons=self.conclusion[1:],
-        ).source()
-
-
-def picture_of(config: Config, course: Sequence[Moment], title: str) -> str:
-    """Of a run that refutes nothing."""
-    body = _table(config, course, is_refutation=False)
-    return titled(body, [capital(title)], [moment.event for moment in course]).source()
-
-
-_SIZE, _LANE, _GAP = 9.5, 108.0, 3.0
-_QUORATE = box_meaning("quorate", 1, "#CFE8CF", "#2E7D32")
-_BLOCKED = box_meaning("no quorum", 2, "#FBE9C6", "#9A6700")
-_WAITING = box_meaning("has not decided yet", 3, "white", "#8A8A8A")
-_RESET = box_meaning("reset by its watchdog", 4, "#E3D7F0", "#5E3C99")
-_WRONG = box_meaning("refutes the claim", 90, "transparent", WRONG, 2.4)
-
-
-def _cell(moment: Moment, node: str) -> tuple[Any, tuple[str, ...]]:
-    """The meaning of the node's box, None if it has none, and its lines."""
-    standing, labels = moment.now.get(node), [*map(written, moment.labels.get(node, ()))]
-    labels = (
-        labels if len(labels) <= _FEW else [*labels[: _FEW - 1], f"{len(labels) - _FEW + 1} more"]
-    )
-    if node in moment.reset or standing is None:
-        return (_RESET, ("reset", *labels)) if node in moment.reset else (None, ("down", *labels))
-    meaning, word = (_QUORATE, "quorate") if standing.is_quorate else (_BLOCKED, "no quorum")
-    meaning, word = (meaning, word) if standing.is_decided else (_WAITING, "undecided")
-    rings = [*dict.fromkeys(other.ring for other in moment.now.values() if other.is_decided)]
-    side = (
-        [f"partition {rings.index(standing.ring) + 1}"] if rings[1:] and standing.is_decided else []
-    )
-    return meaning, (word + ", armed" * (node in moment.armed), *side, *labels)
-
-
-def _table(config: Config, course: Sequence[Moment], *, is_refutation: bool) -> Block:
-    """A row for each moment and a column for each node. In a large cluster, nodes that fare alike
-    share one."""
-    names = config.cluster.names
-    lanes: dict[object, list[str]] = {}
-    for name in names:
-        history = tuple(_cell(moment, name)[1] for moment in course)
-        lanes.setdefault(history if len(names) > LISTED else name, []).append(name)
-    heads = [
-        fitted([quorum.listed(config.cluster, n)], _LANE - 4, _SIZE, True) for n in lanes.values()
-    ]
-    cells = [[_cell(moment, nodes[0]) for nodes in lanes.values()] for moment in course]
-    line = _SIZE * LEADING
-    rows = Rows.of((moment.event for moment in course), max(map(len, heads)) * line + 6, wide=190)
-    heights = (max(2, *(len(lines) for _, lines in row)) * line + 12 for row in cells)
-    rows = replace(rows, needed=tuple(heights))
-    left, room = rows.right + 8, _LANE - 2 * _GAP
-    width = left + _LANE * len(lanes)
-    shapes: list[Shape] = [*rows.shapes(width)]
-    for number, head in enumerate(heads):
-        shapes.append(Words(f"node {number}", left + number * _LANE, 0, _LANE, head, _SIZE, True))
-    for row, boxes in enumerate(cells):
-        y, height = rows.tops[row] + _GAP, rows.tops[row + 1] - rows.tops[row] - 2 * _GAP
-        for column, (meaning, lines) in enumerate(boxes):
-            key, x = f"cell {row} {column}", left + column * _LANE + _GAP
-            if meaning:
-                box = replace(meaning.sample[0], key=key, x=x, y=y, width=room, height=height)
-                shapes.append(replace(box, meaning=meaning))
-            middle = y + (height - len(lines) * line) / 2
-            shapes.append(Words(f"{key} words", x, middle, room, lines, _SIZE))
-    if is_refutation:
-        y = rows.tops[-2]
-        frame = Box("violated", 0, y, width, rows.bottom - y, "transparent", WRONG, 2.4)
-        shapes.append(replace(frame, meaning=_WRONG))
-    return Block(width, rows.bottom, tuple(shapes))

@@ -13,12 +13,13 @@ from quorate.families.corosync.model import TooManyStates
 from quorate.families.corosync.steps import count_past, titles_of
 from quorate.families.corosync.what_if import course_of, starting
 from quorate.families.kit.names import StepError
+from quorate.families.kit.runs import Row, RunTable
 from quorate.families.proxmox.config import Config
-from quorate.families.proxmox.explanation import Moment, called, picture_of, why_down
+from quorate.families.proxmox.explanation import STYLE, called, cells, why_down
 from quorate.families.proxmox.model import Rules, ask
 from quorate.families.proxmox.simulation import Course, Open, Simulator, Stage
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
-from quorate.text import agreeing, number_of, written
+from quorate.text import agreeing, capital, number_of, written
 
 _MOST_LINES = 12
 _ASSUMPTIONS = (
@@ -169,15 +170,21 @@ def _fate(simulator: Simulator, stage: Stage, guest: str) -> tuple[str, bool]:
 
 
 def _picture(simulator: Simulator, course: Course, titles: Sequence[str], title: str) -> str:
-    def moments() -> Iterator[Moment]:
-        for event, stage in zip(titles, course.stages[-len(titles) :], strict=True):
-            labels = defaultdict[str, list[str]](list)
-            for guest in simulator.guests:
-                fates = set(simulator.fates(stage, guest))
-                for fate in sorted(fates, key=repr):
-                    word = "runs" if fate.runs_on else fate.state.replace("started", "down")
-                    for node in fate.runs_on or [fate.node]:
-                        labels[node].append(f"{guest} {word}{'?' * (len(fates) > 1)}")
-            yield Moment(event, stage.now, "", simulator.armed(stage.states), stage.reset, labels)
+    config, rows = simulator.config, []
+    for event, stage in zip(titles, course.stages[-len(titles) :], strict=True):
+        armed, roles = simulator.armed(stage.states), _roles(simulator, stage)
+        rows.append(Row(event, cells(config, stage.now, armed, stage.reset, roles)))
+    return RunTable(config.cluster.names, rows, STYLE).picture(capital(title))
 
-    return picture_of(simulator.config, [*moments()], title)
+
+def _roles(simulator: Simulator, stage: Stage) -> dict[str, list[str]]:
+    """The words for the guests of each node. What is only one of several fates has a "?"."""
+    roles = defaultdict[str, list[str]](list)
+    for guest in simulator.guests:
+        fates = set(simulator.fates(stage, guest))
+        mark = "?" if len(fates) > 1 else ""
+        for fate in sorted(fates, key=repr):
+            word = "runs" if fate.runs_on else fate.state.replace("started", "down")
+            for node in fate.runs_on or [fate.node]:
+                roles[node].append(f"{guest} {word}{mark}")
+    return roles

@@ -1,22 +1,29 @@
 """Tells a run of the specs of fencing, with the setting that is to blame."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from typing import TypeAlias
 
 from quorate.families.corosync.explanation import listed, moments
 from quorate.families.corosync.model import Standing
+from quorate.families.kit.runs import Cell, Look, Row
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.rules import fencing_of, seconds
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.subsystems import Subsystem
-from quorate.families.pacemaker.table import Cell, Look, Row, Told
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.text import enumerated, written
 
+Told: TypeAlias = tuple[Sequence[str], Sequence[Row], Iterable[str]]
+"""The columns, the rows and the conclusion."""
+
 
 def partitions(scenario: Subsystem, instance: SpecInstance, run: SpecRun) -> Told:
     config, is_race = scenario.subject, scenario.kind == "race"
-    role = "" if is_race else "promoted" if scenario.resource.is_promotable else "runs"
+    role = ""
+    if not is_race:
+        verb = "promoted" if scenario.resource.is_promotable else "runs"
+        role = f"{written(scenario.about)} {verb}"
     states = [run.initial, *(step.state for step in run.steps)]
     rows = []
     for moment, state, step in zip(
@@ -42,16 +49,21 @@ def _node_cell(
     if standing is None:
         is_fenced = _has(state, "fenced", node) or _has(state, "ordered", node)
         return Cell(("fenced" if is_fenced else "down",), Look.DOWN)
-    lines = ["quorate" if standing.is_quorate else "no quorum"] * standing.is_decided
-    if standing.is_decided and len(standing.ring) < len(config.nodes):
-        others = standing.ring - {node}
-        lines.append(f"with {listed(config.corosync, others)}" if others else "alone")
-    lines = lines or ["has not noticed"]
-    lines += ["taken for fenced"] * _has(state, "fenced", node)
-    lines += ["to be fenced"] * _has(state, "ordered", node)
+    lines, ring = ["has not noticed"], frozenset[str]()
+    if standing.is_decided:
+        lines, ring = ["quorate" if standing.is_quorate else "no quorum"], standing.ring
+        if len(ring) < len(config.nodes):
+            others = ring - {node}
+            lines.append(f"with {listed(config.corosync, others)}" if others else "alone")
+    look = Look.IDLE
+    if _has(state, "fenced", node):
+        lines.append("taken for fenced")
+    if _has(state, "ordered", node):
+        lines.append("to be fenced")
+        look = Look.WAITING
     if _has(state, "owners", node):
-        return Cell((role, *lines), Look.ACTIVE)
-    return Cell(tuple(lines), Look.WAITING if _has(state, "ordered", node) else Look.IDLE)
+        return Cell(tuple(lines), Look.ACTIVE, (role,), ring)
+    return Cell(tuple(lines), look, partition=ring)
 
 
 def _fencing_event(scenario: Subsystem, step: SpecStep) -> str:
