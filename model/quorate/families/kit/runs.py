@@ -214,8 +214,17 @@ def _spans(table: RunTable, cells: Sequence[Cell]) -> Iterator[_Span]:
             named = f"{word} of {_listed(members)}"
             fits = text_width(named, _SIZE) < width
             texts.append(named if fits else f"in a {word} of {len(members)}")
-        yield _Span(x, width, fitted(texts, width - 2, _SIZE), cell.look)
+        yield _Span(x, width, tuple(_wrapped(texts, width)), cell.look)
         x += count * table.style.width
+
+
+def _wrapped(texts: Sequence[str], width: float) -> Iterator[str]:
+    """`fitted` allows for the widest font, for which a short line is not worth breaking."""
+    for text in texts:
+        if text_width(text, _SIZE) < width:
+            yield text
+        else:
+            yield from fitted([text], width, _SIZE)
 
 
 def _filled(box: Box, span: _Span, style: Style) -> Iterator[Shape]:
