@@ -1,5 +1,8 @@
 """All claims about Windows failover clusters."""
 
+# The model of groups is imported where it is used, since many clusters have none.
+# ruff: noqa: PLC0415
+
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from itertools import chain
@@ -7,9 +10,6 @@ from itertools import chain
 from quorate.checker.claim import Claim
 from quorate.checker.model import Scenario
 from quorate.families.windows.config import Cluster, Fault, Requirements
-from quorate.families.windows.groups.claims import catalogue as group_catalogue
-from quorate.families.windows.groups.claims import sites as site_catalogue
-from quorate.families.windows.groups.scenario import GroupsScenario
 from quorate.families.windows.membership.claims import catalogue
 from quorate.families.windows.membership.claims.crashes import about_crashes
 from quorate.families.windows.membership.claims.outlook import runs_on
@@ -66,6 +66,8 @@ def _of_membership(
 def claims_about_groups(cluster: Cluster, about: str | None = None) -> Iterator[Claim]:
     """Every claim about a group of `cluster`. With `about`, at least those about this one."""
     if cluster.groups:
+        from quorate.families.windows.groups.claims import catalogue as group_catalogue
+
         yield from group_catalogue.claims_about_groups(cluster, about)
 
 
@@ -73,6 +75,8 @@ def claims_if_rules_yield(cluster: Cluster, about: Collection[str]) -> Iterator[
     """Claims that affinity rules leave open, asked under the assumption that these rules keep no
     group offline. They are about the groups in `about`."""
     if cluster.groups:
+        from quorate.families.windows.groups.claims import catalogue as group_catalogue
+
         yield from group_catalogue.if_rules_yield(cluster, about)
 
 
@@ -82,6 +86,8 @@ def claims_about_sites(
     """What happens to each group and its data if a site is lost. Without `by_default`, only to the
     groups for which the file promises it."""
     if cluster.groups:
+        from quorate.families.windows.groups.claims import sites as site_catalogue
+
         yield from site_catalogue.claims_about_sites(cluster, original, by_default=by_default)
 
 
@@ -89,6 +95,8 @@ def claims_under(scenario: Scenario) -> Iterator[Claim]:
     """The claims with this scenario; none for those of another family. Includes claims that
     only claim files ask, to show what others need. Survival claims are included if a promise asks
     for exactly these faults."""
+    from quorate.families.windows.groups.scenario import GroupsScenario
+
     match scenario:
         case MembershipScenario(cluster, assumptions):
             promised = promised_under(assumptions)
@@ -125,6 +133,8 @@ def _of_witness_host(cluster: Cluster) -> Iterator[Claim]:
 
 def _weaker(cluster: Cluster) -> Iterator[Claim]:
     """Claims about each group that show what another claim needs."""
+    from quorate.families.windows.groups.claims import catalogue as group_catalogue
+
     for group in cluster.groups:
         yield from group_catalogue.unfair(cluster, group)
         yield from group_catalogue.noticed_at_once(cluster, group)

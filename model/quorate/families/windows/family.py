@@ -1,37 +1,33 @@
 """Windows failover clusters as a family. The configuration is what the importers return."""
 
+# What a plain check does not need is imported where it is used.
+# ruff: noqa: PLC0415
+
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
-from functools import partial
+from functools import cached_property, partial
 from importlib import resources
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from quorate.checker.advice import Advice
 from quorate.checker.claim import Acceptance, Claim
-from quorate.checker.family import ConfigFile, Example, Family, Loaded, Transient, Variant
+from quorate.checker.family import Chapter, ConfigFile, Example, Family, Loaded, Transient, Variant
 from quorate.checker.files import MOST_BYTES
 from quorate.checker.model import Mutant, Scenario
 from quorate.checker.naming import slug
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import TEXT, Result, object_schema
 from quorate.errors import InputError, Place
-from quorate.families.windows import groups, membership
-from quorate.families.windows.availability.figures import Figures, schema
+from quorate.families.windows import membership
 from quorate.families.windows.catalogue import claims_under
 from quorate.families.windows.config import Cluster, CycleError, bundles
-from quorate.families.windows.encoding import decode, encode
-from quorate.families.windows.groups.claims.names import OF_GROUPS
-from quorate.families.windows.groups.explain.violations import CHAPTERS as GROUP_CHAPTERS
-from quorate.families.windows.groups.picture.dependency_graph import dependency_graph
 from quorate.families.windows.importers import (
     Imported,
     Touches,
-    export_script,
     json_schema,
     native_text,
     read_cluster,
 )
-from quorate.families.windows.importers.discovery import configs_in
 from quorate.families.windows.importers.writing import comparable_text
 from quorate.families.windows.membership.claims.catalogue import (
     asked_by_name,
@@ -42,18 +38,18 @@ from quorate.families.windows.membership.claims.steps import StepsScenario, surv
 from quorate.families.windows.membership.explain.violations import CHAPTERS as MEMBERSHIP_CHAPTERS
 from quorate.families.windows.other_versions import other_rules
 from quorate.families.windows.places import claim_places
-from quorate.families.windows.repairs.search import advise
-from quorate.families.windows.review.builder import WindowsReview
 from quorate.families.windows.symmetry import symmetry_class
 from quorate.families.windows.topics import not_checked, remedies, with_topics, wording
 from quorate.families.windows.unmodelled import Lacking, applicable_claims, lacking, only_site
 from quorate.families.windows.unpromised import promising
 from quorate.families.windows.versions import votes_in_short
-from quorate.families.windows.what_if.answer import what_if
 from quorate.report.text.availability import Availability
 from quorate.report.text.results import FEW
 from quorate.report.text.what_if import WhatIf
 from quorate.text import enumerated, escaped, number_of
+
+if TYPE_CHECKING:
+    from quorate.report.html.review import ReviewBuilder
 
 _UNNOTICED = Transient(
     "While a node that was cut off has not stopped yet",
@@ -65,8 +61,18 @@ _UNNOTICED = Transient(
 
 class Windows(Family[Imported]):
     name = "windows"
-    chapters = (*MEMBERSHIP_CHAPTERS, *GROUP_CHAPTERS)
-    review_builder = WindowsReview
+
+    @cached_property
+    def chapters(self) -> Sequence[Chapter]:  # type: ignore[override]
+        from quorate.families.windows.groups.explain.violations import CHAPTERS as GROUP_CHAPTERS
+
+        return (*MEMBERSHIP_CHAPTERS, *GROUP_CHAPTERS)
+
+    @cached_property
+    def review_builder(self) -> "type[ReviewBuilder]":
+        from quorate.families.windows.review.builder import WindowsReview
+
+        return WindowsReview
 
     def recognises(self, path: Path, head: bytes) -> bool:
         """Pasted output can begin with anything; the readers say what a file is instead."""
@@ -76,6 +82,8 @@ class Windows(Family[Imported]):
         try:
             return self.loaded(read_cluster(path, supplement))
         except InputError as refused:
+            from quorate.families.windows.groups.picture.dependency_graph import dependency_graph
+
             for error in (refused, *refused.others):
                 if isinstance(error, CycleError):
                     draw = partial(dependency_graph, error.group, circle=error.cycle)
@@ -86,6 +94,8 @@ class Windows(Family[Imported]):
         return Loaded(self, imported, imported.origin.source, imported.notes, imported.beside)
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
+        from quorate.families.windows.importers.discovery import configs_in
+
         return configs_in(folder, files)
 
     def claims(self, config: Imported) -> Iterable[Claim]:
@@ -116,6 +126,8 @@ class Windows(Family[Imported]):
         return claims_under(scenario)
 
     def has_claim(self, name: str) -> bool:
+        from quorate.families.windows.groups.claims.names import OF_GROUPS
+
         return is_of_membership(name) or name in OF_GROUPS
 
     def why_unknown(self, config: Imported, claim: Claim) -> str | None:
@@ -162,12 +174,18 @@ class Windows(Family[Imported]):
         return text
 
     def encode(self, scenario: Any) -> Mapping[str, Any]:
+        from quorate.families.windows.encoding import encode
+
         return encode(scenario)
 
     def decode(self, data: Mapping[str, Any]) -> Scenario:
+        from quorate.families.windows.encoding import decode
+
         return decode(data)
 
     def mutant(self, scenario: Scenario, name: str) -> Mutant:
+        from quorate.families.windows import groups
+
         is_of_groups = isinstance(scenario, groups.GroupsScenario)
         return groups.Mutant[name] if is_of_groups else membership.Mutant[name]
 
@@ -178,8 +196,12 @@ class Windows(Family[Imported]):
         return claim_places(config, claims)
 
     def transient(self, claim: Claim) -> Transient | None:
+        if not claim.about:
+            return None
+        from quorate.families.windows.groups import GroupsScenario
+
         scenario = claim.scenario
-        if not isinstance(scenario, groups.GroupsScenario):
+        if not isinstance(scenario, GroupsScenario):
             return None
         return _UNNOTICED if scenario.assumptions.detection.leaves_stale_nodes else None
 
@@ -221,6 +243,8 @@ class Windows(Family[Imported]):
         }
 
     def json_schemas(self) -> Mapping[str, Any]:
+        from quorate.families.windows.availability.figures import schema
+
         setting = {"type": "object", "required": ["setting", "touches", "where"]}
         return {
             "version": object_schema({"asked_as": TEXT, "source": {"enum": ["named", "assumed"]}}),
@@ -234,6 +258,8 @@ class Windows(Family[Imported]):
         return json_schema()
 
     def export_script(self) -> str:
+        from quorate.families.windows.importers.exports.reading import export_script
+
         return export_script()
 
     def examples(self) -> Mapping[str, Example]:
@@ -248,12 +274,18 @@ class Windows(Family[Imported]):
     def advise(
         self, loaded: Loaded[Any], limits: Limits, known: Sequence[Result] | None, until: float
     ) -> Advice:
+        from quorate.families.windows.repairs.search import advise
+
         return advise(loaded, limits, known, until)
 
     def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
+        from quorate.families.windows.what_if.answer import what_if
+
         return what_if(loaded, steps, now=now)
 
     def availability(self, loaded: Loaded[Any]) -> Availability:
+        from quorate.families.windows.availability.figures import Figures
+
         figures, cluster = Figures(loaded.config), loaded.config.cluster
         nodes = number_of(len(cluster.nodes), "node")
         heading = f"{cluster.name}: {nodes}, {cluster.rule.title}; {votes_in_short(cluster)}"

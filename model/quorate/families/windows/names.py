@@ -1,4 +1,4 @@
-"""How sentences write the names of nodes, sites and the witness."""
+"""How sentences write the names of nodes, sites and the witness, and how those of claims end."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -118,3 +118,16 @@ class ClusterNames:
     def listed(self, members: Collection[str]) -> str:
         """The nodes in words, abbreviated if there are many."""
         return self._nodes.listed(members)
+
+
+STRICT = "-if-strict"
+"""Ends the names of claims that assume strict affinity rules."""
+
+
+YIELDING = "-if-rules-yield"
+"""Ends the names of claims that assume that no affinity rule keeps a group offline."""
+
+
+def in_any_reading(name: str) -> str:
+    """The name of a claim without such an ending."""
+    return name.removesuffix(STRICT).removesuffix(YIELDING)

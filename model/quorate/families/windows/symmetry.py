@@ -4,6 +4,9 @@ A cluster refines another if all its runs are runs of that one. Whatever holds f
 other then holds for its own.
 """
 
+# The model of groups is imported where it is used, since many clusters have none.
+# ruff: noqa: PLC0415
+
 from collections.abc import Hashable
 from dataclasses import replace
 
@@ -16,7 +19,6 @@ from quorate.families.windows.config import (
     RefusedError,
     WitnessKind,
 )
-from quorate.families.windows.groups.scenario import GroupsScenario
 from quorate.families.windows.membership.scenario import MembershipScenario
 from quorate.families.windows.membership.symmetry import membership_class
 
@@ -24,13 +26,12 @@ from quorate.families.windows.membership.symmetry import membership_class
 def symmetry_class(claim: Claim) -> Hashable | None:
     """A key that is equal for two claims if the answer to one is the answer to the other, even if
     they are about different clusters. None if the claim has no such key."""
-    match claim.scenario:
-        case MembershipScenario() as scenario:
-            return membership_class(claim, scenario)
-        case GroupsScenario() as scenario:
-            return scenario.symmetry_class(claim)
-        case _:
-            return None
+    scenario = claim.scenario
+    if isinstance(scenario, MembershipScenario):
+        return membership_class(claim, scenario)
+    from quorate.families.windows.groups.scenario import GroupsScenario
+
+    return scenario.symmetry_class(claim) if isinstance(scenario, GroupsScenario) else None
 
 
 def refined(claim: Claim) -> Claim | None:

@@ -6,10 +6,10 @@ from dataclasses import replace
 
 from quorate.checker.claim import Claim, Expectation
 from quorate.families.windows.config import COUNTED, Cluster, Fault
-from quorate.families.windows.groups.assumptions import in_any_reading
 from quorate.families.windows.importers import Imported
 from quorate.families.windows.importers.toml_writer import on_one_line
 from quorate.families.windows.membership.claims.names import SURVIVES, ClaimName
+from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.unpromised import GROUP_PROMISES
 from quorate.report.text.results import some
 from quorate.text import escaped

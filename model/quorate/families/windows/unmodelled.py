@@ -1,5 +1,8 @@
 """Finds claims that are not asked, because an unmodelled setting may affect them."""
 
+# The model of groups is imported where it is used, since many clusters have none.
+# ruff: noqa: PLC0415
+
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
@@ -8,8 +11,6 @@ from typing import assert_never
 from quorate.checker.claim import Claim
 from quorate.families.windows.catalogue import claims_about, claims_if_rules_yield
 from quorate.families.windows.config import Cluster, Fault, Requirements
-from quorate.families.windows.groups.assumptions import YIELDING, in_any_reading
-from quorate.families.windows.groups.claims.names import WITHOUT_VOTES
 from quorate.families.windows.importers import Imported, Touches, Unmodelled
 from quorate.families.windows.importers.affinity_rules import is_open_rule
 from quorate.families.windows.importers.hosted_witness import is_on_what_runs
@@ -21,6 +22,7 @@ from quorate.families.windows.membership.claims.survival import (
     survivability,
     survives_witness_host,
 )
+from quorate.families.windows.names import YIELDING, in_any_reading
 
 
 @dataclass(frozen=True)
@@ -79,6 +81,8 @@ class Lacking:
         """Whether the claim belongs to this area. Claims about membership name no group."""
         match kind:
             case Touches.VOTES:
+                from quorate.families.windows.groups.claims.names import WITHOUT_VOTES
+
                 return not claim.about or claim.name not in WITHOUT_VOTES
             case Touches.MEMBERSHIP:
                 return not claim.about

@@ -30,19 +30,14 @@ from quorate.families.windows.config import (
     Witness,
     WitnessKind,
 )
-from quorate.families.windows.groups.assumptions import (
-    STRICT,
-    Assumptions,
-    Detection,
-    in_any_reading,
-    read_strictly,
-)
+from quorate.families.windows.groups.assumptions import Assumptions, Detection, read_strictly
 from quorate.families.windows.groups.claims import catalogue
 from quorate.families.windows.groups.claims.claimed_place import claimed
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.importers.affinity_rules import HANGS_ON_RULES
+from quorate.families.windows.names import STRICT, in_any_reading
 from quorate.system import EachStep, Refuted
 from quorate.system.counting.sets import subset
 from tests.corpus.random_groups import random_clusters_with_groups

@@ -9,9 +9,10 @@ import pytest
 
 from quorate.errors import InputError
 from quorate.families.windows.config import Storage
-from quorate.families.windows.importers import NoteKind, export_script, read_cluster
+from quorate.families.windows.importers import NoteKind, read_cluster
 from quorate.families.windows.importers import exports as windows_exports
 from quorate.families.windows.importers.exports.kinds import Kind, canonical, hinted
+from quorate.families.windows.importers.exports.reading import export_script
 from tests.real_powershell import run_powershell
 
 SCRIPT = export_script()

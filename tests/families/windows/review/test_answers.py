@@ -9,9 +9,9 @@ from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Outcome, Result
 from quorate.families.windows.catalogue import claims_about
-from quorate.families.windows.groups.assumptions import in_any_reading
 from quorate.families.windows.importers import parse_native, read_cluster
 from quorate.families.windows.membership.claims.crashes import stops_after, survives_in_a_row
+from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.review.answers import (
     ADDRESS,
     AFTER_FAILURE,

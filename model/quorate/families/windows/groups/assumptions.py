@@ -216,18 +216,6 @@ class Assumptions:
         return leaves and self.begins_anywhere(cluster) and bool(cluster.rivals(group))
 
 
-STRICT = "-if-strict"
-"""Ends the names of claims that assume strict affinity rules."""
-
-YIELDING = "-if-rules-yield"
-"""Ends the names of claims that assume that no affinity rule keeps a group offline."""
-
-
-def in_any_reading(name: str) -> str:
-    """The name of a claim without such an ending."""
-    return name.removesuffix(STRICT).removesuffix(YIELDING)
-
-
 def read_strictly(cluster: Cluster) -> Cluster:
     """The cluster with strict affinity rules, which keep a group offline rather than beside one
     that it should avoid. They are expressed as enforced anti-affinity."""

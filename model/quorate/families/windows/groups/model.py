@@ -1,15 +1,17 @@
 """Groups of a cluster as a transition system."""
 
+# Most checks explain no run, so the explanation is imported where it is used.
+# ruff: noqa: PLC0415
+
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import assert_never
+from typing import TYPE_CHECKING, assert_never
 
 from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.groups.assumptions import Assumptions
 from quorate.families.windows.groups.configured_group import Needs, as_configured
-from quorate.families.windows.groups.explain.explanation import Explanation
 from quorate.families.windows.groups.group_variables import GroupVariables
 from quorate.families.windows.groups.impossible import lacking_labels
 from quorate.families.windows.groups.initial import initial_formulas
@@ -40,6 +42,9 @@ from quorate.system import (
 )
 from quorate.system.interpreter import steps_not_of
 from quorate.system.transforms.mutation import as_it_is
+
+if TYPE_CHECKING:
+    from quorate.families.windows.groups.explain.explanation import Explanation
 
 MOST_SHOWN = 3
 """Up to this many groups are shown together, if they were checked together."""
@@ -115,6 +120,8 @@ class Groups:
     def explanation(self, trace: Trace, frame: Context) -> "Explanation":
         """The run, explained to people. It shows all groups that were checked together if they are
         few, otherwise the one that the claim is about, with those that it avoids if these are."""
+        from quorate.families.windows.groups.explain.explanation import Explanation
+
         together = self.assumptions.groups
         if len(together) > MOST_SHOWN:
             about = self.cluster.groups_named([frame.about])

@@ -1,5 +1,8 @@
 """Reads clusters from files of several formats, with notes about what was unclear."""
 
+# The readers of exports are imported where they are used: a cluster file needs none of them.
+# ruff: noqa: PLC0415
+
 import os
 import pathlib
 from collections.abc import Sequence
@@ -26,8 +29,6 @@ from quorate.families.windows.importers.detect import (
     not_read,
 )
 from quorate.families.windows.importers.document import document
-from quorate.families.windows.importers.exports.reading import export_script, read_export
-from quorate.families.windows.importers.folder import EXPORT_SUFFIXES, read_folder
 from quorate.families.windows.importers.imported import Imported
 from quorate.families.windows.importers.key import Touches, key_path
 from quorate.families.windows.importers.native import parse_native, read_document, read_native
@@ -35,7 +36,6 @@ from quorate.families.windows.importers.remarks import encoding_notes
 from quorate.families.windows.importers.schema import json_schema
 from quorate.families.windows.importers.supplement import Supplement, read_supplement
 from quorate.families.windows.importers.unmodelled import Unmodelled
-from quorate.families.windows.importers.unrecognised import other_file, other_folder
 from quorate.families.windows.importers.writing import native_text
 
 __all__ = [
@@ -45,7 +45,6 @@ __all__ = [
     "Touches",
     "Unmodelled",
     "document",
-    "export_script",
     "json_schema",
     "key_path",
     "native_text",
@@ -76,6 +75,9 @@ def _read_file(path: pathlib.Path, supplement: Supplement | None) -> Imported:
     try:
         return _read_content(content, shown(path), supplement)
     except InputError as error:
+        from quorate.families.windows.importers.folder import EXPORT_SUFFIXES
+        from quorate.families.windows.importers.unrecognised import other_file
+
         suffix = path.suffix.lower()
         is_damaged = (
             suffix == ".json" and content.strip() and isinstance(error.__cause__, ValueError)
@@ -97,6 +99,8 @@ def _read_content(content: bytes, source: str, supplement: Supplement | None) ->
         refuse_long(content, MOST_BYTES, source)
         imported = parse_native(decoded(content, source), source)
     elif file_format in EXPORT_FORMATS:
+        from quorate.families.windows.importers.exports.reading import read_export
+
         refuse_long(content, MOST_EXPORTED_BYTES, source)
         text = exported_text(content, source)
         imported = read_export([(source, text)], source, supplement)
@@ -108,6 +112,10 @@ def _read_content(content: bytes, source: str, supplement: Supplement | None) ->
 def _read_folder(
     path: pathlib.Path, beside: pathlib.Path | None, supplement: Supplement | None
 ) -> Imported:
+    from quorate.families.windows.importers.exports.reading import read_export
+    from quorate.families.windows.importers.folder import read_folder
+    from quorate.families.windows.importers.unrecognised import other_folder
+
     try:
         folder = read_folder(path, beside)
         imported = read_export(folder.files, shown(path), supplement, folder.skipped)

@@ -5,6 +5,9 @@ setting, and readers would take it for one about their own. This module names th
 only by kind; `windows.unmodelled` finds out which ones they are.
 """
 
+# The model of groups is imported where it is used, since many clusters have none.
+# ruff: noqa: PLC0415
+
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import assert_never
@@ -14,7 +17,6 @@ from quorate.errors import Place
 from quorate.families.kit.origin import Origin
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.config.names import nearest
-from quorate.families.windows.groups.claims.names import OF_GROUPS
 from quorate.families.windows.importers.checked import Table
 from quorate.families.windows.importers.key import RefusedKeyError, Touches
 from quorate.families.windows.membership.claims.names import (
@@ -118,22 +120,28 @@ def _claims(names: Sequence[str], touches: Touches, row: int) -> Iterator[str]:
             continue
         if _is_among(name, Touches.VOTES):
             wrong = f"{written!r} is no claim about {touches.value}; give it a row of its own"
-        elif meant := nearest(name, (*OF_MEMBERSHIP, *OF_GROUPS)):
+        elif meant := nearest(name, (*OF_MEMBERSHIP, *_of_groups())):
             wrong = f"there is no claim {written!r}; did you mean {meant!r}?"
         else:
             wrong = f"there is no claim {written!r}; use a name that quorate check prints"
         raise RefusedKeyError(("unmodelled", row, "claims", number), wrong)
 
 
+def _of_groups() -> Sequence[str]:
+    from quorate.families.windows.groups.claims.names import OF_GROUPS
+
+    return OF_GROUPS
+
+
 def _is_among(name: str, touches: Touches) -> bool:
     match touches:
         case Touches.VOTES:
-            return is_of_membership(name) or name in OF_GROUPS
+            return is_of_membership(name) or name in _of_groups()
         case Touches.MEMBERSHIP:
             return is_of_membership(name)
         case Touches.SURVIVAL:
             return is_of_membership(name) and name.startswith(SURVIVES)
         case Touches.GROUPS:
-            return name in OF_GROUPS
+            return name in _of_groups()
         case _:
             assert_never(touches)

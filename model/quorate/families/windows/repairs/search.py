@@ -14,7 +14,6 @@ from quorate.checker.parallel.run import Limits
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Outcome, Result
 from quorate.families.windows.config import Cluster, bundles
-from quorate.families.windows.groups.assumptions import in_any_reading
 from quorate.families.windows.groups.claims.sites import CAN_RUN, DATA_IN_REACH
 from quorate.families.windows.importers import Imported
 from quorate.families.windows.membership.claims.survival import (
@@ -24,6 +23,7 @@ from quorate.families.windows.membership.claims.survival import (
     promised_under,
 )
 from quorate.families.windows.membership.scenario import MembershipScenario
+from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.repairs.answers import ClusterAnswers, TimeIsUpError, changed_to
 from quorate.families.windows.repairs.commands import steps_between
 from quorate.families.windows.repairs.decisions import (

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from quorate.checker.query import ProofFound
 from quorate.checker.results import Outcome, Result
 from quorate.families.windows.config import Cluster, Group, OfflineAction, ResourceKind
-from quorate.families.windows.groups.assumptions import STRICT, YIELDING, in_any_reading
+from quorate.families.windows.names import STRICT, YIELDING, in_any_reading
 from quorate.families.windows.review.matrix import Matrix
 from quorate.report.html.answers import CLAIMS, Anchor, Answer, Link
 from quorate.report.html.pages import claim_anchor

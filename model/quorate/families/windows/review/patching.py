@@ -7,7 +7,6 @@ from functools import cached_property
 from itertools import product
 
 from quorate.checker.results import Outcome, Result
-from quorate.families.windows.groups.assumptions import in_any_reading
 from quorate.families.windows.membership.aftermath import Fate
 from quorate.families.windows.membership.claims.claimed_cluster import what_keeps_running
 from quorate.families.windows.membership.claims.outlook import Outlook
@@ -19,6 +18,7 @@ from quorate.families.windows.membership.incidents import (
     one_of,
 )
 from quorate.families.windows.membership.labels import ActionLabel
+from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.review.answers import LOST
 from quorate.families.windows.review.consequences import (
     crowded,

@@ -1,5 +1,8 @@
 """The list of claims about groups, made from the templates that apply to each group."""
 
+# Most runs are never drawn, so the drawing code is imported where it is used.
+# ruff: noqa: PLC0415
+
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -9,12 +12,7 @@ from typing import Any
 from quorate.checker.claim import Claim, Expectation, Illustration
 from quorate.checker.naming import slug_among
 from quorate.families.windows.config import Cluster, Group, bundles
-from quorate.families.windows.groups.assumptions import (
-    STRICT,
-    YIELDING,
-    Assumptions,
-    read_strictly,
-)
+from quorate.families.windows.groups.assumptions import Assumptions, read_strictly
 from quorate.families.windows.groups.claims import ownership, paths, templates
 from quorate.families.windows.groups.claims.applicable import (
     ownership_templates_about,
@@ -23,10 +21,10 @@ from quorate.families.windows.groups.claims.applicable import (
 from quorate.families.windows.groups.claims.templates import ClaimTemplate
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.model import situation
-from quorate.families.windows.groups.picture.dependency_graph import dependency_graph
 from quorate.families.windows.groups.scenario import GroupsScenario
 from quorate.families.windows.groups.state import group_keys
 from quorate.families.windows.groups.symmetry import OfGroup
+from quorate.families.windows.names import STRICT, YIELDING
 from quorate.system import Trace, action_name
 
 
@@ -254,6 +252,8 @@ class _Dependencies:
     group: Group
 
     def __call__(self, model: Any, trace: Trace) -> str:
+        from quorate.families.windows.groups.picture.dependency_graph import dependency_graph
+
         lost = situation(model, trace.final).group(self.group.name).lost
         return dependency_graph(self.group, marked=lost)
 

@@ -1,5 +1,8 @@
 """A run of groups as text, as data for JSON, and as a picture."""
 
+# Most runs are never drawn, so the drawing code is imported where it is used.
+# ruff: noqa: PLC0415
+
 from typing import Any
 
 from quorate.checker.explanation import Outline, OutlineStep
@@ -14,7 +17,6 @@ from quorate.families.windows.groups.explain.narration import (
 )
 from quorate.families.windows.groups.explain.run import Run
 from quorate.families.windows.groups.explain.steps import Entry, entries
-from quorate.families.windows.groups.picture.time_space import picture
 from quorate.families.windows.groups.situation import GroupSituation, Situation
 
 
@@ -100,6 +102,8 @@ class Explanation(Run):
     def picture(self) -> str:
         """DOT source: a time-space diagram, or the dependencies of a group if they form a
         circle."""
+        from quorate.families.windows.groups.picture.time_space import picture
+
         return picture(self).source()
 
 

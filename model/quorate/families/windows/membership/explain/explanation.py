@@ -1,12 +1,14 @@
 """A run that refutes a claim, as text, data and a picture."""
 
+# Most runs are never drawn, so the drawing code is imported where it is used.
+# ruff: noqa: PLC0415
+
 from typing import Any
 
 from quorate.checker.explanation import Outline
 from quorate.families.windows.membership.explain.outline import data, outline
 from quorate.families.windows.membership.explain.run import Run
 from quorate.families.windows.membership.explain.violations import Violation, expected
-from quorate.families.windows.membership.picture.diagram import diagram
 
 
 class Explanation(Run):
@@ -28,4 +30,6 @@ class Explanation(Run):
 
     def picture(self) -> str:
         """DOT source, with a panel for each moment. The same run always gives the same text."""
+        from quorate.families.windows.membership.picture.diagram import diagram
+
         return diagram(self).source()
