@@ -67,7 +67,7 @@ class Setup:
             files["ha/resources.cfg"] += f"{guest.replace(':', ': ')}\n{''.join(lines)}\n"
             kind, disk = ("qemu-server", "scsi0") if guest[:2] == "vm" else ("lxc", "rootfs")
             files[f"nodes/{settings['node']}/{kind}/{guest[3:]}.conf"] = f"{disk}: nas:disk\n"
-        return folders.ProxmoxFiles().read(folders.write(folder, files, {}), None)
+        return folders.Proxmox().read(folders.write(folder, files, {}), None)
 
 
 @dataclass

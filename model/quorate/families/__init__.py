@@ -9,5 +9,8 @@ BUILT_IN = {
 """Entry points, as another package declares them. They are asked in this order, so a family whose
 files include a corosync.conf comes before corosync. The last is the default family."""
 
-RECOGNISERS: dict[str, str] = {}
+RECOGNISERS = {
+    "pacemaker": "quorate.families.pacemaker.recognition:PacemakerFiles",
+    "proxmox": "quorate.families.proxmox.recognition:ProxmoxFiles",
+}
 """Small classes that tell a family's files, so that a check need not import the other families."""

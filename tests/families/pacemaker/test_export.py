@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.families.pacemaker.readers import PacemakerFiles
+from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.readers.files import read_files
 
 SHOP = (Path(__file__).parent / "testdata" / "shop.xml").read_text(encoding="utf-8")
@@ -122,7 +122,7 @@ def test_the_export_is_the_same_cluster_and_has_no_secret(tmp_path, added, awk):
     for name, text in (files | mocks).items():
         (tmp_path / name).write_text(text, encoding="utf-8")
         (tmp_path / name).chmod(0o700)
-    script = f'PATH="$PWD:$PATH"\n{PacemakerFiles().export_script()}'
+    script = f'PATH="$PWD:$PATH"\n{Pacemaker().export_script()}'
     command = ["sh", "-c", script, "export", "out", "corosync.conf", "settings"]
     subprocess.run(command, cwd=tmp_path, check=True)
     assert "SECRET" not in "".join(file.read_text() for file in (tmp_path / "out").iterdir())

@@ -23,8 +23,8 @@ from quorate.families.pacemaker.config import (
     Location,
     Order,
 )
+from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.fencing.config import FenceDevice, FenceLevel, Sbd
-from quorate.families.pacemaker.readers import PacemakerFiles
 from quorate.families.pacemaker.readers.files import read_cib, read_files
 
 DATA = Path(__file__).parent / "testdata"
@@ -118,7 +118,7 @@ PASTED = {
 @pytest.mark.parametrize("form", FORMS, ids=lambda path: path.name)
 def test_every_form_gives_the_same_cluster_without_its_password(tmp_path, form, pasted):
     (path := tmp_path / "pasted.txt").write_bytes(PASTED[pasted](form.read_text(encoding="utf-8")))
-    assert PacemakerFiles().recognises(path, path.read_bytes())
+    assert Pacemaker().recognises(path, path.read_bytes())
     config, notes = read_files([path])
     assert config == SHOP
     assert "SECRET" not in repr((config, notes))
@@ -343,7 +343,7 @@ def test_the_settings_of_sbd_are_read(tmp_path, text, expected):
 )
 def test_a_folder_is_one_cluster(tmp_path, names):
     write(tmp_path, dict(zip(names, (XML, CONF, "SBD_DEVICE=/dev/a", ""), strict=False)))
-    assert PacemakerFiles().recognises(tmp_path, b"")
+    assert Pacemaker().recognises(tmp_path, b"")
     config = read_files([tmp_path])[0]
     assert (config.names, config.has_corosync_conf, config.sbd.disks) == (SHOP.names, True, 1)
 
@@ -353,7 +353,7 @@ def test_each_cib_goes_with_the_files_of_its_folder(tmp_path):
         f"{f}/{n}": text for f in "ab" for n, text in (("corosync.conf", CONF), ("c.xml", XML))
     }
     paths = write(tmp_path, files)
-    assert PacemakerFiles().together(paths) == [paths[1::-1], paths[:1:-1]]
+    assert Pacemaker().together(paths) == [paths[1::-1], paths[:1:-1]]
 
 
 def test_the_corosync_conf_of_another_cluster_is_refused(tmp_path):
@@ -405,7 +405,7 @@ def test_the_export_has_the_same_cluster_and_no_secret(tmp_path):
     }
     for mock in write(tmp_path, mocks):
         mock.chmod(0o700)
-    script = f'PATH="$PWD:$PATH"\n{PacemakerFiles().export_script()}'
+    script = f'PATH="$PWD:$PATH"\n{Pacemaker().export_script()}'
     subprocess.run(["sh", "-c", script, "export", "out", *originals[1:3]], cwd=tmp_path, check=True)
     assert "SECRET" not in "".join(file.read_text() for file in (tmp_path / "out").iterdir())
     exported = read_files([tmp_path / "out"])[0]

@@ -6,7 +6,9 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from quorate.families.proxmox.readers.files import ProxmoxFiles
+from quorate.checker.family import Loaded
+from quorate.families.proxmox.family import Proxmox
+from quorate.families.proxmox.readers.folder import read_config
 
 NODES = ("oak", "pine", "yew")
 STORAGE = """\
@@ -88,9 +90,15 @@ def write(folder, changes=None, files=FILES):
     return folder
 
 
+def as_read(folder):
+    """With the notes of the readers alone, and not those on what the configuration means."""
+    config, notes = read_config([folder], None)
+    return Loaded(Proxmox(), config, str(folder), tuple(notes))
+
+
 def read(folder, changes=None):
     """Each cluster that a test reads is also exported, and must then be the same."""
-    loaded = ProxmoxFiles().read(write(folder, changes), None)
+    loaded = as_read(write(folder, changes))
     is_plain = all(isinstance(text, str | None) for text in (changes or {}).values())
     if is_plain and sys.platform != "win32":
         assert exported(folder) == loaded.config
@@ -101,13 +109,13 @@ def exported(folder, texts=None):
     """What pvecm and ceph would print is copied from the folder. `texts` gets every file."""
     with TemporaryDirectory() as temporary:
         export = Path(temporary, "export")
-        script = ProxmoxFiles().export_script().partition("# save FILE")[0]
+        script = Proxmox().export_script().partition("# save FILE")[0]
         subprocess.run(["sh", "-s", export, folder], input=script, text=True, check=True)
         for file in folder.glob("*.txt"):
             shutil.copy(file, export)
         if texts is not None:
             texts += (p.read_text(encoding="utf-8") for p in export.rglob("*") if p.is_file())
-        return ProxmoxFiles().read(export, None).config
+        return Proxmox().read(export, None).config
 
 
 def unknown(loaded):

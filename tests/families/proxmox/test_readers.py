@@ -15,13 +15,14 @@ from quorate.analysis.check import load, load_all
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.proxmox.config import Ceph, Guest, NodeRule, Pool, Replication, ResourceRule
-from quorate.families.proxmox.readers.files import ProxmoxFiles
+from quorate.families.proxmox.family import Proxmox
 from quorate.families.proxmox.rules import with_dropped
 from tests.families.proxmox.folders import (
     FILES,
     NODES,
     STATUS,
     STORAGE,
+    as_read,
     corosync_conf,
     read,
     unknown,
@@ -260,7 +261,7 @@ def test_ceph_has_the_defaults_of_its_file_unless_pools_are_listed(tmp_path):
     assert loaded.config.storage["extra"].pool == Pool(4, 2)
     assert [note.kind for note in loaded.notes] == [NoteKind.ASSUMED]
     write(tmp_path, {"ceph-pools.txt": POOLS, "ceph-osds.txt": OSDS}, {})
-    loaded = ProxmoxFiles().read(tmp_path, None)
+    loaded = as_read(tmp_path)
     assert loaded.config.storage["extra"].pool == Pool(2, 1)
     (note,) = loaded.notes
     assert note.text == "the default CRUSH rule is taken to be unchanged"
@@ -398,7 +399,7 @@ def test_thousands_of_skipped_lines_give_few_notes(tmp_path):
 
 
 def test_named_files_stand_for_their_folders(tmp_path):
-    family = ProxmoxFiles()
+    family = Proxmox()
     first = write(tmp_path / "first", {"ha/rules.cfg": apart("aa", "200 201")})
     second = write(tmp_path / "second", {"corosync.conf": corosync_conf().replace("wood", "b")})
     status = write(tmp_path, {"saved": STATUS}, {}) / "saved"
@@ -415,30 +416,30 @@ def test_named_files_stand_for_their_folders(tmp_path):
 @pytest.mark.parametrize("pattern", ["*", "**/*"])
 def test_a_wildcard_over_the_folder_is_one_cluster(tmp_path, pattern):
     paths = sorted(write(tmp_path, SECRETS).glob(pattern))
-    (group,) = ProxmoxFiles().together(paths)
+    (group,) = Proxmox().together(paths)
     assert sorted(group) == paths
-    assert ProxmoxFiles().read_together(group, None).config == read(tmp_path, SECRETS).config
+    assert Proxmox().read_together(group, None).config == read(tmp_path, SECRETS).config
 
 
 def test_a_named_file_from_elsewhere_replaces_that_of_the_folder(tmp_path):
     folder = write(tmp_path / "pve", {"ha/rules.cfg": apart("old", "200 201")})
     paths = [write(tmp_path, {"rules.cfg": apart("new", "200 201")}, {}) / "rules.cfg", folder]
-    (group,) = ProxmoxFiles().together(paths)
-    assert ProxmoxFiles().read_together(group, None).config.resource_rules[0].name == "new"
+    (group,) = Proxmox().together(paths)
+    assert Proxmox().read_together(group, None).config.resource_rules[0].name == "new"
 
 
 @posix
 def test_links_and_their_copies_count_no_guest_twice(tmp_path):
     folder = write(tmp_path / "pve")
-    expected = ProxmoxFiles().read(folder, None).config
+    expected = Proxmox().read(folder, None).config
     (folder / "local").symlink_to("nodes/oak")
     (folder / "qemu-server").symlink_to("nodes/oak/qemu-server")
     (folder / "nodes/alias").symlink_to("oak")
     shutil.copytree(folder / "nodes/yew/lxc", folder / "lxc")
-    assert ProxmoxFiles().read(folder, None).config == expected
+    assert Proxmox().read(folder, None).config == expected
     paths = [folder / "qemu-server/200.conf", folder / "lxc/300.conf", folder / VM]
-    (group,) = ProxmoxFiles().together(paths)
-    assert ProxmoxFiles().read_together(group, None).config == expected
+    (group,) = Proxmox().together(paths)
+    assert Proxmox().read_together(group, None).config == expected
 
 
 @posix
@@ -447,7 +448,7 @@ def test_a_link_into_priv_or_a_pipe_is_not_opened(tmp_path, make):
     write(tmp_path, {"priv/shadow.cfg": "root:hash:"})
     (os.mkfifo if make == "fifo" else make)(tmp_path / "datacenter.cfg")
     with pytest.raises(InputError, match="no regular file, or a link into priv"):
-        ProxmoxFiles().read(tmp_path, None)
+        Proxmox().read(tmp_path, None)
 
 
 SECRETS = {
@@ -474,7 +475,7 @@ def test_no_secret_is_in_what_was_read(tmp_path):
     loaded = read(tmp_path, SECRETS)
     assert "SECRET" not in repr((loaded, loaded.config.places, loaded.config.cluster.places))
     assert not any(
-        "priv" in path.parts[-2:] for path in next(iter(ProxmoxFiles().find(tmp_path, []))).inside
+        "priv" in path.parts[-2:] for path in next(iter(Proxmox().find(tmp_path, []))).inside
     )
 
 
@@ -544,7 +545,7 @@ def test_the_export_has_the_same_cluster_and_no_secret(tmp_path):
     def run():
         return subprocess.run(
             ["sh", "-s", export, pve],
-            input=ProxmoxFiles().export_script(),
+            input=Proxmox().export_script(),
             env={"PATH": f"{tmp_path / 'bin'}{os.pathsep}{os.defpath}"},
             capture_output=True,
             text=True,
@@ -554,8 +555,8 @@ def test_the_export_has_the_same_cluster_and_no_secret(tmp_path):
     assert run().stdout == f"Wrote {export}\n"
     exported = {path for path in export.rglob("*") if path.is_file()}
     assert not [path for path in exported if "SECRET" in path.read_text()]
-    assert exported == set(next(iter(ProxmoxFiles().find(export, []))).inside)
-    assert ProxmoxFiles().read(export, None).config == ProxmoxFiles().read(pve, None).config
+    assert exported == set(next(iter(Proxmox().find(export, []))).inside)
+    assert Proxmox().read(export, None).config == Proxmox().read(pve, None).config
     assert all((export / name).read_text() == text for name, text in answers.items())
     assert before == {path: path.read_bytes() for path in pve.rglob("*") if path.is_file()}
     assert run().returncode != 0

@@ -1,6 +1,4 @@
-"""Pacemaker clusters as a family. Every command loads this module, so it imports others late."""
-
-# ruff: noqa: PLC0415
+"""Pacemaker clusters as a family. What `check` does not need is imported late."""
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -9,20 +7,36 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from quorate.checker.claim import Acceptance, Claim
-from quorate.checker.family import Chapter, Edit, Example, Loaded
+from quorate.checker.family import Chapter, Edit, Example, Family, Loaded
+from quorate.checker.files import shown
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
-from quorate.families.pacemaker.readers import PacemakerFiles
+from quorate.families.corosync.claims import (
+    acceptances,
+    claims_on_request,
+    not_checked,
+    promising,
+    remedies,
+)
+from quorate.families.pacemaker.claims import claims_of, place_of, why_unknown
+from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.listing import listing
+from quorate.families.pacemaker.notes import notes_on
+from quorate.families.pacemaker.readers.export import export_script
+from quorate.families.pacemaker.readers.files import read_files
+from quorate.families.pacemaker.recognition import PacemakerFiles
+from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.report.text.what_if import WhatIf
 from quorate.text import enumerated, escaped, number_of, written
 
 if TYPE_CHECKING:
     from quorate.checker.trace_lines import Replayed
-    from quorate.families.pacemaker.config import Config
     from quorate.report.text.reproduction import Reproduction
 
 
-class Pacemaker(PacemakerFiles):
+class Pacemaker(PacemakerFiles, Family[Config]):
+    name = "pacemaker"
     chapters = (
         Chapter(
             "Pacemaker",
@@ -44,46 +58,40 @@ class Pacemaker(PacemakerFiles):
         ),
     )
 
-    def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded["Config"]:
-        from quorate.families.pacemaker.notes import notes_on
+    def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded[Config]:
+        config, found = read_files(paths, supplement)
+        first, *others = map(shown, paths)
+        beside = shown(supplement) if supplement else None
+        return Loaded(
+            self, config, first, (*notes_on(config, first), *found), beside, tuple(others)
+        )
 
-        loaded = super().read_together(paths, supplement)
-        return replace(loaded, notes=(*notes_on(loaded.config, loaded.source), *loaded.notes))
+    def read(self, path: Path, supplement: Path | None) -> Loaded[Config]:
+        return self.read_together([path], supplement)
 
-    def claims(self, config: "Config") -> Iterable[Claim]:
-        from quorate.families.pacemaker.claims import claims_of
+    def export_script(self) -> str:
+        return export_script()
 
+    def claims(self, config: Config) -> Iterable[Claim]:
         return claims_of(config)
 
-    def claims_on_request(self, config: "Config") -> Iterable[Claim]:
-        from quorate.families.corosync.claims import claims_on_request
-
+    def claims_on_request(self, config: Config) -> Iterable[Claim]:
         return claims_on_request(config.corosync)
 
-    def why_unknown(self, config: "Config", claim: Claim) -> str | None:
-        from quorate.families.pacemaker.claims import why_unknown
-
+    def why_unknown(self, config: Config, claim: Claim) -> str | None:
         return why_unknown(config, claim)
 
-    def promising(self, config: "Config", name: str) -> "Config | None":
-        from quorate.families.corosync.claims import promising
-
+    def promising(self, config: Config, name: str) -> Config | None:
         cluster = promising(config.corosync, name)
         return replace(config, corosync=cluster) if cluster else None
 
-    def acceptances(self, config: "Config") -> Sequence[Acceptance]:
-        from quorate.families.corosync.claims import acceptances
-
+    def acceptances(self, config: Config) -> Sequence[Acceptance]:
         return acceptances(config.corosync)
 
-    def remedies(self, config: "Config", claims: Sequence[Claim]) -> Iterable[str]:
-        from quorate.families.corosync.claims import remedies
-
+    def remedies(self, config: Config, claims: Sequence[Claim]) -> Iterable[str]:
         return remedies(config.corosync, claims)
 
-    def not_checked(self, config: "Config") -> Iterable[str]:
-        from quorate.families.corosync.claims import not_checked
-
+    def not_checked(self, config: Config) -> Iterable[str]:
         yield from not_checked(config.corosync)
         if stopped := [
             written(resource.name)
@@ -93,12 +101,10 @@ class Pacemaker(PacemakerFiles):
             more = [f"{len(stopped) - 3} more"] * (len(stopped) > 3)
             yield f"{enumerated([*stopped[:3], *more])}, because of target-role=Stopped"
 
-    def places(self, config: "Config", claims: Sequence[Claim]) -> Sequence[Place | None]:
-        from quorate.families.pacemaker.claims import place_of
-
+    def places(self, config: Config, claims: Sequence[Claim]) -> Sequence[Place | None]:
         return [place_of(config, claim) for claim in claims]
 
-    def describe(self, config: "Config") -> str:
+    def describe(self, config: Config) -> str:
         services = [r for r in config.resources if not r.members[0].is_fence_device]
         _, _, quorum = config.corosync.description.removeprefix(
             escaped(config.corosync.name)
@@ -106,16 +112,14 @@ class Pacemaker(PacemakerFiles):
         parts = f"{number_of(len(services), 'resource')}, {_fencing(config)}"
         return f"{escaped(config.name)}: Pacemaker, {parts}, {quorum}"
 
-    def facts(self, config: "Config") -> Mapping[str, str]:
+    def facts(self, config: Config) -> Mapping[str, str]:
         witness = "QDevice" if config.corosync.device else "none"
         return {"nodes": str(len(config.nodes)), "witness": witness, "fencing": _fencing(config)}
 
-    def dump(self, config: "Config") -> str:
-        from quorate.families.pacemaker.listing import listing
-
+    def dump(self, config: Config) -> str:
         return listing(config)
 
-    def convert(self, loaded: Loaded["Config"]) -> str:
+    def convert(self, loaded: Loaded[Config]) -> str:
         """`dump` lacks most parameters."""
         reason = "a CIB needs no conversion; edit a copy, and put promises in a file for --with"
         raise InputError(reason, loaded.source)
@@ -124,26 +128,23 @@ class Pacemaker(PacemakerFiles):
         return dict(scenario.to_json())
 
     def decode(self, data: Mapping[str, Any]) -> Scenario:
-        from quorate.families.pacemaker.claims import claims_of
-        from quorate.families.pacemaker.scenarios import PacemakerScenario
-
         scenario = PacemakerScenario.from_json(data)
         if all(claim.scenario != scenario for claim in claims_of(scenario.subject)):
             raise ValueError("no claim has this scenario")
         return scenario
 
-    def edits(self, config: "Config") -> Iterable[Edit["Config"]]:
-        from quorate.families.pacemaker.edits import edits_of
+    def edits(self, config: Config) -> Iterable[Edit[Config]]:
+        from quorate.families.pacemaker.edits import edits_of  # noqa: PLC0415
 
         return edits_of(config)
 
     def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        from quorate.families.pacemaker.what_if import what_if
+        from quorate.families.pacemaker.what_if import what_if  # noqa: PLC0415
 
         return what_if(loaded, steps, now=now)
 
     def reproduce(self, run: "Replayed", progress: Callable[[str], None]) -> "Reproduction":
-        from quorate.families.pacemaker.reproduction import prepared
+        from quorate.families.pacemaker.reproduction import prepared  # noqa: PLC0415
 
         return prepared(run)(progress)
 
@@ -157,9 +158,7 @@ class Pacemaker(PacemakerFiles):
         return examples
 
 
-def _fencing(config: "Config") -> str:
-    from quorate.families.pacemaker.fencing.rules import fencing_of
-
+def _fencing(config: Config) -> str:
     fencing = fencing_of(config)
     if not config.stonith_enabled:
         return "fencing off"

@@ -1,26 +1,39 @@
-"""Proxmox VE as a family. Every command loads this module, so it imports the others late."""
-
-# ruff: noqa: PLC0415
+"""Proxmox VE as a family. What `check` does not need is imported late."""
 
 from collections.abc import Hashable, Iterable, Mapping, Sequence
-from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from quorate.checker.claim import Acceptance, Claim
-from quorate.checker.family import Chapter, Edit, Example, Loaded
+from quorate.checker.family import Chapter, Edit, Example, Family, Loaded
+from quorate.checker.files import shown
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
-from quorate.families.proxmox.readers.files import ProxmoxFiles
+from quorate.families.corosync import claims as quorum
+from quorate.families.corosync.claims import acceptances, quorum_claims
+from quorate.families.proxmox.claims import (
+    GuestScenario,
+    claims_on_request,
+    guest_claims,
+    not_checked,
+    place_of,
+    promising,
+    remedies,
+    why_unknown,
+    with_doubt,
+)
+from quorate.families.proxmox.config import Config
+from quorate.families.proxmox.readers.export import export_script
+from quorate.families.proxmox.readers.folder import read_config
+from quorate.families.proxmox.recognition import ProxmoxFiles
+from quorate.families.proxmox.summary import describe, dump, notes
 from quorate.report.text.what_if import WhatIf
-
-if TYPE_CHECKING:
-    from quorate.families.proxmox.config import Config
 
 _PICTURES = ("no_reset_after_crash", "comes_back", "runs_once")
 
 
-class Proxmox(ProxmoxFiles):
+class Proxmox(ProxmoxFiles, Family[Config]):
+    name = "proxmox"
     chapters = (
         Chapter(
             "Proxmox VE",
@@ -30,80 +43,62 @@ class Proxmox(ProxmoxFiles):
         ),
     )
 
-    def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded["Config"]:
-        from quorate.families.proxmox.summary import notes
+    def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded[Config]:
+        config, found = read_config(paths, supplement)
+        first, *others = map(shown, paths)
+        beside = shown(supplement) if supplement else None
+        return Loaded(self, config, first, (*notes(config, first), *found), beside, tuple(others))
 
-        loaded = super().read_together(paths, supplement)
-        return replace(loaded, notes=(*notes(loaded.config, loaded.source), *loaded.notes))
+    def read(self, path: Path, supplement: Path | None) -> Loaded[Config]:
+        return self.read_together([path], supplement)
 
-    def claims(self, config: "Config") -> Iterable[Claim]:
-        from quorate.families.corosync.claims import quorum_claims
-        from quorate.families.proxmox.claims import guest_claims, with_doubt
+    def export_script(self) -> str:
+        return export_script()
 
+    def claims(self, config: Config) -> Iterable[Claim]:
         own = (with_doubt(config, claim) for claim in guest_claims(config))
         return (*quorum_claims(config.cluster), *own)
 
-    def claims_on_request(self, config: "Config") -> Iterable[Claim]:
-        from quorate.families.corosync.claims import claims_on_request as about_quorum
-        from quorate.families.proxmox.claims import claims_on_request, with_doubt
-
+    def claims_on_request(self, config: Config) -> Iterable[Claim]:
         own = (with_doubt(config, claim) for claim in claims_on_request(config))
-        return (*about_quorum(config.cluster), *own)
+        return (*quorum.claims_on_request(config.cluster), *own)
 
-    def why_unknown(self, config: "Config", claim: Claim) -> str | None:
-        from quorate.families.proxmox.claims import why_unknown
-
+    def why_unknown(self, config: Config, claim: Claim) -> str | None:
         return why_unknown(config, claim)
 
-    def promising(self, config: "Config", name: str) -> "Config | None":
-        from quorate.families.proxmox.claims import promising
-
+    def promising(self, config: Config, name: str) -> Config | None:
         return promising(config, name)
 
-    def acceptances(self, config: "Config") -> Sequence[Acceptance]:
-        from quorate.families.corosync.claims import acceptances
-
+    def acceptances(self, config: Config) -> Sequence[Acceptance]:
         return acceptances(config.cluster)
 
-    def remedies(self, config: "Config", claims: Sequence[Claim]) -> Iterable[str]:
-        from quorate.families.proxmox.claims import remedies
-
+    def remedies(self, config: Config, claims: Sequence[Claim]) -> Iterable[str]:
         return remedies(config, claims)
 
-    def not_checked(self, config: "Config") -> Iterable[str]:
-        from quorate.families.proxmox.claims import not_checked
-
+    def not_checked(self, config: Config) -> Iterable[str]:
         return not_checked(config)
 
-    def places(self, config: "Config", claims: Sequence[Claim]) -> Sequence[Place | None]:
-        from quorate.families.proxmox.claims import place_of
-
+    def places(self, config: Config, claims: Sequence[Claim]) -> Sequence[Place | None]:
         return [place_of(config, claim) for claim in claims]
 
     def symmetry_class(self, claim: Claim) -> Hashable | None:
-        from quorate.families.proxmox.claims import GuestScenario
-
         scenario = claim.scenario
         return scenario.symmetry_class(claim) if isinstance(scenario, GuestScenario) else None
 
-    def describe(self, config: "Config") -> str:
-        from quorate.families.proxmox.summary import describe
-
+    def describe(self, config: Config) -> str:
         return describe(config)
 
-    def dump(self, config: "Config") -> str:
-        from quorate.families.proxmox.summary import dump
-
+    def dump(self, config: Config) -> str:
         return dump(config)
 
-    def convert(self, loaded: Loaded["Config"]) -> str:
+    def convert(self, loaded: Loaded[Config]) -> str:
         raise InputError(
             "the files of Proxmox VE need no conversion; edit a copy, and put sites and promises "
             "in a file for --with",
             loaded.source,
         )
 
-    def facts(self, config: "Config") -> Mapping[str, str]:
+    def facts(self, config: Config) -> Mapping[str, str]:
         cluster = config.cluster
         return {
             "nodes": str(len(cluster.nodes)),
@@ -114,17 +109,15 @@ class Proxmox(ProxmoxFiles):
         return dict(scenario.to_json())
 
     def decode(self, data: Mapping[str, Any]) -> Scenario:
-        from quorate.families.proxmox.claims import GuestScenario
-
         return GuestScenario.from_json(data)
 
-    def edits(self, config: "Config") -> Iterable[Edit["Config"]]:
-        from quorate.families.proxmox.edits import edits
+    def edits(self, config: Config) -> Iterable[Edit[Config]]:
+        from quorate.families.proxmox.edits import edits  # noqa: PLC0415
 
         return edits(config)
 
     def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        from quorate.families.proxmox.what_if import what_if
+        from quorate.families.proxmox.what_if import what_if  # noqa: PLC0415
 
         return what_if(loaded, steps, now=now)
 

@@ -18,12 +18,12 @@ from quorate.families.pacemaker.readers.cib import Cib
 from quorate.families.pacemaker.readers.convert import cluster_options, convert
 from quorate.families.pacemaker.readers.crm import parse_crm
 from quorate.families.pacemaker.readers.elements import MOST_BYTES, Element, parse_xml
-from quorate.families.pacemaker.readers.forms import Form, cibs_in, form_of, forms_of
 from quorate.families.pacemaker.readers.nodes import CibNode, read_nodes
 from quorate.families.pacemaker.readers.pasted import PCS_PARTS, Part, Parts
 from quorate.families.pacemaker.readers.pcs import parse_pcs, parse_pcs_parts
 from quorate.families.pacemaker.readers.sbd import read_sbd
 from quorate.families.pacemaker.readers.status import Status, add_status, parse_status
+from quorate.families.pacemaker.recognition import Form, cibs_in, form_of, forms_of
 from quorate.text import enumerated, written
 
 _MOST_NOTES = 100

@@ -11,8 +11,8 @@ from quorate.errors import InputError, Place
 from quorate.families.corosync import reading
 from quorate.families.kit.terminal import Output
 from quorate.families.pacemaker.readers.crm import KEYWORDS
-from quorate.families.pacemaker.readers.forms import CIB_FORMS, Form, form_of_text
 from quorate.families.pacemaker.readers.pcs import HEADING
+from quorate.families.pacemaker.recognition import CIB_FORMS, Form, form_of_text
 
 _MOST_CIBS = 100
 _CONFIGURE = r"crm(?: -\S++(?: [a-z]++(?= (?:-|conf)))?+)*+ conf(?:ig(?:ure)?)?\b"

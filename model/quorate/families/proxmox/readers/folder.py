@@ -14,7 +14,10 @@ from quorate.errors import InputError, Place
 from quorate.families.corosync.recognition import is_conf, is_status, shows_votes, texts_in
 from quorate.families.corosync.supplement import Table
 from quorate.families.proxmox.config import MOST_GUESTS, Config
-from quorate.families.proxmox.readers import (
+from quorate.families.proxmox.readers.config import Sources, config_of
+from quorate.families.proxmox.readers.pasted import Shown
+from quorate.families.proxmox.readers.syntax import File, Report
+from quorate.families.proxmox.recognition import (
     FILES,
     GUEST_FILE,
     GUEST_FOLDERS,
@@ -29,9 +32,6 @@ from quorate.families.proxmox.readers import (
     pasted_text,
     root_of,
 )
-from quorate.families.proxmox.readers.config import Sources, config_of
-from quorate.families.proxmox.readers.pasted import Shown
-from quorate.families.proxmox.readers.syntax import File, Report
 from quorate.text import written
 
 

@@ -1,11 +1,12 @@
-"""Tells the forms of Pacemaker's files apart, and finds them in a folder."""
+"""Tells the forms of Pacemaker's files apart, and finds them in a folder. Every command loads this
+module, so it imports no reader."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Literal, TypeAlias
 
-from quorate.checker.family import HEAD, head_of
+from quorate.checker.family import HEAD, ConfigFile, Recogniser, head_of
 from quorate.checker.files import beginning
 from quorate.families.corosync.recognition import is_conf, is_status, with_rest
 
@@ -79,3 +80,43 @@ def cibs_in(folder: Path) -> list[Path]:
         (path for path, form in forms.items() if form in CIB_FORMS),
         key=lambda path: (CIB_FORMS.index(forms[path]), path.match("lib/pacemaker/cib/*")),
     )
+
+
+def _groups(paths: Sequence[Path], instead: Form | None = None) -> Iterator[list[Path]]:
+    """Each CIB with the other files that can only be of its cluster: all, if there is one CIB and
+    no second corosync.conf, or else those in its folder or with its stem. Without any, a file of
+    the form `instead` stands for it."""
+    forms = {path: form for path, form in forms_of(paths).items() if form != "commands"}
+    cibs = [path for path, form in forms.items() if form in CIB_FORMS]
+    cibs = cibs or [path for path, form in forms.items() if form == instead]
+    others = [path for path in forms if path not in cibs]
+
+    def are_of_one_cluster(files: Sequence[Path]) -> bool:
+        return sum(forms[path] == "corosync" for path in files) <= 1
+
+    for cib in cibs:
+        near = [path for path in others if path.parent == cib.parent]
+        named = [path for path in near if path.stem == cib.stem]
+        if len(cibs) == 1 and are_of_one_cluster(others):
+            yield [cib, *others]
+        elif named and are_of_one_cluster(named):
+            yield [cib, *named]
+        elif are_of_one_cluster(near):
+            yield [cib, *near]
+        else:
+            yield [cib]
+
+
+class PacemakerFiles(Recogniser):
+    def recognises(self, path: Path, head: bytes) -> bool:
+        if path.is_dir():
+            return bool(cibs_in(path))
+        return form_of(path, head) in (*CIB_FORMS, "sbd", "status", "commands")
+
+    def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
+        return [group for group in _groups(paths, "status") if group[1:]]
+
+    def find(self, folder: Path, files: Sequence[Path]) -> Iterator[ConfigFile]:
+        for first, *others in _groups(files):
+            supplement = first.with_name(f"{first.stem}.with.toml")
+            yield ConfigFile(first, supplement if supplement in files else None, tuple(others))

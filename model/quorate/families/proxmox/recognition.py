@@ -1,32 +1,89 @@
-"""Recognises and reads the files of a cluster. Every command loads this module, so it imports the
-readers late."""
-
-# ruff: noqa: PLC0415
+"""Which files are those of a Proxmox VE cluster. Every command loads this module, so it imports
+readers only once such files have been found."""
 
 import os
 import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-from quorate.checker.family import ConfigFile, Family, Loaded, head_of
-from quorate.checker.files import shown
-from quorate.families.corosync.recognition import is_conf, is_status, with_rest
-from quorate.families.proxmox.readers import (
-    FILES,
-    SUBFOLDERS,
-    absolute,
-    head_of_conf,
-    holds_pastes,
-    is_cluster_folder,
-    is_guest_file,
-    owner_of,
-    pasted_text,
-    root_of,
+from quorate.checker.family import ConfigFile, Recogniser, head_of
+from quorate.families.corosync.recognition import is_conf, is_status, texts_in, with_rest
+
+HA_FILES = ("resources.cfg", "groups.cfg", "rules.cfg", "manager_status")
+_OWN_FILES = ("storage.cfg", "replication.cfg", "datacenter.cfg")
+_CEPH_FILES = ("ceph-pools.txt", "ceph-osds.txt", "ceph-rules.txt", "ceph-monitors.txt")
+FILES = (*HA_FILES, *_OWN_FILES, ".members", "ceph.conf", *_CEPH_FILES)
+GUEST_FOLDERS = {"qemu-server": "vm", "lxc": "ct"}
+GUEST_FILE = re.compile(r"[1-9][0-9]{0,8}\.conf")
+KEY_OR_SETTINGS = {".cfg", ".conf", ".key", ".pem", ".pub", ".old", ".cron"}
+SUBFOLDERS = (
+    *("nodes", "ha", "priv", "local", "openvz", *GUEST_FOLDERS),
+    *("ceph", "firewall", "mapping", "sdn", "virtual-guest"),
+)
+_PASTED = (
+    rb"(?m)[#$>] ++(?:sudo )?(?:ha-manager |(?:qm|pct) config |pves[mr] |pveceph "
+    rb"|cat /etc/pve/(?!corosync))|^[ \t]*+(?:lrm \S++ \(|==== general system info)"
 )
 
-if TYPE_CHECKING:
-    from quorate.families.proxmox.config import Config
+
+def pasted_text(path: Path) -> bytes:
+    """The text of a terminal or report with more of Proxmox VE than its quorum; else empty."""
+    is_text = path.suffix.lower() in {"", ".txt", ".log", ".out"} and path.name not in FILES
+    if not is_text or "priv" in Path(os.path.realpath(path)).parts[-3:]:
+        return b""
+    text = with_rest(path, head_of(path)).replace(b"\0", b"")
+    return text if re.search(_PASTED, text) else b""
+
+
+def holds_pastes(path: Path) -> bool:
+    """A folder with pasted texts that is no copy of /etc/pve or of a part of it."""
+    texts = texts_in(path)
+    is_other = bool(texts) and not is_cluster_folder(path) and owner_of(path) is None
+    return is_other and path.name != "priv" and any(map(pasted_text, texts))
+
+
+def absolute(path: Path) -> Path:
+    """Follows the links qemu-server, lxc and local of /etc/pve to the folder of their node."""
+    return Path(os.path.realpath(path.parent), path.name)
+
+
+def head_of_conf(path: Path) -> bytes:
+    """Only of what may be a corosync.conf under another name, so that no key is opened."""
+    return head_of(path) if path.suffix == ".conf" and "priv" not in path.parts[-3:] else b""
+
+
+def is_guest_file(path: Path) -> bool:
+    return bool(GUEST_FILE.fullmatch(path.name)) and absolute(path).parent.name in GUEST_FOLDERS
+
+
+def is_cluster_folder(path: Path) -> bool:
+    marks = ["ha/resources.cfg", *_OWN_FILES]
+    if os.path.exists(path / "corosync.conf"):
+        marks += ["nodes", "ha", *HA_FILES]
+    return path.name != "priv" and any(os.path.exists(path / mark) for mark in marks)
+
+
+def owner_of(path: Path) -> Path | None:
+    """The cluster's folder, for anything that Proxmox VE keeps in it, such as a part of `*`."""
+    for part in (path, *path.parents[:3]):
+        is_own = part.name in SUBFOLDERS or (part == path and part.suffix in KEY_OR_SETTINGS)
+        if is_own and is_cluster_folder(part.parent):
+            return part.parent
+    return None
+
+
+def root_of(path: Path) -> Path:
+    """The folder that is /etc/pve for this file or folder."""
+    if is_cluster_folder(path):
+        return path
+    if owner := owner_of(path):
+        return owner
+    folder = absolute(path).parent
+    if is_guest_file(path) and folder.parent.parent.name == "nodes":
+        root = folder.parents[2]
+    else:
+        root = folder.parent if folder.name == "ha" and path.name in HA_FILES else folder
+    return next((p for p in path.parents if Path(os.path.realpath(p)) == root), root)
 
 
 def _supplement_of(path: Path) -> Path | None:
@@ -45,9 +102,7 @@ def _cluster_name(group: Sequence[Path]) -> bytes:
     return b""
 
 
-class ProxmoxFiles(Family["Config"]):
-    name = "proxmox"
-
+class ProxmoxFiles(Recogniser):
     def recognises(self, path: Path, head: bytes) -> bool:
         if path.name in FILES or is_guest_file(path) or is_cluster_folder(path):
             return True
@@ -79,7 +134,7 @@ class ProxmoxFiles(Family["Config"]):
         own = [path for path in paths if self.recognises(path, head_of_conf(path))]
         if not own:
             return []
-        from quorate.families.corosync.reading import groups_in
+        from quorate.families.corosync.reading import groups_in  # noqa: PLC0415
 
         def conf_of(path: Path) -> Path:
             return absolute(root_of(path) / "corosync.conf")
@@ -99,25 +154,9 @@ class ProxmoxFiles(Family["Config"]):
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
         if not is_cluster_folder(folder):
             return [ConfigFile(path, _supplement_of(path)) for path in files if pasted_text(path)]
-        from quorate.families.proxmox.readers.folder import files_of
+        from quorate.families.proxmox.readers.folder import files_of  # noqa: PLC0415
 
         supplements = folder / "corosync.with.toml", Path(f"{folder}.with.toml")
         supplement = next(filter(os.path.isfile, supplements), None)
         subfolders = tuple(folder / name for name in SUBFOLDERS)
         return [ConfigFile(folder, supplement, inside=files_of(folder), subfolders=subfolders)]
-
-    def read(self, path: Path, supplement: Path | None) -> Loaded["Config"]:
-        return self.read_together([path], supplement)
-
-    def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded["Config"]:
-        from quorate.families.proxmox.readers.folder import read_config
-
-        config, notes = read_config(paths, supplement)
-        first, *others = map(shown, paths)
-        beside = shown(supplement) if supplement else None
-        return Loaded(self, config, first, tuple(notes), beside, tuple(others))
-
-    def export_script(self) -> str:
-        from quorate.families.proxmox.readers.export import export_script
-
-        return export_script()
