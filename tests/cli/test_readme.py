@@ -23,12 +23,11 @@ EXPORT = "powershell.exe -ExecutionPolicy Bypass -File export.ps1"
 
 
 @pytest.mark.parametrize(
-    ("page", "exit_codes"), [("README.md", [0, 1]), ("docs/windows/tutorial.md", [1, 0, 0])]
+    ("page", "exit_codes"), [("README.md", [1, 0]), ("docs/windows/tutorial.md", [1, 0, 0])]
 )
 def test_the_commands_of_a_page_print_what_it_shows(page, exit_codes, tmp_path, rewrite):
-    (tmp_path / "docs").mkdir()
-    for folder in (tmp_path, tmp_path / "docs"):
-        shutil.copy(ROOT / "docs" / "cluster.json", folder)
+    shutil.copy(ROOT / "docs" / "cluster.json", tmp_path)
+    shutil.copytree(ROOT / "proofs" / "proxmox", tmp_path / "proofs" / "proxmox")
     quorate("init", "two-phase", cwd=tmp_path)
     codes = []
 
@@ -40,9 +39,9 @@ def test_the_commands_of_a_page_print_what_it_shows(page, exit_codes, tmp_path, 
         finished = quorate(*shlex.split(block["command"]), cwd=tmp_path)
         assert finished.stderr == ""
         codes.append(finished.returncode)
-        text = finished.stdout
-        if "\n...\n" in block["text"]:
-            text = re.sub(r"\n\n.*\n\n", "\n...\n", text, flags=re.DOTALL)
+        text = finished.stdout.replace("\\", "/") if page == "README.md" else finished.stdout
+        if "..." in block["text"].splitlines():
+            text = re.sub(r"\n(advice|\n).*\n\n", "\n...\n", text, flags=re.DOTALL)
         return f"```console\n$ quorate {block['command']}\n{text}```"
 
     shown = (ROOT / page).read_text(encoding="utf-8")

@@ -118,9 +118,6 @@ def test_nobody_knows_whether_a_witness_votes_beside_the_only_node_that_does():
     assert Cluster("c", nodes[:1], share, replace(there, reached_by=("A",))).totals == [1]
 
 
-def test_the_readme_names_the_assumed_version() -> None:
-    page = (CLUSTERS.parents[1] / "README.md").read_text(encoding="utf-8")
-    _, meaning = page.split("- **PROVED**")
-    assert "If the file names no version" in meaning
-    assert "dynamic quorum" in page
-    assert f"quorate assumes {CURRENT.value}" in meaning
+def test_the_manual_names_the_assumed_version() -> None:
+    page = (CLUSTERS.parents[1] / "docs/windows/claims.md").read_text(encoding="utf-8")
+    assert f"Without a `version`, the rules are those of Windows Server {CURRENT.value}" in page

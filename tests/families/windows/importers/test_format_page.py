@@ -1,4 +1,4 @@
-"""docs/windows/file-format.md agrees with the table of keys, and its examples can be read."""
+"""The pages about the cluster file agree with the table of keys, and their examples are read."""
 
 import pathlib
 import re
@@ -14,25 +14,26 @@ from quorate.families.windows.importers.keys import KEYS
 from quorate.families.windows.importers.schema import key_table
 
 PAGE = pathlib.Path(__file__).parents[4] / "docs" / "windows/file-format.md"
+KEYS_PAGE = PAGE.parents[1] / "reference/keys.md"
 BEGIN = "<!-- derived from the table of keys; rewrite with: pytest --rewrite -->\n"
 END = "<!-- end of the table -->\n"
 EXAMPLES = re.findall(r"```toml\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)
 
 
 def test_the_page_holds_the_table_of_keys(rewrite: bool) -> None:
-    page = PAGE.read_text(encoding="utf-8")
+    page = KEYS_PAGE.read_text(encoding="utf-8")
     before, _, rest = page.partition(BEGIN)
     _, _, after = rest.partition(END)
     expected = f"{before}{BEGIN}\n{key_table()}\n{END}{after}"
     if rewrite:
-        PAGE.write_text(expected, encoding="utf-8")
+        KEYS_PAGE.write_text(expected, encoding="utf-8")
         return
     assert page == expected
 
 
 @pytest.mark.parametrize("key", KEYS, ids=lambda key: key.path)
 def test_the_page_has_a_row_for_every_key_with_unit_and_default(key):
-    page = PAGE.read_text(encoding="utf-8")
+    page = KEYS_PAGE.read_text(encoding="utf-8")
     rows = [line for line in page.splitlines() if line.startswith(f"| `{key.path}` |")]
     assert len(rows) == 1
     cells = [cell.strip() for cell in rows[0].strip("|").split(" | ")]

@@ -27,4 +27,5 @@ def test_every_item_is_stated_in_plain_words(page):
 def test_the_package_takes_these_pages_along():
     settings = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
     taken = settings["tool"]["hatch"]["build"]["targets"]["wheel"]["force-include"]
-    assert taken == {f"docs/{page}": f"quorate/docs/{page}" for page in (MEMBERSHIP, GROUPS)}
+    for page in (MEMBERSHIP, GROUPS):
+        assert taken[f"docs/{page}"] == f"quorate/docs/{page}"

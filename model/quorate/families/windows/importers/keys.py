@@ -1,6 +1,6 @@
 """The definition of every key of the native format.
 
-The reader, the JSON Schema and the tables in docs/windows/file-format.md are derived from `KEYS`.
+The reader, the JSON Schema and the tables in docs/reference/keys.md are derived from `KEYS`.
 """
 
 from collections.abc import Mapping

@@ -1,0 +1,42 @@
+"""The index reaches every page, and the page of promises holds for a Linux cluster."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+import quorate
+from tests.cli import running
+
+DOCS = Path(__file__).resolve().parents[1] / "docs"
+
+
+def linked(page):
+    links = re.findall(r"\]\(([^)#]+\.md)", page.read_text(encoding="utf-8"))
+    return {(page.parent / link).resolve() for link in links}
+
+
+def test_the_index_links_to_every_page():
+    index = DOCS / "README.md"
+    assert linked(index) == set(DOCS.rglob("*.md")) - {index}
+
+
+@pytest.mark.parametrize("page", sorted(DOCS.glob("linux/*.md")), ids=lambda page: page.name)
+def test_a_page_about_linux_links_to_none_about_windows(page):
+    assert not linked(page) & {*DOCS.glob("windows/*.md"), DOCS / "reference" / "keys.md"}
+
+
+def test_the_example_of_promises_is_asked_of_two_nodes_with_a_qdevice(tmp_path):
+    page = (DOCS / "reference" / "promises.md").read_text(encoding="utf-8")
+    [example] = re.findall(r"```toml\n(.*?)```", page, re.DOTALL)
+    (tmp_path / "with.toml").write_text(example, encoding="utf-8")
+    running.quorate("init", "corosync-qdevice", "-o", "corosync.conf", cwd=tmp_path)
+    promised = ["survives-risk(Core switch)", "survives-steps(patching)"]
+    accepted = "survives-witness-then-crash"
+    report = quorate.check(
+        tmp_path / "corosync.conf", supplement=tmp_path / "with.toml", claims=[*promised, accepted]
+    )
+    assert {result.title: result.outcome for result in report.results} == {
+        **dict.fromkeys(promised, quorate.Outcome.AS_EXPECTED),
+        accepted: quorate.Outcome.ACCEPTED,
+    }
