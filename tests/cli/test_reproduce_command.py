@@ -13,8 +13,9 @@ from quorate.checker.portfolio import Engines
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.trace_lines import trace_line
 from quorate.families.corosync import daemons
-from quorate.families.corosync.claims import promising, quorum_claims
+from quorate.families.corosync.claims import quorum_claims
 from quorate.families.corosync.cluster import Cluster, Device, Node
+from quorate.families.kit.promises import promising
 from quorate.system import Refuted
 from quorate.system.traces import to_line
 from tests.cli.running import CLUSTERS, quorate

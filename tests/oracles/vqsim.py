@@ -24,7 +24,8 @@ from pathlib import Path
 from quorate.families.corosync.cluster import Cluster, Device, Node, Refused
 from quorate.families.corosync.conf_file import conf_text
 from quorate.families.corosync.model import Simulation, standings
-from quorate.families.corosync.steps import Situation, events_between
+from quorate.families.corosync.steps import events_between
+from quorate.families.kit.steps import Situation
 from quorate.spec.interpreter import key
 
 PROGRAMS = ("corosync-vqsim", "cc")
@@ -174,7 +175,11 @@ def random_step(rng, cluster, before):
     moves = (
         f"{n}:{ids(net & after.running)}" for n, net in enumerate(networks) if net & after.running
     )
-    return f"move {' '.join(moves)}", after, [*regrouping(cluster, before.rings, after.rings)]
+    return (
+        f"move {' '.join(moves)}",
+        after,
+        [*regrouping(cluster, before.partitions, after.partitions)],
+    )
 
 
 def regrouping(cluster, old, new):
@@ -210,7 +215,7 @@ def compare(seed, preload, patience=1, simulation_of=Simulation.of):
 
 def follow(rng, cluster, simulation, real):
     everybody = frozenset(cluster.names)
-    now = replace(Situation.healthy(cluster), device_is_down=True)
+    now = replace(Situation.healthy(cluster), witness_is_down=True)
     states, commands, has_lost_quorum = [simulation.initial()], [], set()
     # vqsim has no corosync-qnetd. Its nodes get the vote of a QDevice only in the last step.
     events = [("lose_device", everybody), ("poll", everybody)] * bool(cluster.device)
@@ -226,7 +231,7 @@ def follow(rng, cluster, simulation, real):
         if number == 7:
             if not cluster.device or cluster.waits_for_all:
                 break
-            before, now = now, replace(now, device_is_down=False)
+            before, now = now, replace(now, witness_is_down=False)
             events, wait = [*events_between(cluster, before, now)], 0.3
             if voters := {node.name for node in simulation.after(states, events)[0]["voted"]}:
                 commands.append(f"qdevice on {ids(voters)}")
@@ -238,7 +243,7 @@ def follow(rng, cluster, simulation, real):
             # so it is no oracle for the end of a wait unless all nodes are there.
             is_mixed = any(
                 ring != everybody and len({seen[name][0] for name in ring & seen.keys()}) > 1
-                for ring in now.rings
+                for ring in now.partitions
             )
             if (
                 cluster.waits_for_all
@@ -248,7 +253,7 @@ def follow(rng, cluster, simulation, real):
                 break
             commands.append(command)
             real.send(command)
-        previous, seen = seen, real.observe(now.rings, wait)
+        previous, seen = seen, real.observe(now.partitions, wait)
         has_lost_quorum |= {n for n in seen if previous.get(n, (False,))[0] and not seen[n][0]}
         has_lost_quorum &= now.running
         outcomes = [*predictions(simulation, states, events, previous)]

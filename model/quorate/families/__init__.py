@@ -12,5 +12,6 @@ files include a corosync.conf comes before corosync. The last is the default fam
 RECOGNISERS = {
     "pacemaker": "quorate.families.pacemaker.recognition:PacemakerFiles",
     "proxmox": "quorate.families.proxmox.recognition:ProxmoxFiles",
+    "corosync": "quorate.families.corosync.recognition:CorosyncFiles",
 }
 """Small classes that tell a family's files, so that a check need not import the other families."""

@@ -13,19 +13,20 @@ from quorate.checker.portfolio import Engines
 from quorate.checker.specs.model import SpecModel
 from quorate.errors import InputError
 from quorate.families.corosync import proof, spec
-from quorate.families.corosync.claims import QuorumScenario, promising, quorum_claims
-from quorate.families.corosync.cluster import Device, Link, Promises, Risk, Site
+from quorate.families.corosync.claims import QuorumScenario, quorum_claims
+from quorate.families.corosync.cluster import Device
 from quorate.families.corosync.edits import quorum_edits
 from quorate.families.corosync.explanation import quorate_rings
 from quorate.families.corosync.family import Corosync
 from quorate.families.corosync.model import (
     Simulation,
     instance_of,
-    outage_of,
     standings,
     survival_constants,
 )
 from quorate.families.corosync.steps import read_steps, why_open
+from quorate.families.kit.cluster import Link, Promises, Risk, Site
+from quorate.families.kit.promises import promising
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.interpreter import Interpreter
 from quorate.system import Proved, Refuted
@@ -199,8 +200,8 @@ def test_the_watch_for_two_quorate_rings_agrees_with_the_rings():
 
 def test_a_lost_link_divides_two_sites_and_hides_the_device_from_one():
     config = rooms("East", links=(Link("Fibre", ("East", "West")),))
-    outage = outage_of(config, Risk("Digger", links=("Fibre",)))
-    assert (outage.cuts_off, outage.hides_device) == ({"a", "b"}, {"c", "d"})
+    outage = config.outage_of(Risk("Digger", links=("Fibre",)))
+    assert (outage.cuts_off, outage.hides_witness) == ({"a", "b"}, {"c", "d"})
 
 
 def test_a_scenario_survives_json_and_other_data_is_refused():
@@ -254,7 +255,7 @@ def test_every_sequence_of_steps_that_is_accepted_has_an_outcome():
         events = [event for step in steps for event in step.events]
         (state, *_) = simulation.after([simulation.initial()], events) or pytest.fail(str(chosen))
         now = standings(simulation.instance, state).values()
-        assert {s.ring for s in now if s.is_decided} == set(steps[-1].after.rings), chosen
+        assert {s.ring for s in now if s.is_decided} == set(steps[-1].after.partitions), chosen
         followed += len(chosen)
     assert followed > 100
 

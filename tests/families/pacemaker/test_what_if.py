@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.families.corosync.cluster import Now
 from quorate.families.corosync.steps import read_steps
+from quorate.families.kit.cluster import Now
 from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.fencing.simulation import RaceTooLarge, endings
 from quorate.families.pacemaker.what_if import what_if

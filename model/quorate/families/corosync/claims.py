@@ -1,59 +1,39 @@
 """The claims about quorum, and the scenario that they are made under."""
 
-import json
-import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property, lru_cache
+from functools import cached_property
 from typing import Any, get_args
 
-from quorate.checker.claim import Acceptance, Claim, Expectation
-from quorate.checker.model import Context
-from quorate.checker.naming import slug
+from quorate.checker.claim import Claim, Expectation
+from quorate.checker.model import Context, Explanation
 from quorate.checker.portfolio import Engines
-from quorate.checker.specs.claims import SpecMutant, spec_claim
-from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.claims import spec_claim
 from quorate.errors import Place
 from quorate.evidence.replay import first_state
 from quorate.families.corosync import model, proof, spec
-from quorate.families.corosync.cluster import (
-    DEFAULT_PROMISES,
-    MOST_FAULTS,
-    Cluster,
-    Fault,
-    Risk,
-)
+from quorate.families.corosync.cluster import Cluster
 from quorate.families.corosync.explanation import QuorumExplanation
+from quorate.families.corosync.model import QuorumProblem
 from quorate.families.corosync.steps import Event, read_steps, why_open, why_rings_are_open
-from quorate.families.kit import stored
+from quorate.families.kit import promises
+from quorate.families.kit.cluster import MOST_FAULTS
+from quorate.families.kit.promises import Promise
+from quorate.families.kit.scenario import ScenarioModel, SpecScenario
 from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import SpecRun
 from quorate.system import Always, Property, Refuted, Step, System, Trace, Unknown
 from quorate.system.evaluate import evaluator
 from quorate.system.interpreter import Interpreter
-from quorate.text import enumerated, escaped, written
 
 SPLIT_BRAIN = "Is split brain ruled out, unless somebody lowers expected votes?"
-_NODE = "Does the cluster survive a node that crashes or is cut off?"
 
 _MOST_FOR_ADDERS = 10
 """With more nodes, a proof about all splits needs the laws of counting."""
 
-_FAULTS: Mapping[str, tuple[str, str]] = {
-    "crash": ("a node crash", "{} node crashes"),
-    "reboot": ("a reboot", ""),
-    "planned-stop": ("a planned stop", ""),
-    "isolation": ("a node that is cut off", "{} nodes that are cut off"),
-    "partition": ("any split of the network in two", "any {} splits of the network"),
-    "witness": ("the loss of the QDevice", "{} losses of the QDevice"),
-    "path": ("a node's loss of contact with the QDevice", ""),
-    "site": ("the loss of a site", "the loss of {} sites"),
-}
-"""The words for one fault, and for several."""
-
 
 @dataclass(frozen=True, eq=False)
-class QuorumModel(SpecModel):
-    cluster: Cluster | None = None
+class QuorumModel(ScenarioModel):
     faults: tuple[tuple[str, ...], ...] = ()
     """The instance allows every kind, so that one compilation serves all claims about faults."""
     likely: tuple[Event, ...] = ()
@@ -65,7 +45,7 @@ class QuorumModel(SpecModel):
         if not self.faults:
             return system
         system = proof.with_faults(system, self.faults)
-        is_large_with_device = self.cluster and self.cluster.device and not self.adders
+        is_large_with_device = self.scenario.subject.device and not self.adders
         if is_large_with_device and self.faults == (("partition",),):
             return proof.from_start(system, first_state(system, {}), "partition")
         return system
@@ -107,13 +87,9 @@ class QuorumModel(SpecModel):
             steps.append(Step(action, inputs, state))
         return Trace(self.start, tuple(steps))
 
-    def explanation(self, trace: Trace, context: Context) -> QuorumExplanation:
-        assert self.cluster is not None
-        return QuorumExplanation(self.cluster, self.instance, self.run(trace), context)
-
 
 @dataclass(frozen=True)
-class QuorumScenario:
+class QuorumScenario(SpecScenario):
     """With `faults`, which has the kinds that each may have, or with what-if `steps`, only these
     happen. Otherwise everything does, and an operator steps in if it `is_forced`."""
 
@@ -125,7 +101,6 @@ class QuorumScenario:
     is_forced: bool = False
 
     family = "corosync"
-    label = ""
 
     def sentences(self) -> Iterator[str]:
         cluster = self.subject
@@ -151,75 +126,67 @@ class QuorumScenario:
             yield "nobody changes votes or expected votes, or cancels wait_for_all"
 
     @property
-    def instance(self) -> SpecInstance:
-        return _instance(self)
-
-    @property
     def effort(self) -> int:
         return len(self.subject.nodes) * (len(self.faults) or 10)
 
+    @cached_property
+    def problem(self) -> QuorumProblem:
+        cluster = self.subject
+        if self.faults:
+            return self._survival_problem()
+        if self.steps:
+            steps = read_steps(self.steps, cluster)
+            own: list[type] = [spec.Scripted]
+            if cluster.has_provider and any(step.kind == "force" for step in steps):
+                own.append(spec.Operator)
+            return QuorumProblem(tuple(own), {}, model.script_constants(steps), cluster)
+        if self.is_forced:
+            return QuorumProblem((spec.Operator,), {}, {}, cluster)
+        with_lemmas = proof.membership_with_lemmas(cluster)
+        if _has_lowest_counts(cluster):
+            lowest = {"most_votes": cluster.starting_votes, "wait_for_all": False}
+            own = [part for part in with_lemmas if part is not proof.MajorityWithCounts]
+            return QuorumProblem(tuple(own), {}, lowest, cluster, counts=False)
+        if proof.has_one_winner(cluster):
+            return QuorumProblem((proof.OneWinner,), {}, {}, cluster)
+        return QuorumProblem(tuple(with_lemmas), {}, {}, cluster)
+
+    def _survival_problem(self) -> QuorumProblem:
+        cluster, every_kind = self.subject, [get_args(spec.Kind)] * len(self.faults)
+        sizes, constants = model.survival_constants(cluster, every_kind, self.risk)
+        constants["different"] = self.different
+        own: list[type] = [spec.Survival]
+        if cluster.device and proof.has_at_most_two_rings(self.faults):
+            own.append(proof.AtMostTwoRings)
+        return QuorumProblem(tuple(own), sizes, constants, cluster, counts=False)
+
+    @property
+    def adders(self) -> bool:
+        is_large = bool(self.faults) and len(self.subject.nodes) > _MOST_FOR_ADDERS
+        return not (is_large or issubclass(self.instance.spec, proof.Majority))
+
     def model(self) -> QuorumModel:
-        instance, cluster = self.instance, self.subject
-        is_by_laws = issubclass(instance.spec, proof.Majority) or (
-            bool(self.faults) and len(cluster.nodes) > _MOST_FOR_ADDERS
-        )
-        is_free = not (self.faults or self.steps or self.is_forced)
-        likely = tuple(proof.likely_run(cluster)) if is_free else ()
+        likely: Sequence[Event] = ()
+        if not (self.faults or self.steps or self.is_forced):
+            likely = proof.likely_run(self.subject)
         return QuorumModel(
-            instance, adders=not is_by_laws, cluster=cluster, faults=self.faults, likely=likely
+            self.instance,
+            adders=self.adders,
+            scenario=self,
+            faults=self.faults,
+            likely=tuple(likely),
         )
 
-    def to_json(self) -> dict[str, Any]:
-        return stored.stored("corosync", self)
+    def symmetry_class(self, claim: Claim) -> None:
+        """One problem serves claims about different faults."""
 
-    @classmethod
-    def from_json(cls, data: Mapping[str, Any]) -> "QuorumScenario":
-        scenario = stored.read("corosync", cls, data)
-        if len(scenario.faults) > MOST_FAULTS:
+    def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Explanation:
+        return QuorumExplanation(self.subject, instance, run, context)
+
+    def validate(self) -> None:
+        if len(self.faults) > MOST_FAULTS:
             raise ValueError("there are too many faults")
-        _ = scenario.instance.attributes
-        return scenario
-
-
-@lru_cache(maxsize=64)
-def _instance(scenario: QuorumScenario) -> SpecInstance:
-    cluster = scenario.subject
-    if scenario.faults:
-        return _survival_instance(
-            cluster,
-            len(scenario.faults),
-            scenario.risk,
-            different=scenario.different,
-            has_two_rings=bool(cluster.device) and proof.has_at_most_two_rings(scenario.faults),
-        )
-    if scenario.steps:
-        steps = read_steps(scenario.steps, cluster)
-        is_forced = cluster.has_provider and any(step.kind == "force" for step in steps)
-        own = [spec.Scripted, *[spec.Operator] * is_forced]
-        return model.instance_of(cluster, *own, constants=model.script_constants(steps))
-    if scenario.is_forced:
-        return model.instance_of(cluster, spec.Operator)
-    if _has_lowest_counts(cluster):
-        lowest = {"most_votes": cluster.starting_votes, "wait_for_all": False}
-        own = [
-            part
-            for part in proof.membership_with_lemmas(cluster)
-            if part is not proof.MajorityWithCounts
-        ]
-        return model.instance_of(cluster, *own, constants=lowest, counts=False)
-    if proof.has_one_winner(cluster):
-        return model.instance_of(cluster, proof.OneWinner)
-    return model.instance_of(cluster, *proof.membership_with_lemmas(cluster))
-
-
-@lru_cache(maxsize=64)
-def _survival_instance(
-    cluster: Cluster, faults: int, risk: str, *, different: bool, has_two_rings: bool
-) -> SpecInstance:
-    sizes, constants = model.survival_constants(cluster, [get_args(spec.Kind)] * faults, risk)
-    constants["different"] = different
-    own = [spec.Survival, *[proof.AtMostTwoRings] * has_two_rings]
-    return model.instance_of(cluster, *own, sizes=sizes, constants=constants, counts=False)
+        super().validate()
 
 
 def _has_lowest_counts(cluster: Cluster) -> bool:
@@ -228,47 +195,19 @@ def _has_lowest_counts(cluster: Cluster) -> bool:
     return is_large and proof.MajorityWithCounts in proof.membership_with_lemmas(cluster)
 
 
-def _mutant(scenario: QuorumScenario, name: str, sentence: str, rule: type) -> SpecMutant:
-    whole: type = scenario.instance.spec
-    return SpecMutant(name, sentence, model.combined(rule, whole))
-
-
 def quorum_claims(cluster: Cluster) -> Iterator[Claim]:
     """Every claim that applies, the most important first."""
-    promises, count = cluster.promises, len(cluster.nodes)
     yield _no_split_brain(cluster)
-    for fault in DEFAULT_PROMISES:
-        times = promises.times(fault)
-        is_default = not promises.is_written(fault)
-        if times and (_can_happen(cluster, fault) or (fault == "site" and not is_default)):
-            yield _survives(cluster, fault, times)
-        elif fault == "partition" and is_default and count > 1:
-            yield replace(_survives(cluster, fault, 1), expectation=Expectation.OPEN)
-    for faults in promises.in_order:
-        yield _survival(
-            QuorumScenario(cluster, tuple((fault,) for fault in faults)),
-            f"survives-{'-then-'.join(faults)}",
-            ", then ".join(_FAULTS[fault][0] for fault in faults),
-        )
-    if promises.any_two:
-        kinds = [f for f in DEFAULT_PROMISES if f != "partition" and promises.times(f)]
-        kinds = [*(f for f in kinds if _can_happen(cluster, f)), "planned-stop"]
-        kinds += ["path"] if cluster.device else []
-        scenario = QuorumScenario(cluster, (tuple(kinds),) * 2, different=True)
-        yield _survival(scenario, "survives-any-two-faults", "any two faults")
-    is_promising = any(map(promises.times, DEFAULT_PROMISES)) or promises.in_order
-    for risk in cluster.risks if is_promising or promises.any_two or promises.what_if else ():
-        if not risk.accepted:
-            yield _survives_risk(cluster, risk)
-    for name, steps in promises.what_if:
-        yield _survives_steps(cluster, name, steps)
+    for promise in promises.promised(cluster):
+        yield _survives(cluster, promise)
 
 
 def claims_on_request(cluster: Cluster) -> Iterator[Claim]:
     """A forced split is no promise, or `advise` could not offer a QDevice, which prevents it."""
     if _can_be_forced_apart(cluster):
         yield _if_forced(cluster)
-    yield from (_survives_risk(cluster, risk) for risk in cluster.risks if risk.accepted)
+    for promise in promises.on_request(cluster):
+        yield _survives(cluster, promise)
 
 
 def _can_be_forced_apart(cluster: Cluster) -> bool:
@@ -276,19 +215,12 @@ def _can_be_forced_apart(cluster: Cluster) -> bool:
     return cluster.has_provider and cluster.device is None and has_voters
 
 
-def _can_happen(cluster: Cluster, fault: Fault) -> bool:
-    if fault == "site":
-        return len({node.site for node in cluster.nodes}) > 1 and bool(
-            model.promised_sites(cluster)
-        )
-    if fault == "witness":
-        return cluster.device is not None
-    return fault == "crash" or len(cluster.nodes) > 1
-
-
 def _no_split_brain(cluster: Cluster) -> Claim:
     scenario, has_several = QuorumScenario(cluster), len(cluster.nodes) > 1
-    stays = _mutant(scenario, "STAYS_QUORATE", "a quorate node stays quorate", proof.StaysQuorate)
+    mutants = []
+    if has_several:
+        sentence = "a quorate node stays quorate"
+        mutants.append(scenario.mutant("STAYS_QUORATE", sentence, proof.StaysQuorate))
     return spec_claim(
         scenario,
         "no_split_brain",
@@ -297,7 +229,7 @@ def _no_split_brain(cluster: Cluster) -> Claim:
         why="both would start the same services and write to the same data",
         violation="two rings are quorate at once",
         shown=f"corosync: {_first_option(cluster)}",
-        mutants=(stays,) if has_several else (),
+        mutants=tuple(mutants),
         sources=("docs/linux/corosync.md",),
         topic=SPLIT_BRAIN,
     )
@@ -328,141 +260,72 @@ def _if_forced(cluster: Cluster) -> Claim:
     )
 
 
-def _survives(cluster: Cluster, fault: Fault, times: int) -> Claim:
-    """Of more faults than can happen, as many as possible are asked."""
-    count, sites = len(cluster.nodes), len(model.promised_sites(cluster))
-    most = {"crash": count, "witness": 1, "site": sites}.get(fault, count - 1)
-    one, several = _FAULTS[fault]
-    what = one if times == 1 else f"{several.format(times)}, one after another"
-    scenario = QuorumScenario(cluster, ((fault,),) * max(1, min(times, most)))
-    claim = _survival(scenario, f"survives-{fault}({times})", what)
-    rank = 2 + [*DEFAULT_PROMISES].index(fault)
-    if fault == "site" and (manual := [s.name for s in cluster.sites if s.manual_failover]):
-        exception = f" (failover to {enumerated([*map(written, manual)])} is manual)?"
-        claim = replace(claim, topic=claim.topic.removesuffix("?") + exception)
-    both = cluster.promises.times("crash") == cluster.promises.times("isolation") == 1 < count
-    if fault in {"crash", "isolation"} and both:
-        return replace(claim, topic=_NODE, topic_rank=1)
-    return replace(claim, topic_rank=rank)
-
-
-def _survives_risk(cluster: Cluster, risk: Risk) -> Claim:
-    scenario = QuorumScenario(cluster, (("risk",),), risk=risk.name)
-    return _survival(scenario, f"survives-risk({risk.name})", f"the loss of {risk.name}")
-
-
-def _survival(scenario: QuorumScenario, name: str, what: str) -> Claim:
-    cluster, count = scenario.subject, len(scenario.faults)
-    needs_all = _mutant(scenario, "NEEDS_ALL", "quorum needs every vote", proof.NeedsEveryVote)
-    loses_votes = scenario.faults[0] == ("crash",) or (
-        cluster.device_votes > 0
-        and scenario.faults[0] == ("witness",)
-        and not cluster.waits_for_all
-    )
+def _survives(cluster: Cluster, promise: Promise) -> Claim:
+    faults = promise.faults
+    if faults.steps:
+        return _survives_steps(cluster, promise)
+    scenario = QuorumScenario(cluster, faults.kinds, faults.different, faults.risk)
+    counts_on_device = cluster.device_votes > 0 and not cluster.waits_for_all
+    mutants = []
+    if faults.kinds[0] == ("crash",) or (faults.kinds[0] == ("witness",) and counts_on_device):
+        sentence = "quorum needs every vote"
+        mutants.append(scenario.mutant("NEEDS_ALL", sentence, proof.NeedsEveryVote))
     return spec_claim(
         scenario,
         "survives",
         cover="all_faults",
-        name=name,
-        label=slug(name),
-        sentence=f"some node stays quorate, without interruption, through {what}",
+        sentence=f"some node stays quorate, without interruption, through {promise.what}",
         why="without quorum, nothing may run",
         violation="no node has stayed quorate",
-        mutants=(needs_all,) if loses_votes else (),
-        sources=("docs/linux/corosync.md",),
-        depth_bound=max(12, 3 * count),
-        topic=f"Does the cluster survive {what}?",
+        mutants=tuple(mutants),
+        sources=("docs/corosync.md",),
+        depth_bound=max(12, 3 * len(faults.kinds)),
         shown="corosync: no quorum",
-        topic_rank=10,
+        **promise.claim_parts,
     )
 
 
-def _survives_steps(cluster: Cluster, name: str, steps: tuple[str, ...]) -> Claim:
-    scenario = QuorumScenario(cluster, steps=steps)
+def _survives_steps(cluster: Cluster, promise: Promise) -> Claim:
+    scenario = QuorumScenario(cluster, steps=promise.faults.steps)
     return spec_claim(
         scenario,
         "one_ring_serves",
         cover="all_steps",
-        name=f"survives-steps({name})",
-        sentence=f"one ring, and never two, is quorate through the steps {'; '.join(steps)}",
+        sentence=f"one ring, and never two, is quorate through {promise.what}",
         why="without quorum nothing may run, and two quorate rings would run it twice",
         violation="no ring is quorate, or two are",
-        depth_bound=scenario.instance.constants["length"] + 2 * len(steps),
-        topic=f'Does the cluster run after the steps "{name}"?',
+        depth_bound=scenario.instance.constants["length"] + 2 * len(scenario.steps),
         shown="corosync: no quorum",
-        topic_rank=11,
+        **promise.claim_parts,
     )
 
 
 def why_unknown(cluster: Cluster, claim: Claim) -> str | None:
     """For any claim that rests on quorum, also one of another family."""
-    scenario = claim.scenario if isinstance(claim.scenario, QuorumScenario) else None
+    scenario = claim.scenario
+    has_no_repairs = isinstance(scenario, QuorumScenario) and bool(scenario.faults)
     for setting in cluster.unmodelled:
-        if not (setting.only_with_repairs and scenario and scenario.faults):
+        if not (setting.only_with_repairs and has_no_repairs):
             return setting.reason
-    if scenario and scenario.steps:
+    if not isinstance(scenario, QuorumScenario):
+        return None
+    if scenario.steps:
         return why_open(cluster, read_steps(scenario.steps, cluster))
-    may_divide = scenario and any(proof.DIVIDING.intersection(kinds) for kinds in scenario.faults)
+    may_divide = any(proof.DIVIDING.intersection(kinds) for kinds in scenario.faults)
     if may_divide and (reason := why_rings_are_open(cluster)):
         return reason
-    for risk in cluster.risks:
-        if (
-            scenario
-            and scenario.risk == risk.name
-            and not model.outage_of(cluster, risk).is_modelled
-        ):
-            return "quorate models a loss of links only if it divides the sites into two parts"
-    return None
-
-
-def promising(cluster: Cluster, name: str) -> Cluster | None:
-    """The cluster with the promise that a claim of this name checks."""
-    promises = cluster.promises
-    counted = re.fullmatch(r"survives-([a-z]+)\(([1-9][0-9]?)\)", name)
-    faults: Any = tuple(name.removeprefix("survives-").split("-then-"))
-    if counted and counted[1] in DEFAULT_PROMISES and int(counted[2]) <= MOST_FAULTS:
-        fault: Any = counted[1]
-        promises = promises.with_times(fault, int(counted[2]))
-    elif name == "survives-any-two-faults":
-        promises = replace(promises, any_two=True)
-    elif name.startswith("survives-") and {*faults} <= {*_FAULTS} and len(faults) <= MOST_FAULTS:
-        promises = replace(promises, in_order=(*promises.in_order, faults))
-    else:
-        return None
-    return replace(cluster, promises=promises)
-
-
-def acceptances(cluster: Cluster) -> list[Acceptance]:
-    return [
-        Acceptance(
-            entry.claim, entry.group, entry.reason, cluster.places.get(f"accept.{n}", Place(""))
-        )
-        for n, entry in enumerate(cluster.accepted)
-    ]
+    return promises.why_unmodelled(cluster, scenario.risk)
 
 
 def remedies(cluster: Cluster, claims: Sequence[Claim]) -> Iterator[str]:
-    """What to write if these refuted claims of one question are not wanted."""
-    names = [*dict.fromkeys(claim.name for claim in claims)]
-    if "no-split-brain" in names and (way := _way_to_prevent_split(cluster)):
+    """What to do about these refuted claims of one question."""
+    can_split = any(claim.name == "no-split-brain" for claim in claims)
+    if can_split and (way := _way_to_prevent_split(cluster)):
         yield f"To rule it out, {way}. Until then, only fencing keeps a service from running twice."
-    defaults = [
-        f"{fault} = 0"
-        for fault in DEFAULT_PROMISES
-        if f"survives-{fault}(1)" in names and not cluster.promises.is_written(fault)
-    ]
-    if defaults:
-        what = f"write {' and '.join(defaults)} below [survives] in a file for --with"
-        yield f"This is asked by default. If you do not need it, {what}."
-    first, *others = (json.dumps(name, ensure_ascii=False) for name in names)
-    more = f"; the same for {enumerated(others)}" if others else ""
-    when = (
-        "If fencing works" if cluster.is_two_node and "no-split-brain" in names else "To accept it"
-    )
-    about = claims[0].about
-    group = f", group = {json.dumps(about, ensure_ascii=False)}" if about else ""
-    entry = f'with claim = {first}{group} and reason = "..."{more}'
-    yield escaped(f"{when}, add [[accept]] to a file for --with, {entry}.")
+    if can_split and cluster.is_two_node:
+        yield from promises.remedies(cluster, claims, "If fencing works")
+    else:
+        yield from promises.remedies(cluster, claims)
 
 
 def _way_to_prevent_split(cluster: Cluster) -> str:
@@ -472,7 +335,8 @@ def _way_to_prevent_split(cluster: Cluster) -> str:
     if cluster.starting_votes < cluster.node_votes:
         return "remove expected_votes, and check again"
     if cluster.stands_last:
-        return f"remove last_man_standing{' and auto_tie_breaker' * bool(cluster.tie_breaker)}"
+        also = " and auto_tie_breaker" if cluster.tie_breaker else ""
+        return f"remove last_man_standing{also}"
     if cluster.tie_breaker:
         one_id = "set auto_tie_breaker_node to one node id, or use a QDevice instead"
         return one_id if is_even else "remove auto_tie_breaker"
@@ -482,16 +346,11 @@ def _way_to_prevent_split(cluster: Cluster) -> str:
     return ""
 
 
-def not_checked(cluster: Cluster) -> Iterable[str]:
-    return (
-        f"{_FAULTS[fault][0]}, because of {fault} = 0"
-        for fault, times in cluster.promises.written
-        if not times and _can_happen(cluster, fault)
-    )
-
-
 def place_of(cluster: Cluster, claim: Claim) -> Place | None:
     """The setting that is most likely to blame."""
     options = ("two_node", "last_man_standing", "auto_tie_breaker", "expected_votes", "device")
-    keys = [f"quorum.{option}" for option in options] if claim.topic == SPLIT_BRAIN else []
-    return next((cluster.places[k] for k in (*keys, "nodelist") if k in cluster.places), None)
+    if claim.topic == SPLIT_BRAIN:
+        for option in options:
+            if place := cluster.places.get(f"quorum.{option}"):
+                return place
+    return cluster.places.get("nodelist")

@@ -1,32 +1,20 @@
-"""A corosync cluster as immutable values: its settings as they are written, what corosync makes of
-them, and what a supplement adds."""
+"""A corosync cluster as immutable values: its settings as they are written, and what corosync makes
+of them."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any, Literal, Self, TypeAlias, get_args
+from typing import Any, Self
 
-from quorate.errors import Place
+from quorate.families.kit import cluster as kit
+from quorate.families.kit.cluster import MOST_FAULTS, MOST_NODES, Host, Witness
 from quorate.families.kit.machines import same_machine
+from quorate.families.kit.settings import Unmodelled
 from quorate.families.kit.stored import from_json, to_json
 from quorate.text import escaped, number_of, written
 
-MOST_NODES = 64
 MOST_VOTES = 509
 """corosync holds the quorum in one byte, so with more votes it wraps around."""
-MOST_FAULTS = 64
-
-Fault: TypeAlias = Literal[
-    "crash", "reboot", "planned-stop", "isolation", "partition", "witness", "path", "site"
-]
-FAULTS: tuple[Fault, ...] = get_args(Fault)
-DEFAULT_PROMISES: Mapping[Fault, int] = {
-    "crash": 1,
-    "isolation": 1,
-    "partition": 0,
-    "witness": 1,
-    "site": 1,
-}
 
 
 class Refused(ValueError):
@@ -38,108 +26,43 @@ class Refused(ValueError):
 
 
 @dataclass(frozen=True)
-class Node:
-    name: str
+class Node(Host):
     id: int
     votes: int = 1
-    site: str | None = None
     addresses: tuple[str, ...] = field(default=(), compare=False)
 
 
 @dataclass(frozen=True)
-class Now:
-    """What a status shows: the nodes that its ring lacks, and whether the QDevice gives it no vote.
-    `doubt` says why the model cannot start from there."""
-
-    down: tuple[str, ...] = ()
-    device_is_down: bool = False
-    doubt: str = ""
-
-
-@dataclass(frozen=True)
-class Device:
-    """A QDevice. `votes` is None if it is not written, and `reached_by` if all nodes reach it.
-    `timeout_ms` is the longer of timeout and sync_timeout, as far as they are written."""
+class Device(Witness):
+    """A QDevice. `votes` is None if it is not written. `timeout_ms` is the longer of
+    timeout and sync_timeout, as far as they are written."""
 
     algorithm: str = "ffsplit"
     votes: int | None = 1
     tie_breaker: str = "lowest"
     keeps_active: bool = True
     has_host: bool = True
-    site: str | None = None
-    on_node: str | None = None
-    reached_by: tuple[str, ...] | None = None
     host: str = field(default="", compare=False)
     timeout_ms: int = field(default=0, compare=False)
 
 
 @dataclass(frozen=True)
-class Site:
-    name: str
-    manual_failover: bool = False
+class UnmodelledOption(Unmodelled):
+    """It affects all claims, or only those in which a node starts or rings join."""
 
-
-@dataclass(frozen=True)
-class Link:
-    name: str
-    sites: tuple[str, ...]
-
-
-@dataclass(frozen=True)
-class Risk:
-    name: str
-    nodes: tuple[str, ...] = ()
-    sites: tuple[str, ...] = ()
-    links: tuple[str, ...] = ()
-    paths: tuple[str, ...] = ()
-    witness: bool = False
-    accepted: bool = False
-
-
-@dataclass(frozen=True)
-class Promises:
-    """The keys of [survives]. `written` has the numbers of faults that are not left to defaults."""
-
-    written: tuple[tuple[Fault, int], ...] = ()
-    in_order: tuple[tuple[Fault, ...], ...] = ()
-    any_two: bool | None = None
-    what_if: tuple[tuple[str, tuple[str, ...]], ...] = ()
-
-    def times(self, fault: Fault) -> int:
-        return dict(self.written).get(fault, DEFAULT_PROMISES.get(fault, 0))
-
-    def is_written(self, fault: Fault) -> bool:
-        return fault in dict(self.written)
-
-    def with_times(self, fault: Fault, times: int) -> Self:
-        return replace(self, written=tuple(sorted({**dict(self.written), fault: times}.items())))
-
-
-@dataclass(frozen=True)
-class Unmodelled:
-    """`reason` is a sentence without its full stop. The setting affects all claims, or only those
-    in which a node starts or rings join."""
-
-    reason: str
     only_with_repairs: bool = False
 
 
 @dataclass(frozen=True)
-class Accepted:
-    claim: str
-    reason: str
-    group: str = ""
-
-
-@dataclass(frozen=True)
-class Cluster:
+class Cluster(kit.Cluster):
     """`nodes` are in the order of their ids. The options have the names and values that they have
     in corosync.conf; the properties say what is in effect. `places` has the place of each setting
     by its path, such as quorum.two_node. `token_ms` and `consensus_ms` are in effect (rule T1), or
-    0 without corosync.conf; `now` is None without a status. What is not compared is not stored.
-    Raises `Refused` for what corosync does not start with."""
+    0 without corosync.conf. Raises `Refused` for what corosync does not start with."""
 
-    name: str
+    witness_name = "QDevice"
+    status_name = "the output of corosync-quorumtool -s or pvecm status"
+
     nodes: tuple[Node, ...]
     has_provider: bool = True
     expected_votes: int = 0
@@ -149,16 +72,9 @@ class Cluster:
     auto_tie_breaker: bool = False
     auto_tie_breaker_node: str = "lowest"
     device: Device | None = None
-    sites: tuple[Site, ...] = ()
-    links: tuple[Link, ...] = ()
-    risks: tuple[Risk, ...] = ()
-    promises: Promises = Promises()
-    unmodelled: tuple[Unmodelled, ...] = ()
-    accepted: tuple[Accepted, ...] = field(default=(), compare=False)
-    places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
+    unmodelled: tuple[UnmodelledOption, ...] = field(default=(), kw_only=True)
     token_ms: int = field(default=0, compare=False)
     consensus_ms: int = field(default=0, compare=False)
-    now: Now | None = field(default=None, compare=False)
 
     def __post_init__(self) -> None:
         for key, reason in (*self._beyond_limits(), *self._conflicts()):
@@ -207,9 +123,13 @@ class Cluster:
             what = "an expected_votes that is less than 2 above the votes of the QDevice"
             yield "quorum.expected_votes", refusal(what, "raise it, or remove it")
 
-    @cached_property
-    def names(self) -> tuple[str, ...]:
-        return tuple(node.name for node in self.nodes)
+    @property
+    def witness(self) -> Device | None:
+        return self.device
+
+    def with_witness(self, witness: Witness) -> Self:
+        assert isinstance(witness, Device)
+        return replace(self, device=witness)
 
     def node_at(self, host: str) -> str | None:
         """The node that has this name or address."""
@@ -226,9 +146,6 @@ class Cluster:
         addresses = (address for node in self.nodes for address in node.addresses)
         is_one_machine = any(address.startswith("127.") for address in addresses)
         return same_machine(host, "127.0.0.1") or (host.startswith("127.") and not is_one_machine)
-
-    def nodes_in(self, *sites: str) -> frozenset[str]:
-        return frozenset(node.name for node in self.nodes if node.site in sites)
 
     @property
     def node_votes(self) -> int:
@@ -278,8 +195,10 @@ class Cluster:
         for word in text.split():
             # As strtol reads it: the list ends at the first character that is no digit.
             digits = word[: len(word) - len(word.lstrip("0123456789"))]
-            ids += [int(digits)] if digits.strip("0") else []
-            if digits != word or not digits.strip("0"):
+            if not digits.strip("0"):
+                break
+            ids.append(int(digits))
+            if digits != word:
                 break
         return tuple(ids)
 
@@ -303,26 +222,22 @@ class Cluster:
         return ""
 
     @property
-    def device_site(self) -> str | None:
-        if self.device is None:
-            return None
-        hosts = (node.site for node in self.nodes if node.name == self.device.on_node)
-        return next(hosts, self.device.site)
+    def description(self) -> str:
+        return f"{escaped(self.name)}: corosync, {self.summary}"
 
     @property
-    def description(self) -> str:
-        """One line, with the options that are in effect."""
-        device, tie_breaker = self.device, self.tie_breaker
+    def summary(self) -> str:
+        """The nodes, the options that are in effect, and the quorum."""
         options = {
             "two_node": self.is_two_node,
             "wait_for_all": self.waits_for_all,
             "last_man_standing": self.stands_last,
-            "auto_tie_breaker": tie_breaker,
+            "auto_tie_breaker": self.tie_breaker,
         }
-        parts = [f"{escaped(self.name)}: corosync", number_of(len(self.nodes), "node")]
-        if device:
+        parts = [number_of(len(self.nodes), "node")]
+        if self.device:
             votes = number_of(self.device_votes, "vote")
-            parts.append(f"a QDevice ({written(device.algorithm)}, {votes})")
+            parts.append(f"a QDevice ({written(self.device.algorithm)}, {votes})")
         parts += (option for option, is_on in options.items() if is_on)
         if not self.has_provider:
             return f"{', '.join(parts)}; no quorum provider"

@@ -11,15 +11,9 @@ from typing import Any
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.corosync.cluster import (
-    MOST_NODES,
-    Cluster,
-    Device,
-    Node,
-    Refused,
-    Unmodelled,
-)
+from quorate.families.corosync.cluster import Cluster, Device, Node, Refused, UnmodelledOption
 from quorate.families.corosync.known import SETTINGS
+from quorate.families.kit.cluster import MOST_NODES
 from quorate.families.kit.origin import shortened
 from quorate.text import escaped
 
@@ -222,10 +216,12 @@ def _device(settings: Settings) -> Device | None:
 
 def _unmodelled(
     cluster: Cluster, settings: Settings, *, has_ids: bool
-) -> Iterator[tuple[str, Unmodelled]]:
-    def setting(key: str, what: str = "", **more: bool) -> tuple[str, Unmodelled]:
+) -> Iterator[tuple[str, UnmodelledOption]]:
+    def setting(
+        key: str, what: str = "", *, only_with_repairs: bool = False
+    ) -> tuple[str, UnmodelledOption]:
         value = escaped(f"{key.rpartition('.')[2]}: {values.get(key, '')[:60]}")
-        return key, Unmodelled(f"quorate does not model {what or value}", **more)
+        return key, UnmodelledOption(f"quorate does not model {what or value}", only_with_repairs)
 
     values, device = settings.values, cluster.device
     if values.get("quorum.provider") == "corosync_ykd":
@@ -233,7 +229,7 @@ def _unmodelled(
     for path, value, place in _touching(settings):
         if SETTINGS.entry(path) is None:
             what = f"{shortened(path)} at line {place.line} of corosync.conf"
-            yield path, Unmodelled(f"quorate does not know {what}")
+            yield path, UnmodelledOption(f"quorate does not know {what}")
         elif path != "quorum.device.heuristics.mode":
             if int(value):
                 yield setting(path)
@@ -293,8 +289,9 @@ def _doubts(cluster: Cluster) -> Iterator[tuple[NoteKind, str, str]]:
         return
     if cluster.two_node and not cluster.is_two_node:
         what = "corosync switches two_node off because of auto_tie_breaker"
-        stays = ", but the wait_for_all that it implies stays on" * (cluster.wait_for_all is None)
-        yield warning, "quorum.two_node", f"{what}{stays} (rule S2)"
+        if cluster.wait_for_all is None:
+            what += ", but the wait_for_all that it implies stays on"
+        yield warning, "quorum.two_node", f"{what} (rule S2)"
     if cluster.is_two_node and count > 2:
         what = f"two_node makes every ring of one or two of the {count} nodes quorate (rule V6)"
         yield warning, "quorum.two_node", f"{what}; remove it"
@@ -347,7 +344,8 @@ def conf_text(cluster: Cluster, *, loopback: bool = False) -> str:
     lines = ["totem {", "version: 2", f"cluster_name: {cluster.name}", "}", "nodelist {"]
     for number, node in enumerate(cluster.nodes, 1):
         lines += ["node {", f"name: {node.name}", f"nodeid: {node.id}"]
-        lines += [f"ring0_addr: 127.0.0.{number}"] * loopback
+        if loopback:
+            lines.append(f"ring0_addr: 127.0.0.{number}")
         lines += [f"quorum_votes: {node.votes}", "}"]
     options = {
         "provider": "corosync_votequorum" if cluster.has_provider else None,
@@ -362,14 +360,14 @@ def conf_text(cluster: Cluster, *, loopback: bool = False) -> str:
     }
     lines += ["}", "quorum {", *(f"{k}: {v}" for k, v in options.items() if v is not None)]
     if device := cluster.device:
-        lines += [
-            "device {",
-            "model: net",
-            *[f"votes: {device.votes}"] * (device.votes is not None),
-        ]
+        lines += ["device {", "model: net"]
+        if device.votes is not None:
+            lines.append(f"votes: {device.votes}")
         lines += ["net {", f"algorithm: {device.algorithm}", f"tie_breaker: {device.tie_breaker}"]
-        lines += [f"host: {'127.0.0.254' if loopback else '<address>'}"] * device.has_host
-        lines += ["keep_active_partition_tie_breaker: off"] * (not device.keeps_active)
+        if device.has_host:
+            lines.append(f"host: {'127.0.0.254' if loopback else '<address>'}")
+        if not device.keeps_active:
+            lines.append("keep_active_partition_tie_breaker: off")
         lines += ["}", "}"]
     text, depth = "", 0
     for line in (*lines, "}"):

@@ -26,7 +26,7 @@ from quorate.errors import QuorateError
 from quorate.families.corosync.cluster import Cluster, Device, Node
 from quorate.families.corosync.conf_file import conf_text
 from quorate.families.corosync.model import Standing
-from quorate.families.corosync.steps import Nodes
+from quorate.families.kit.cluster import Nodes
 from quorate.text import enumerated, escaped
 
 Reports: TypeAlias = Mapping[str, Standing]
@@ -268,11 +268,13 @@ class Daemons:
         gone = (before.awake | before.paused) - layout.awake - layout.paused
         started = layout.awake - before.awake - before.paused
         stop = "kill -{} $qdevice $corosync; wait; rm -rf /dev/shm/qb-*"
-        self._on(gone if cleanly else (), stop.format("TERM"))
+        if cleanly:
+            self._on(gone, stop.format("TERM"))
         self._on(layout.paused - before.paused, "kill -STOP $corosync")
         stages = self._stages(before, layout)
         self._connect(stages[0][0], layout.clients)
-        self._on(() if cleanly else gone, stop.format("KILL"))
+        if not cleanly:
+            self._on(gone, stop.format("KILL"))
         self._on(before.paused & layout.awake, "kill -CONT $corosync")
         for (_, seconds), (links, _) in pairwise(stages):
             time.sleep(seconds)

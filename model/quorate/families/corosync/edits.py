@@ -28,13 +28,22 @@ def quorum_edits(cluster: Cluster, tool: Tool = "pcs") -> Iterator[Edit[Cluster]
 
 def _by_hand(what: str, tool: Tool, *, restart: bool = False) -> _Steps:
     """Only votes, expected_votes and two_node can be reloaded."""
+    steps: list[Command | ByHand]
     if tool == "pvecm":
-        edit: _Steps = [ByHand(f"In /etc/pve/corosync.conf, {what}, and raise config_version")]
+        steps = [ByHand(f"In /etc/pve/corosync.conf, {what}, and raise config_version")]
     else:
-        edit = [ByHand(f"In /etc/corosync/corosync.conf, {what}"), Command("pcs cluster sync")]
-        edit = [*edit, *[Command("pcs cluster reload corosync")] * (not restart)]
-    again = ByHand("Stop corosync on all nodes, then start it again. The cluster is down meanwhile")
-    return [*edit, *[again] * restart]
+        steps = [ByHand(f"In /etc/corosync/corosync.conf, {what}"), Command("pcs cluster sync")]
+    if restart:
+        again = "Stop corosync on all nodes, then start it again. The cluster is down meanwhile"
+        steps.append(ByHand(again))
+    elif tool == "pcs":
+        steps.append(Command("pcs cluster reload corosync"))
+    return steps
+
+
+def _adding(what: str, cluster: Cluster) -> str:
+    decision = f"add {what} in a site of its own" if cluster.sites else f"add {what}"
+    return f"{decision}, in place of two_node" if cluster.two_node else decision
 
 
 def _options(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
@@ -70,7 +79,7 @@ def _options(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
 
 def _device_commands(cluster: Cluster, device: Device, tool: Tool) -> tuple[_Steps, _Steps]:
     if tool == "pvecm":
-        force = " --force" * (len(cluster.nodes) % 2)
+        force = " --force" if len(cluster.nodes) % 2 else ""
         return [Command(f"pvecm qdevice setup <address>{force}")], [Command("pvecm qdevice remove")]
     add = (
         f"pcs quorum device add model net host=<address> algorithm={shlex.quote(device.algorithm)}"
@@ -88,8 +97,7 @@ def _device(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
         has_single_votes = all(node.votes == 1 for node in cluster.nodes)
         if cluster.has_provider and len(cluster.nodes) % 2 == 0 and has_single_votes:
             add, remove = _device_commands(cluster, Device(), tool)
-            where = " in a site of its own" * bool(cluster.sites)
-            decision = f"add a QDevice{where}{', in place of two_node' * cluster.two_node}"
+            decision = _adding("a QDevice", cluster)
             if cluster.two_node and tool == "pvecm":
                 add = [*_by_hand("remove two_node: 1", tool), *add]
                 remove = [*remove, *_by_hand("write two_node: 1 in the section quorum", tool)]
@@ -127,16 +135,14 @@ def _nodes(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
     taken = {name.casefold() for name in cluster.names}
     name = next(name for n in count(1) if (name := f"new-node-{n}") not in taken)
     nodes = (*cluster.nodes, Node(name, cluster.nodes[-1].id + 1))
-    add, remove = [Command("pcs cluster node add <name> --start")], "pcs cluster node remove <name>"
+    add: _Steps
     if tool == "pvecm":
-        add, remove = (
-            [Command(f"pvecm add {shlex.quote(cluster.names[0])}")],
-            "pvecm delnode <name>",
-        )
-    first = [ByHand("Log in to the new node")] if tool == "pvecm" else []
+        join = Command(f"pvecm add {shlex.quote(cluster.names[0])}")
+        add, remove = [ByHand("Log in to the new node"), join], "pvecm delnode <name>"
+    else:
+        add = [Command("pcs cluster node add <name> --start")]
+        remove = "pcs cluster node remove <name>"
+    # pcs removes two_node with the third node.
     if cluster.device is None and not (cluster.two_node and tool == "pvecm"):
-        # pcs removes two_node with the third node.
-        where = " in a site of its own" * bool(cluster.sites)
-        which = "a" if name == "new-node-1" else "another"
-        decision = f"add {which} node{where}{', in place of two_node' * cluster.two_node}"
-        yield decision, {"nodes": nodes, "two_node": False}, [*first, *add], [Command(remove)]
+        decision = _adding("a node" if name == "new-node-1" else "another node", cluster)
+        yield decision, {"nodes": nodes, "two_node": False}, add, [Command(remove)]

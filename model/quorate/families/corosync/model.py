@@ -4,12 +4,14 @@ import inspect
 import itertools
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cache, lru_cache
+from functools import lru_cache
 from typing import Any
 
 from quorate.families.corosync import spec
-from quorate.families.corosync.cluster import Cluster, Risk
-from quorate.families.corosync.steps import Event, Nodes, Step, nodes_beside_device
+from quorate.families.corosync.cluster import Cluster
+from quorate.families.corosync.steps import Event, QuorumStep
+from quorate.families.kit.cluster import Nodes, Outage
+from quorate.families.kit.scenario import SpecProblem, combined
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecState, SpecStep, key
 from quorate.spec.language import Role
@@ -51,15 +53,6 @@ def _options(cluster: Cluster, own: Sequence[type], *, counts: bool) -> Iterator
         yield kinds.get(tie_breaker, spec.ListBreaksTie)
 
 
-@cache
-def combined(*parts: type) -> type[spec.Votequorum]:
-    """Earlier parts override later ones, but every class comes before its bases."""
-    bases = (
-        a for a in dict.fromkeys(parts) if not any(b is not a and issubclass(b, a) for b in parts)
-    )
-    return type("Votequorum", tuple(bases), {"__module__": spec.__name__})
-
-
 def instance_of(
     cluster: Cluster,
     *own: type[spec.Votequorum],
@@ -97,63 +90,34 @@ def instance_of(
             "only_preferred": device.tie_breaker not in {"lowest", "highest"},
         }
     parts: tuple[type, ...] = (*own, *_options(cluster, own, counts=counts))
-    whole = combined(*parts)
+    whole = combined(*parts, spec.Votequorum)
     declared = {name for base in whole.__mro__ for name in inspect.get_annotations(base)}
     values = {name: value for name, value in values.items() if name in declared}
     return SpecInstance(whole, {"Node": names, **(sizes or {})}, {**values, **(constants or {})})
 
 
 @dataclass(frozen=True)
-class Outage:
-    """What the loss of a site or a risk does. `is_modelled` unless the sites that remain fall into
-    more than two parts, or into parts that overlap."""
+class QuorumProblem(SpecProblem):
+    """The arguments of `instance_of`."""
 
-    takes_down: Nodes
-    cuts_off: Nodes = frozenset()
-    hides_device: Nodes = frozenset()
-    is_modelled: bool = True
+    cluster: Cluster
+    counts: bool = True
 
-
-def outage_of(cluster: Cluster, risk: Risk) -> Outage:
-    def are_linked(one: str | None, other: str | None) -> bool:
-        links = {link.name for link in cluster.links if set(link.sites) == {one, other}}
-        return not links or not links <= set(risk.links)
-
-    down = cluster.nodes_in(*risk.sites).union(risk.nodes)
-    left = [node for node in cluster.nodes if node.name not in down]
-    parts = {frozenset(b.name for b in left if are_linked(a.site, b.site)) for a in left}
-    site = cluster.device_site
-    is_lost = risk.witness or site in risk.sites
-    hidden = {node.name for node in cluster.nodes if is_lost or not are_linked(node.site, site)}
-    return Outage(
-        down,
-        min(parts, key=sorted) if len(parts) > 1 else frozenset(),
-        frozenset(hidden.union(risk.paths)),
-        len(parts) <= 2 and sum(map(len, parts)) == len(left),
-    )
-
-
-def promised_sites(cluster: Cluster) -> list[str]:
-    """Those that hold something, unless their loss leaves only sites with manual failover."""
-    manual = {site.name for site in cluster.sites if site.manual_failover}
-    holding = {node.site for node in cluster.nodes} | {cluster.device_site}
-    return [
-        site.name
-        for site in cluster.sites
-        if site.name in holding
-        and not (
-            (others := {node.site for node in cluster.nodes} - {site.name}) and others <= manual
+    def build(self) -> SpecInstance:
+        return instance_of(
+            self.cluster,
+            *self.specs,
+            sizes=self.sizes,
+            constants=self.constants,
+            counts=self.counts,
         )
-    ]
 
 
 def survival_constants(
     cluster: Cluster, faults: Sequence[Collection[str]], risk: str = ""
 ) -> tuple[dict[str, Any], dict[str, Any]]:
     """The sizes and constants of `spec.Survival`. `faults` has the kinds that each may have."""
-    risks = [known for known in cluster.risks if known.name == risk]
-    risks = risks or [Risk(site, sites=(site,)) for site in promised_sites(cluster)]
-    outages = {risk.name: outage_of(cluster, risk) for risk in risks}
+    outages = cluster.outages(risk)
     allowed = {
         (turn, kind)
         for turn, kinds in enumerate(faults)
@@ -164,16 +128,15 @@ def survival_constants(
     return {"Outage": [*outages]}, {
         "faults": len(faults),
         "allowed": allowed,
-        "with_device": set(nodes_beside_device(cluster)),
+        "with_device": set(cluster.nodes_beside_witness),
         "hosts_device": {cluster.device.on_node} - {None} if cluster.device else set(),
-        **{
-            field: {name: set(getattr(outage, field)) for name, outage in outages.items()}
-            for field in ("takes_down", "cuts_off", "hides_device")
-        },
+        "takes_down": {name: set(outage.takes_down) for name, outage in outages.items()},
+        "cuts_off": {name: set(outage.cuts_off) for name, outage in outages.items()},
+        "hides_device": {name: set(outage.hides_witness) for name, outage in outages.items()},
     }
 
 
-def script_constants(steps: Sequence[Step]) -> dict[str, Any]:
+def script_constants(steps: Sequence[QuorumStep]) -> dict[str, Any]:
     """Those of `spec.Scripted`. If the steps force quorum or take all nodes down on the way, a ring
     must be quorate only at the end."""
     events = [event for step in steps for event in step.events]
@@ -210,7 +173,7 @@ def standings(instance: SpecInstance, state: SpecState) -> dict[str, Standing]:
     """Of each running node, in the order of their ids."""
 
     def read(rules: Any) -> dict[str, Standing]:
-        undecided = rules.undecided() if isinstance(rules, spec.Membership) else ()
+        undecided = rules.undecided() if isinstance(rules, spec.Membership) else set()
         return {
             node.name: Standing(
                 frozenset(member.name for member in rules.ring[node]),

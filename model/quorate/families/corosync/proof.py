@@ -208,7 +208,8 @@ def with_faults(system: System, faults: Sequence[Collection[str]]) -> System:
     start = (part for part in system.initial if not read.isdisjoint(constants(part)))
     is_start = Or(turn.term != turn.sort.literal(0), And(*start))
     lemmas = [Lemma("nothing changes at first", is_start)]
-    lemmas += [Lemma("some node stays quorate", steady.term != 0)] if len(faults) == 1 else []
+    if len(faults) == 1:
+        lemmas.append(Lemma("some node stays quorate", steady.term != 0))
     return replace(system, actions=tuple(actions), lemmas=(*system.lemmas, *lemmas))
 
 

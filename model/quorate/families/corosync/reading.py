@@ -6,11 +6,11 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from quorate.checker.family import head_of
-from quorate.checker.files import beginning, read_text, shown
+from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.corosync.addresses import Addresses
-from quorate.families.corosync.cluster import Cluster, Unmodelled
+from quorate.families.corosync.cluster import Cluster, UnmodelledOption
 from quorate.families.corosync.conf_file import read_conf
 from quorate.families.corosync.recognition import is_conf, is_status, texts_in, with_rest
 from quorate.families.corosync.status import (
@@ -22,7 +22,8 @@ from quorate.families.corosync.status import (
     read_status,
     strange_line,
 )
-from quorate.families.corosync.supplement import KEYS, Table, supplemented
+from quorate.families.corosync.steps import read_steps
+from quorate.families.kit.supplement import KEYS, Table, supplemented
 from quorate.families.kit.terminal import Output, outputs_in
 from quorate.text import enumerated, written
 
@@ -72,28 +73,6 @@ def files_in(folder: Path) -> list[Path]:
         ) from error
     statuses = (file for file in files if is_status(with_rest(file, head_of(file))))
     return [folder / "corosync.conf", *statuses]
-
-
-def groups_in(paths: Sequence[Path]) -> Iterator[list[Path]]:
-    """Each corosync.conf, with every status that can only be of its cluster: it is the only one
-    whose name fits, or the only such one in the same folder."""
-    heads = {path: with_rest(path, head_of(path)) for path in paths}
-    groups = {path: [path] for path, head in heads.items() if is_conf(path, head)}
-    statuses = [path for path, head in heads.items() if path not in groups and is_status(head)]
-
-    def name(path: Path, key: str) -> str:
-        text = beginning(heads[path], len(heads[path]))
-        match = re.search(rf"^[ \t]*+{key}[ \t]*+:(.*)", text, re.MULTILINE)
-        return match[1].strip() if match else ""
-
-    names = {conf: name(conf, "cluster_name") for conf in groups}
-    for status in statuses:
-        own = name(status, "Name")
-        fitting = [conf for conf in groups if not own or names[conf] in {"", own}]
-        near = [conf for conf in fitting if conf.parent == status.parent] or fitting
-        if len(near) == 1:
-            groups[near[0]].append(status)
-    yield from groups.values()
 
 
 def outputs_of(text: str, source: str, commands: re.Pattern[str]) -> Iterator[Output]:
@@ -213,7 +192,7 @@ class Texts:
         cluster, more = self.with_unread(cluster)
         notes += more
         if supplement is not None:
-            cluster, more = supplemented(cluster, supplement.only(*KEYS, *other_keys))
+            cluster, more = supplemented(cluster, supplement.only(*KEYS, *other_keys), read_steps)
             notes += more
         return cluster, [*dict.fromkeys(notes)]
 
@@ -225,7 +204,7 @@ class Texts:
                 f"quorate did not read {what} at line {place.line}; take it out if it has no "
                 "bearing on the cluster, or use quorate export-script"
             )
-            cluster = replace(cluster, unmodelled=(*cluster.unmodelled, Unmodelled(reason)))
+            cluster = replace(cluster, unmodelled=(*cluster.unmodelled, UnmodelledOption(reason)))
             notes.append(Note(NoteKind.UNSUPPORTED, place, reason, is_reason=True))
         if self.skipped:
             commands = [*dict.fromkeys(command for _, command in self.skipped)]

@@ -1,31 +1,14 @@
-"""corosync's quorum, for every family whose clusters run on it.
-
-This module only recognises files, and imports nothing. Import the others inside your methods, so
-that other kinds of files do not wait for them. families/corosync/family.py uses all of this:
-
-- `reading.read_cluster(paths, Table.read(supplement), other_keys)` gives a `cluster.Cluster` and
-  notes; `reading.Texts` does so for the parts of a pasted terminal. Keep the cluster in your
-  configuration. `supplement.Table` reads your own keys. `common.stored` stores frozen dataclasses.
-- `claims.quorum_claims(cluster)` are no-split-brain and the survives-... claims. They are stored as
-  those of the family corosync, so you need not encode them. Pass `why_unknown`, `promising`,
-  `acceptances`, `remedies` and `not_checked` on to the functions of these names in `claims`.
-- To ask only which rings can be quorate, use `model.Simulation` in Python. In a spec of your own,
-  a ring is quorate with `cluster.quorum` votes if `model.has_plain_votes(cluster)`.
-- To extend the spec, derive a class from `spec.Membership` (every fault and repair, ring by ring;
-  `active()` are the quorate nodes, `gathering` those that have not noticed yet), from
-  `spec.Survival` (counted faults, each in one step), or from `spec.Votequorum` (no actions: call
-  `halt`, `regroup` and `count` from yours). `model.instance_of(cluster, YourSpec, constants=...)`
-  adds the classes and constants of the cluster's options, and `model.standings` reads a state.
-- `edits.quorum_edits(cluster, tool)` are the changes for advise, `what_if.what_if` answers what-if
-  from the steps of `steps.read_steps`, and `explanation.counted` words the vote arithmetic.
-"""
+"""Tells the files of corosync from others. Every command loads this module, so it imports no
+other of its family."""
 
 import os
 import re
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from quorate.checker.family import head_of
+from quorate.checker.family import ConfigFile, Recogniser, head_of
+from quorate.checker.files import beginning
 
 _SECTION = rb"(?m)^[ \t]*+(?:totem|nodelist|quorum)[ \t:]*+\{"
 _STATUS = rb"(?m)^[ \t]*+(?:Votequorum information|Quorum provider:[ \t]++corosync_|Nodeid +Votes )"
@@ -68,3 +51,52 @@ def shows_votes(path: Path) -> bool:
     """The file has corosync.conf or a status."""
     head = with_rest(path, head_of(path))
     return is_conf(path, head) or is_status(head)
+
+
+def groups_in(paths: Sequence[Path]) -> Iterator[list[Path]]:
+    """Each corosync.conf, with every status that can only be of its cluster: it is the only one
+    whose name fits, or the only such one in the same folder."""
+    heads = {path: with_rest(path, head_of(path)) for path in paths}
+    groups = {path: [path] for path, head in heads.items() if is_conf(path, head)}
+    statuses = [path for path, head in heads.items() if path not in groups and is_status(head)]
+
+    def name(path: Path, key: str) -> str:
+        text = beginning(heads[path], len(heads[path]))
+        match = re.search(rf"^[ \t]*+{key}[ \t]*+:(.*)", text, re.MULTILINE)
+        return match[1].strip() if match else ""
+
+    names = {conf: name(conf, "cluster_name") for conf in groups}
+    for status in statuses:
+        own = name(status, "Name")
+        fitting = [conf for conf in groups if not own or names[conf] in {"", own}]
+        near = [conf for conf in fitting if conf.parent == status.parent] or fitting
+        if len(near) == 1:
+            groups[near[0]].append(status)
+    yield from groups.values()
+
+
+def with_supplements(groups: Iterable[Sequence[Path]], files: Sequence[Path]) -> list[ConfigFile]:
+    """Each group of files, with the one among the `files` that is named as its supplement."""
+    found = []
+    for first, *others in groups:
+        supplement = first.with_name(f"{first.stem}.with.toml")
+        found.append(ConfigFile(first, supplement if supplement in files else None, tuple(others)))
+    return found
+
+
+class CorosyncFiles(Recogniser):
+    def recognises(self, path: Path, head: bytes) -> bool:
+        head = with_rest(path, head)
+        if is_conf(path, head) or is_status(head) or (path / "corosync.conf").is_file():
+            return True
+        texts = texts_in(path)
+        return bool(texts) and all(map(shows_votes, texts))
+
+    def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
+        return [group for group in groups_in(paths) if len(group) > 1]
+
+    def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
+        own = [path for path in files if self.recognises(path, head_of(path))]
+        groups = [*self.together(own)]
+        alone = [[path] for path in own if not any(path in group for group in groups)]
+        return with_supplements([*groups, *alone], files)

@@ -22,7 +22,7 @@ from quorate.families.corosync.daemons import (
 )
 from quorate.families.corosync.explanation import Moment, as_json, listed, moments
 from quorate.families.corosync.model import Simulation, Standing, TooManyStates
-from quorate.families.corosync.steps import Nodes
+from quorate.families.kit.cluster import Nodes
 from quorate.report.text.reproduction import Comparison, PlayedStep, Reproduction
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecRun, SpecState, SpecStep
@@ -228,7 +228,8 @@ def _play(
     changes = changes_of(cluster, run)
 
     def tell(attempt: int, step: int) -> None:
-        progress(f"{f'attempt {attempt}, ' * (attempt > 1)}step {step} of {len(run.steps)}")
+        where = f"step {step} of {len(run.steps)}"
+        progress(where if attempt == 1 else f"attempt {attempt}, {where}")
 
     # The daemons do not have the broken rule of a mutant, however often they try.
     patiences = _PATIENCES[:1] if replayed.mutant else _PATIENCES

@@ -10,15 +10,8 @@ from dataclasses import dataclass, replace
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.corosync.cluster import (
-    MOST_NODES,
-    Cluster,
-    Device,
-    Node,
-    Now,
-    Refused,
-    Unmodelled,
-)
+from quorate.families.corosync.cluster import Cluster, Device, Node, Refused, UnmodelledOption
+from quorate.families.kit.cluster import MOST_NODES, Now
 from quorate.text import enumerated, number_of, written
 
 _ID = r"0x[0-9a-fA-F]{1,8}|[0-9]{1,10}"
@@ -143,7 +136,7 @@ def cluster_of(status: Status, name: str, names: Mapping[int, str]) -> tuple[Clu
             two_node="2Node" in flags and device is None,
             wait_for_all="WaitForAll" in flags if flags & {"WaitForAll", "2Node"} else None,
             device=device,
-            unmodelled=tuple(Unmodelled(f"{why}; {_GIVE_CONF}") for _, why in reasons),
+            unmodelled=tuple(UnmodelledOption(f"{why}; {_GIVE_CONF}") for _, why in reasons),
             places={"": places["Flags"], "nodelist": places["members"]},
         )
     except Refused as error:
@@ -197,9 +190,9 @@ def now_of(statuses: Sequence[Status], cluster: Cluster) -> Now | None:
     status = statuses[0]
     ids = {node.id for node in status.members}
     down = tuple(node.name for node in cluster.nodes if node.id not in ids)
-    device_is_down = cluster.device is not None and not status.device_is_voting
+    witness_is_down = cluster.device is not None and not status.device_is_voting
     votes = sum(node.votes for node in status.members)
-    votes += 0 if device_is_down else cluster.device_votes
+    votes += 0 if witness_is_down else cluster.device_votes
     remembers = cluster.stands_last or cluster.tie_breaker
     doubt = ""
     if any({node.id for node in other.members} != ids for other in statuses):
@@ -208,7 +201,7 @@ def now_of(statuses: Sequence[Status], cluster: Cluster) -> Now | None:
         doubt = "the status has other votes or flags than corosync.conf"
     elif (down and remembers) or ("Quorate" in status.flags) != (votes >= cluster.quorum):
         doubt = "quorum now depends on the order of earlier faults, which a status does not show"
-    return Now(down, device_is_down, doubt)
+    return Now(down, witness_is_down, doubt)
 
 
 def differences(status: Status, cluster: Cluster) -> Iterator[Note]:

@@ -1,12 +1,11 @@
 """Every outcome of given steps, for `quorate what-if`."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any, TypeAlias
+from typing import Any
 
 from quorate.checker.family import Loaded
-from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.corosync.claims import QuorumScenario
 from quorate.families.corosync.cluster import Cluster
@@ -19,67 +18,18 @@ from quorate.families.corosync.explanation import (
     quorate_rings,
 )
 from quorate.families.corosync.model import Simulation, TooManyStates, standings
-from quorate.families.corosync.steps import (
-    Situation,
-    Step,
-    count_past,
-    events_between,
-    read_steps,
-    steps_until_now,
-    titles_of,
-    why_open,
-)
+from quorate.families.corosync.steps import QuorumStep, events_between, read_steps, why_open
 from quorate.families.kit.names import StepError
+from quorate.families.kit.steps import Situation, count_past, titles_of
+from quorate.families.kit.what_if import course_of, starting
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.spec.interpreter import SpecState, SpecStep
-from quorate.text import enumerated, written
-
-Answer: TypeAlias = Callable[[Sequence[str]], WhatIf]
+from quorate.text import written
 
 
 def what_if(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], *, now: bool) -> WhatIf:
     """Raises `InputError` for a step that cannot be read or is impossible."""
     return starting(loaded, cluster, texts, partial(_from_healthy, loaded, cluster), now=now)
-
-
-def starting(
-    loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], answer: Answer, *, now: bool
-) -> WhatIf:
-    """`answer` follows steps from a healthy cluster. With `now`, it gets those first that lead to
-    what the status shows. Without, the result says where the status differs."""
-    if now and cluster.now is None:
-        reason = (
-            "no status says which nodes are down; add the output of corosync-quorumtool -s or "
-            "pvecm status, or leave out --now"
-        )
-        raise InputError(reason, loaded.source)
-    if not texts and not now:
-        raise InputError(f'name a step, such as "crash {written(cluster.names[0])}"')
-    first = steps_until_now(cluster)
-    if not now:
-        result = answer(texts)
-        if not first or result.reason:
-            return result
-        shown = "; ".join(note.text for note in loaded.notes if note.kind is NoteKind.NOW)
-        line = f"Now: {shown}. The steps start with all nodes up; --now starts from the status."
-        return replace(result, course=[line, *result.course])
-    if cluster.now and cluster.now.doubt:
-        return WhatIf(loaded, texts, reason=cluster.now.doubt)
-    result = answer([*first, *texts])
-    if not first:
-        return result
-    result = replace(result, steps=result.steps[len(first) :])
-    if result.reason:
-        return result
-    steps = enumerated([f'"{written(step)}"' for step in first])
-    assumed = f"what the status lacks is down, and not just cut off, as after {steps}"
-    return replace(result, assumptions=[assumed, *result.assumptions])
-
-
-def course_of(titles: Sequence[str], effects: Sequence[str]) -> list[str]:
-    """A line for the start, and for each of the user's steps."""
-    labels = ["Start:", *(f"{number}." for number in range(1, len(titles)))]
-    return [" ".join(parts) for parts in zip(labels, titles, effects, strict=True)]
 
 
 def _from_healthy(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str]) -> WhatIf:
@@ -100,7 +50,7 @@ def _from_healthy(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str]) -
 
 
 def _answer(
-    loaded: Loaded[Any], cluster: Cluster, steps: Sequence[Step], texts: Sequence[str]
+    loaded: Loaded[Any], cluster: Cluster, steps: Sequence[QuorumStep], texts: Sequence[str]
 ) -> WhatIf:
     simulation = Simulation.of(cluster)
     # A step without an action marks where each of the user's steps ends.
@@ -118,9 +68,10 @@ def _answer(
         views = [standings(simulation.instance, step.state) for step in run if not step.action]
         rings = quorate_rings(views[-1])
         summary = f"quorate: {' | '.join(listed(cluster, ring) for ring in rings)}"
-        summary = (
-            f"split brain, {summary}" if rings[1:] else summary if rings else "no node is quorate"
-        )
+        if not rings:
+            summary = "no node is quorate"
+        elif len(rings) > 1:
+            summary = f"split brain, {summary}"
         moments = [
             Moment(title, "", view) for title, view in zip(titles, views[past:], strict=True)
         ]
@@ -148,19 +99,23 @@ def _answer(
     )
 
 
-def _next_failure(cluster: Cluster, steps: Sequence[Step], states: Sequence[SpecState]) -> str:
+def _next_failure(
+    cluster: Cluster, steps: Sequence[QuorumStep], states: Sequence[SpecState]
+) -> str:
     """Tries each single crash, and the loss of the QDevice."""
-    simulation, last = Simulation.of(cluster), Situation.healthy(cluster)
-    last = steps[-1].after if steps else last
-    stopping = []
-    for name in (*sorted(last.running), *[None] * bool(cluster.device and not last.device_is_down)):
-        after = replace(
-            last, running=last.running - {name}, device_is_down=last.device_is_down or not name
-        )
+    simulation = Simulation.of(cluster)
+    last = steps[-1].after if steps else Situation.healthy(cluster)
+
+    def can_stop(after: Situation) -> bool:
         ends = simulation.after(states, events_between(cluster, last, after))
-        stopping += [name] if not all(state["quorate"] for state in ends) else []
-    failures = [f"a crash of {listed(cluster, stopping, 'or')}"] if any(stopping) else []
-    failures += ["the loss of the QDevice"] if None in stopping else []
+        return not all(state["quorate"] for state in ends)
+
+    failures = []
+    if needed := [n for n in last.running if can_stop(replace(last, running=last.running - {n}))]:
+        failures.append(f"a crash of {listed(cluster, needed, 'or')}")
+    has_device = cluster.device is not None and not last.witness_is_down
+    if has_device and can_stop(replace(last, witness_is_down=True)):
+        failures.append("the loss of the QDevice")
     if not failures:
         return "some node stays quorate after any one more crash"
     return f"after that, {', or '.join(failures)} can leave no node quorate"

@@ -72,7 +72,8 @@ def names_in(text: str, known: Sequence[str], what: str) -> list[list[str]]:
             remedy = one_of(wrong, "names", known)
             raise StepError(f"{written(wrong)!r} is not a {what} of this cluster; {remedy}")
         lists[-1].append(spellings[match[1]])
-        lists += [] if match[2] else [[]]
+        if not match[2]:
+            lists.append([])
         position = match.end()
     if lists[-1]:
         raise StepError("a name is missing after the last comma; add it, or remove the comma")

@@ -5,15 +5,43 @@ such as those about one resource.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 from fnmatch import fnmatchcase
 from functools import cached_property
+from pathlib import PurePath
 from typing import Generic, TypeAlias, TypeVar
+
+from quorate.checker.claim import Claim
+from quorate.errors import Place
+from quorate.families.kit.stored import optional, unstored_place
+from quorate.text import escaped
 
 S = TypeVar("S")
 
 Version: TypeAlias = tuple[int, ...]
 """Empty if the files do not say."""
+
+
+@dataclass(frozen=True)
+class Unmodelled:
+    """A setting of one cluster that the model does not read. `reason` is a sentence without its
+    full stop. It makes the `claims` UNKNOWN, which are named without their arguments; all, if there
+    are none. A family with other ways to say what is affected derives a class."""
+
+    reason: str
+    _: KW_ONLY
+    claims: tuple[str, ...] = optional(())
+    place: Place | None = unstored_place()
+
+    def affects(self, claim: Claim) -> bool:
+        return not self.claims or claim.name.partition("(")[0] in self.claims
+
+    def told(self) -> str:
+        """The reason, with the line that has the setting."""
+        if self.place is None or self.place.line is None:
+            return self.reason
+        file = escaped(PurePath(self.place.source).name)
+        return f"{self.reason} ({file}, line {self.place.line})"
 
 
 @dataclass(frozen=True)

@@ -26,6 +26,12 @@ def unstored_place() -> Any:
     return field(default=None, compare=False, repr=False, kw_only=True)
 
 
+def optional(default: Any) -> Any:
+    """A field that is stored only if it has another value, so that earlier releases can read the
+    rest."""
+    return field(default=default, kw_only=True, metadata={"optional": True})
+
+
 def stored(family: str, scenario: object) -> dict[str, Any]:
     return {family: to_json(scenario), SCENARIO_VERSION: VERSION}
 
@@ -40,10 +46,16 @@ def read(family: str, kind: type[T], data: Mapping[str, Any]) -> T:
 
 
 def to_json(value: Any) -> Any:
-    """Without the fields that are not compared."""
-    if is_dataclass(value):
-        return {f.name: to_json(getattr(value, f.name)) for f in fields(value) if f.compare}
-    return [*map(to_json, value)] if isinstance(value, tuple) else value
+    """Without the fields that are not compared. The others are in the order of the arguments."""
+    if not is_dataclass(value):
+        return [*map(to_json, value)] if isinstance(value, tuple) else value
+    data = {}
+    for own in sorted(fields(value), key=lambda own: own.kw_only is True):
+        part = getattr(value, own.name)
+        is_left_out = "optional" in own.metadata and part == own.default
+        if own.compare and not is_left_out:
+            data[own.name] = to_json(part)
+    return data
 
 
 def from_json(annotation: Any, data: Any) -> Any:

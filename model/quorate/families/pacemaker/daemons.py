@@ -17,7 +17,7 @@ from pathlib import Path
 from quorate.families.corosync import daemons as corosync
 from quorate.families.corosync.cluster import Cluster
 from quorate.families.corosync.daemons import DaemonError, Daemons, Layout
-from quorate.families.corosync.steps import Nodes
+from quorate.families.kit.cluster import Nodes
 from quorate.families.pacemaker.stand_ins import (
     FENCE_AGENT,
     FENCE_SCRIPT,

@@ -11,13 +11,8 @@ from quorate.checker.family import Chapter, Edit, Example, Family, Loaded
 from quorate.checker.files import shown
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
-from quorate.families.corosync.claims import (
-    acceptances,
-    claims_on_request,
-    not_checked,
-    promising,
-    remedies,
-)
+from quorate.families.corosync.claims import claims_on_request, remedies
+from quorate.families.kit.promises import acceptances, not_checked, promising
 from quorate.families.pacemaker.claims import claims_of, place_of, why_unknown
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.rules import fencing_of

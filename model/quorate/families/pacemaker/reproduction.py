@@ -21,7 +21,7 @@ from quorate.families.corosync.reproduction import (
     refuse_unplayable,
     window_for,
 )
-from quorate.families.corosync.steps import Nodes
+from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.machines import same_machine
 from quorate.families.kit.runs import Counterexample
 from quorate.families.pacemaker.config import Config

@@ -5,12 +5,13 @@ from dataclasses import replace
 from functools import partial
 
 from quorate.checker.family import Loaded
-from quorate.families.corosync.cluster import Now
 from quorate.families.corosync.explanation import listed
-from quorate.families.corosync.steps import Nodes, Situation, Step, read_steps
-from quorate.families.corosync.what_if import starting
+from quorate.families.corosync.steps import read_steps
 from quorate.families.corosync.what_if import what_if as quorum_what_if
+from quorate.families.kit.cluster import Nodes, Now
 from quorate.families.kit.runs import Cell, Look, Row, RunTable
+from quorate.families.kit.steps import Situation, Step
+from quorate.families.kit.what_if import starting
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.explanation import causes_of
 from quorate.families.pacemaker.fencing.doubts import doubt_about
@@ -90,10 +91,10 @@ def _reasons(config: Config, steps: Sequence[Step]) -> Iterator[str]:
         yield "in maintenance-mode, Pacemaker neither fences nor recovers anything"
     if not config.stonith_enabled:
         return
-    if any(step.after.rings[1:] for step in steps[:-1]):
+    if any(step.after.partitions[1:] for step in steps[:-1]):
         yield "fencing ends a split at once, so quorate follows one only as the last step"
     last = _last(config, steps)
-    is_split = len(last.rings) > 1
+    is_split = len(last.partitions) > 1
     if is_split or set(config.names) - last.running - _stopped(config, steps):
         devices = {device.name for device in config.devices}
         yield from (s.reason for s in config.unmodelled if devices.intersection(s.resources))

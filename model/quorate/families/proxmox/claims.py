@@ -15,9 +15,11 @@ from quorate.errors import Place
 from quorate.families.corosync import claims as quorum
 from quorate.families.corosync import model as votes
 from quorate.families.corosync import proof as quorum_proof
-from quorate.families.corosync.cluster import MOST_FAULTS, Cluster, Node
+from quorate.families.corosync.cluster import Cluster, Node
 from quorate.families.corosync.spec import Membership, Operator
-from quorate.families.kit import stored
+from quorate.families.kit import promises, stored
+from quorate.families.kit.cluster import MOST_FAULTS
+from quorate.families.kit.scenario import combined
 from quorate.families.proxmox import proof, spec
 from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
 from quorate.families.proxmox.explanation import explain
@@ -260,7 +262,7 @@ def guest_claims(config: Config) -> Iterator[Claim]:
         yield from (_no_dual_activity(config, guest) for guest in started)
     if times := cluster.promises.times("crash"):
         yield from (_after_crashes(config, guest, times) for guest in started)
-    has_sites = len({node.site for node in cluster.nodes}) > 1 and votes.promised_sites(cluster)
+    has_sites = len({node.site for node in cluster.nodes}) > 1 and cluster.promised_sites
     if has_sites and cluster.promises.times("site"):
         yield from (_after_sites(config, guest) for guest in started)
     for risk in cluster.risks if times else ():
@@ -295,7 +297,7 @@ def _claim(scenario: GuestScenario, method: str, name: str, about: str, **parts:
 
 def _mutant(scenario: GuestScenario, name: str, sentence: str, rule: type) -> SpecMutant:
     whole: type = scenario.instance.spec
-    return SpecMutant(name, sentence, votes.combined(rule, whole))
+    return SpecMutant(name, sentence, combined(rule, whole))
 
 
 def _no_dual_activity(config: Config, guest: str) -> Claim:
@@ -370,7 +372,7 @@ def _after_sites(config: Config, guest: str) -> Claim:
     name, what = (
         ("site", "a site fails") if times == 1 else (f"site({times})", f"{times} sites fail")
     )
-    faults = (("site",),) * min(times, len(votes.promised_sites(config.cluster)))
+    faults = (("site",),) * min(times, len(config.cluster.promised_sites))
     return _comes_back(config, guest, name, what, faults=faults)
 
 
@@ -504,7 +506,7 @@ def _is_free(config: Config, name: str) -> bool:
 def promising(config: Config, name: str) -> Config | None:
     """The configuration with the promise that a claim of this name checks."""
     name = name.partition(" of ")[0].replace("comes-back-after-", "survives-")
-    cluster = quorum.promising(config.cluster, name) or quorum.promising(
+    cluster = promises.promising(config.cluster, name) or promises.promising(
         config.cluster, f"{name}(1)"
     )
     return replace(config, cluster=cluster) if cluster else None
@@ -518,7 +520,7 @@ def place_of(config: Config, claim: Claim) -> Place | None:
 
 
 def not_checked(config: Config) -> Iterator[str]:
-    yield from quorum.not_checked(config.cluster)
+    yield from promises.not_checked(config.cluster)
     if outside := [written(g.id) for g in config.guests if g.state in {None, "ignored"}]:
         names = outside if len(outside) <= 3 else [*outside[:2], f"{len(outside) - 2} others"]
         yield f"{enumerated(names)}, since nothing outside HA is recovered"

@@ -10,7 +10,8 @@ from quorate.checker.files import shown
 from quorate.checker.model import Scenario
 from quorate.errors import InputError, Place
 from quorate.families.corosync import claims as quorum
-from quorate.families.corosync.claims import acceptances, quorum_claims
+from quorate.families.corosync.claims import quorum_claims
+from quorate.families.kit.promises import acceptances
 from quorate.families.proxmox.claims import (
     GuestScenario,
     claims_on_request,

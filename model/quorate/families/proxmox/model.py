@@ -7,9 +7,9 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any
 
-from quorate.families.corosync.cluster import Cluster, Promises
+from quorate.families.corosync.cluster import Cluster
 from quorate.families.corosync.model import instance_of
-from quorate.families.corosync.steps import Nodes
+from quorate.families.kit.cluster import Nodes, Promises
 from quorate.families.proxmox import spec
 from quorate.families.proxmox.config import Config, Guest, NodeRule, Pool, Zone
 from quorate.spec.instance import Method, SpecInstance

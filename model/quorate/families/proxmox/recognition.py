@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from quorate.checker.family import ConfigFile, Recogniser, head_of
-from quorate.families.corosync.recognition import is_conf, is_status, texts_in, with_rest
+from quorate.families.corosync.recognition import groups_in, is_conf, is_status, texts_in, with_rest
 
 HA_FILES = ("resources.cfg", "groups.cfg", "rules.cfg", "manager_status")
 _OWN_FILES = ("storage.cfg", "replication.cfg", "datacenter.cfg")
@@ -134,7 +134,6 @@ class ProxmoxFiles(Recogniser):
         own = [path for path in paths if self.recognises(path, head_of_conf(path))]
         if not own:
             return []
-        from quorate.families.corosync.reading import groups_in  # noqa: PLC0415
 
         def conf_of(path: Path) -> Path:
             return absolute(root_of(path) / "corosync.conf")

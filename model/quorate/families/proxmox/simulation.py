@@ -20,8 +20,9 @@ from quorate.families.corosync.model import (
     standings,
 )
 from quorate.families.corosync.spec import Node
-from quorate.families.corosync.steps import Nodes, Situation
-from quorate.families.kit.names import StepError, bare, names_in
+from quorate.families.kit.cluster import Nodes
+from quorate.families.kit.names import StepError
+from quorate.families.kit.steps import Situation, follow
 from quorate.families.proxmox import spec
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.model import Cut, Rules, ask
@@ -206,8 +207,6 @@ class Simulator:
 
     def run(self, texts: Sequence[str]) -> list[Course]:
         """Raises `StepError` for a step that cannot be read or is impossible, and `Open`."""
-        if len(texts) > quorum.MOST_STEPS:
-            quorum.read_steps(texts, self.config.cluster)
         config, votes = self.config, self.votes.initial()
         states = tuple((next(part.python.initial_states()),) for part in self.parts)
         course = Course(
@@ -217,15 +216,13 @@ class Simulator:
             frozenset(config.maintenance),
             Rules.of(config).perhaps_armed,
         )
-        courses = self._staged(self._settled(self._with_votes(course, votes)))
-        for index, text in enumerate(texts):
-            if self.parts and any(quorate_rings(c.stages[-1].now)[1:] for c in courses):
-                raise Open("quorate does not follow two managers beyond the step that makes them")
-            try:
-                courses = self._staged(c for one in courses for c in self._step(one, text.strip()))
-            except StepError as error:
-                raise quorum.located(error, texts, index) from None
-        return courses
+        start = self._staged(self._settled(self._with_votes(course, votes)))
+        return [start, *follow(texts, start, self._all_step)][-1]
+
+    def _all_step(self, courses: list[Course], text: str) -> list[Course]:
+        if self.parts and any(quorate_rings(c.stages[-1].now)[1:] for c in courses):
+            raise Open("quorate does not follow two managers beyond the step that makes them")
+        return self._staged(after for one in courses for after in self._step(one, text))
 
     def _staged(self, courses: Iterable[Course]) -> list[Course]:
         staged = []
@@ -238,10 +235,9 @@ class Simulator:
 
     def _step(self, course: Course, text: str) -> Iterator[Course]:
         cluster = self.config.cluster
-        word, rest = [*text[: quorum.MOST_CHARACTERS].split(maxsplit=1), "", ""][:2]
-        action = {bare(name): action for name, action in _OWN_STEPS.items()}.get(bare(word))
-        if action is None:
-            step = quorum.read_step(text, cluster, course.situation, more=[*_OWN_STEPS][::2])
+        step = quorum.read_step(text, cluster, course.situation, _OWN_STEPS)
+        action, nodes = step.kind, step.nodes
+        if action not in _OWN_STEPS.values():
             if reason := quorum.why_open(cluster, [step]):
                 raise Open(reason)
             if step.kind == "force" and not cluster.has_provider:
@@ -253,15 +249,6 @@ class Simulator:
                 moved = self._after(course, step.after, step.events)
                 yield from self._all(self._settled, moved)
             return
-        nodes = (
-            frozenset(name for side in names_in(rest, cluster.names, "node") for name in side)
-            if rest
-            else _NONE
-        )
-        if not nodes:
-            raise StepError("a name is missing; put the whole step in quotation marks")
-        for name in sorted(nodes - course.situation.running):
-            raise StepError(f"{written(name)} is down; start it first")
         if action == "reboot":
             for down in self._shut_down(course, nodes, reboot=True):
                 # The node may be back before anybody acts on its absence.

@@ -10,10 +10,10 @@ from quorate.checker.family import Loaded
 from quorate.errors import InputError
 from quorate.families.corosync.explanation import as_json, counted, listed, quorate_rings
 from quorate.families.corosync.model import TooManyStates
-from quorate.families.corosync.steps import count_past, titles_of
-from quorate.families.corosync.what_if import course_of, starting
 from quorate.families.kit.names import StepError
 from quorate.families.kit.runs import Row, RunTable
+from quorate.families.kit.steps import count_past, titles_of
+from quorate.families.kit.what_if import course_of, starting
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.explanation import STYLE, called, cells, why_down
 from quorate.families.proxmox.model import Rules, ask

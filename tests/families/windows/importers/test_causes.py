@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from quorate.errors import InputError
-from quorate.families.corosync.supplement import Table
+from quorate.families.kit.supplement import Table
 from quorate.families.windows.importers import NoteKind, document, parse_native, read_cluster
 from quorate.families.windows.importers.discovery import configs_in
 from tests.families.windows.importers.printed import table

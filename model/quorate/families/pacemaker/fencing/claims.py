@@ -5,7 +5,7 @@ from dataclasses import replace
 from quorate.checker.claim import Claim, Expectation, SideCondition
 from quorate.checker.naming import slug
 from quorate.checker.specs.claims import SpecMutant
-from quorate.families.corosync.model import combined
+from quorate.families.kit.scenario import combined
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.config import ALL

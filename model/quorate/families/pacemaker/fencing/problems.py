@@ -3,7 +3,7 @@
 from typing import Any
 
 from quorate.families.corosync import model, proof
-from quorate.families.corosync.steps import Situation
+from quorate.families.kit.steps import Situation
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
@@ -77,7 +77,7 @@ def aftermath(config: Config, situation: Situation) -> SpecInstance:
         "hosts": set(),
         "requires_fencing": config.stonith_enabled,
         "fencers": {
-            node: set[str]().union(*(fencing.fencers(node, ring) for ring in situation.rings))
+            node: set[str]().union(*(fencing.fencers(node, ring) for ring in situation.partitions))
             for node in names
         },
         "sooner": {node: fencing.sooner(node) for node in names},

@@ -6,7 +6,8 @@ from functools import partial
 from typing import Any
 
 from quorate.families.corosync.spec import Node
-from quorate.families.corosync.steps import Nodes, Situation
+from quorate.families.kit.cluster import Nodes
+from quorate.families.kit.steps import Situation
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.problems import aftermath
 from quorate.families.pacemaker.fencing.spec import Aftermath
@@ -46,7 +47,7 @@ def endings(
 
     def begin(rules: Aftermath) -> None:
         rules.halt(set(Node) - members(situation.running))
-        for ring in situation.rings:
+        for ring in situation.partitions:
             rules.regroup(members(ring))
         rules.quorate = set().union(*map(members, quorate))
         rules.fenced = members(stopped)

@@ -10,8 +10,10 @@ from quorate.checker.files import exported_text, read_bytes, read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.corosync import conf_file
-from quorate.families.corosync.cluster import Cluster, Node, Now
-from quorate.families.corosync.supplement import KEYS, Table, supplemented
+from quorate.families.corosync.cluster import Cluster, Node
+from quorate.families.corosync.steps import read_steps
+from quorate.families.kit.cluster import Now
+from quorate.families.kit.supplement import KEYS, Table, supplemented
 from quorate.families.pacemaker.config import Config, Unmodelled
 from quorate.families.pacemaker.fencing.config import Doubt, Sbd
 from quorate.families.pacemaker.readers.cib import Cib
@@ -121,7 +123,7 @@ def _cluster(
     if votes.unread:
         cib.unmodelled[Unmodelled(corosync.unmodelled[-1].reason, place=votes.unread[0][0])] = None
     if supplement:
-        corosync, more = supplemented(corosync, Table.read(supplement).only(*KEYS))
+        corosync, more = supplemented(corosync, Table.read(supplement).only(*KEYS), read_steps)
         notes += more
     if (states := cib.root.all("status", "node_state")) and corosync.now is None:
         seen = {word for state in states for word in (state.id, state.get("uname")) if word}

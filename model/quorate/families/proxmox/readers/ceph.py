@@ -236,7 +236,7 @@ def _place_monitors(monitors: Sequence[_Monitor], result: CephFiles, report: Rep
     buckets = {name for osd in result.osds for kind, name in osd.buckets.items() if kind != "root"}
     cluster = machines.cluster
     # The loss of a site with nodes takes the QDevice's machine too, if that is there.
-    is_exposed = cluster.device_site is not None and cluster.nodes_in(cluster.device_site)
+    is_exposed = cluster.witness_site is not None and cluster.nodes_in(cluster.witness_site)
     exposed = cluster.device.host if cluster.device and is_exposed else ""
     for monitor in monitors:
         result.addresses.update(monitor.names[1:])

@@ -8,7 +8,7 @@ from quorate.checker.files import shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.corosync.cluster import Cluster, Refused
-from quorate.families.corosync.supplement import Table
+from quorate.families.kit.supplement import Table
 from quorate.families.proxmox.config import UNLISTED, Config, Guest, NodeRule, ResourceRule
 from quorate.families.proxmox.readers import ha
 from quorate.families.proxmox.readers.ceph import read_ceph

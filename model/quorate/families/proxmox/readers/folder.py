@@ -12,7 +12,7 @@ from quorate.checker.files import shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.corosync.recognition import is_conf, is_status, shows_votes, texts_in
-from quorate.families.corosync.supplement import Table
+from quorate.families.kit.supplement import Table
 from quorate.families.proxmox.config import MOST_GUESTS, Config
 from quorate.families.proxmox.readers.config import Sources, config_of
 from quorate.families.proxmox.readers.pasted import Shown

@@ -1,7 +1,7 @@
-"""Reads the file of `--with`: sites, shared risks, the place of the QDevice, and promises. Its keys
-are those of the cluster file (docs/windows/file-format.md), in which the QDevice is the witness."""
+"""Reads the file of `--with`: sites, links, shared risks, the place of the witness, promises and
+acceptances. Its keys are those of the Windows cluster file."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, TypeVar
@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.corosync.cluster import (
+from quorate.families.kit.cluster import (
     DEFAULT_PROMISES,
     FAULTS,
     MOST_FAULTS,
@@ -20,13 +20,14 @@ from quorate.families.corosync.cluster import (
     Risk,
     Site,
 )
-from quorate.families.corosync.steps import read_steps
 from quorate.families.kit.names import StepError, nearest, one_of
 from quorate.families.kit.origin import KeyPath, Origin, shortened
+from quorate.families.kit.steps import read_steps
 from quorate.families.kit.toml import parse_toml
 from quorate.text import enumerated, written
 
 _T = TypeVar("_T")
+_C = TypeVar("_C", bound=Cluster)
 _KINDS = {str: "text", int: "a whole number", bool: "true or false", list: "an array"}
 MOST_ROWS = 200
 KEYS = ("name", "sites", "nodes", "witness", "survives", "links", "risks", "accept")
@@ -107,12 +108,17 @@ class Table:
         raise InputError(reason, self.place(*keys))
 
 
-def supplemented(cluster: Cluster, table: Table) -> tuple[Cluster, list[Note]]:
-    """Reads the `KEYS` of the table. The caller refuses or reads the others."""
+def supplemented(
+    cluster: _C, table: Table, read: Callable[[Sequence[str], _C], object] = read_steps
+) -> tuple[_C, list[Note]]:
+    """Reads the `KEYS` of the table. The caller refuses or reads the others. `read` raises
+    `StepError` for steps that the family does not have."""
     sites = tuple(
         Site(row.text("name"), bool(row.get("manual_failover", bool)))
         for row in table.rows("sites", "name", "manual_failover")
     )
+    declared = {site.name for site in sites}
+    sites += tuple(site for site in cluster.sites if site.name not in declared)
     site_names = [site.name for site in sites]
     placed = {
         row.name("name", cluster.names, "nodes"): row.name("site", site_names, "sites")
@@ -142,7 +148,9 @@ def supplemented(cluster: Cluster, table: Table) -> tuple[Cluster, list[Note]]:
     cluster = replace(
         cluster,
         name=table.get("name", str) or cluster.name,
-        nodes=tuple(replace(node, site=placed.get(node.name)) for node in cluster.nodes),
+        nodes=tuple(
+            replace(node, site=placed.get(node.name) or node.site) for node in cluster.nodes
+        ),
         sites=sites,
         links=tuple(links),
         risks=risks,
@@ -153,31 +161,33 @@ def supplemented(cluster: Cluster, table: Table) -> tuple[Cluster, list[Note]]:
         places={**cluster.places, **{f"accept.{n}": place for n, place in enumerate(places)}},
     )
     cluster = _with_witness(cluster, table.table("witness"))
-    cluster = replace(cluster, promises=_promises(cluster, table.table("survives")))
+    cluster = replace(cluster, promises=_promises(cluster, table.table("survives"), read))
     return cluster, [*_assumptions(cluster, table.place("sites"))]
 
 
-def _with_witness(cluster: Cluster, witness: Table) -> Cluster:
-    if not witness.only("name", "site", "on_node", "reached_by").values:
+def _with_witness(cluster: _C, table: Table) -> _C:
+    if not table.only("name", "site", "on_node", "reached_by").values:
         return cluster
-    if cluster.device is None:
-        raise InputError("this cluster has no QDevice; take out [witness]", witness.place())
-    has_paths = "reached_by" in witness.values
-    device = replace(
-        cluster.device,
-        site=witness.name("site", [site.name for site in cluster.sites], "sites"),
-        on_node=witness.name("on_node", cluster.names, "nodes") or cluster.device.on_node,
-        reached_by=witness.names("reached_by", cluster.names, "nodes") if has_paths else None,
+    if cluster.witness is None:
+        reason = f"this cluster has no {cluster.witness_name}; take out [witness]"
+        raise InputError(reason, table.place())
+    has_paths = "reached_by" in table.values
+    witness = replace(
+        cluster.witness,
+        site=table.name("site", [site.name for site in cluster.sites], "sites"),
+        on_node=table.name("on_node", cluster.names, "nodes") or cluster.witness.on_node,
+        reached_by=table.names("reached_by", cluster.names, "nodes") if has_paths else None,
     )
-    cluster = replace(cluster, device=device)
-    if device.site not in {None, cluster.device_site}:
-        raise InputError(
-            "the node that runs the QDevice is not in this site; take it out", witness.place("site")
-        )
+    cluster = cluster.with_witness(witness)
+    if witness.site not in {None, cluster.witness_site}:
+        reason = f"the node that runs the {cluster.witness_name} is not in this site; take it out"
+        raise InputError(reason, table.place("site"))
     return cluster
 
 
-def _promises(cluster: Cluster, survives: Table) -> Promises:
+def _promises(
+    cluster: _C, survives: Table, read: Callable[[Sequence[str], _C], object]
+) -> Promises:
     survives.only(*DEFAULT_PROMISES, "in_order", "any_two", "what_if")
     promises = Promises(any_two=survives.get("any_two", bool))
     for fault in DEFAULT_PROMISES:
@@ -189,7 +199,7 @@ def _promises(cluster: Cluster, survives: Table) -> Promises:
             promises = promises.with_times(fault, times)
     in_order: list[Any] = []
     for row in survives.rows("in_order", "faults"):
-        in_order.append(row.names("faults", FAULTS, "faults that are modelled for corosync"))
+        in_order.append(row.names("faults", FAULTS, "faults that are modelled"))
         if not 1 <= len(in_order[-1]) <= MOST_FAULTS:
             raise InputError(f"name 1 to {MOST_FAULTS} faults, in order", row.place("faults"))
     what_if = []
@@ -198,7 +208,7 @@ def _promises(cluster: Cluster, survives: Table) -> Promises:
         if not steps or not all(isinstance(step, str) for step in steps):
             raise InputError('write the steps as texts, such as "crash A"', row.place("steps"))
         try:
-            read_steps(steps, cluster)
+            read(steps, cluster)
         except StepError as error:
             raise InputError(str(error), row.place("steps", error.index)) from None
         what_if.append((row.text("name"), tuple(steps)))
@@ -207,7 +217,8 @@ def _promises(cluster: Cluster, survives: Table) -> Promises:
 
 def _assumptions(cluster: Cluster, place: Place) -> Iterator[Note]:
     unplaced = [written(node.name) for node in cluster.nodes if node.site is None]
-    unplaced += ["the QDevice"] if cluster.device and cluster.device_site is None else []
+    if cluster.witness and cluster.witness_site is None:
+        unplaced.append(f"the {cluster.witness_name}")
     if cluster.sites and unplaced:
         what = f"what has no site is assumed to survive the loss of each: {enumerated(unplaced)}"
         yield Note(NoteKind.ASSUMED, place, what)

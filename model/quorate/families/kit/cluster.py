@@ -1,0 +1,207 @@
+"""What every cluster has, as immutable values: nodes, sites, links, risks and promises."""
+
+from collections.abc import Mapping
+from dataclasses import KW_ONLY, dataclass, field, replace
+from functools import cached_property
+from typing import ClassVar, Literal, Self, TypeAlias, get_args
+
+from quorate.errors import Place
+from quorate.families.kit.settings import Unmodelled
+
+MOST_NODES = 64
+MOST_FAULTS = 64
+
+Nodes: TypeAlias = frozenset[str]
+
+Fault: TypeAlias = Literal[
+    "crash", "reboot", "planned-stop", "isolation", "partition", "witness", "path", "site"
+]
+FAULTS: tuple[Fault, ...] = get_args(Fault)
+DEFAULT_PROMISES: Mapping[Fault, int] = {
+    "crash": 1,
+    "isolation": 1,
+    "partition": 0,
+    "witness": 1,
+    "site": 1,
+}
+
+
+@dataclass(frozen=True)
+class Host:
+    """The machine of a node."""
+
+    name: str
+    _: KW_ONLY
+    site: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Witness:
+    """Something that votes and is no node. `reached_by` is None if all nodes reach it."""
+
+    site: str | None = None
+    on_node: str | None = None
+    reached_by: tuple[str, ...] | None = None
+
+
+@dataclass(frozen=True)
+class Site:
+    name: str
+    manual_failover: bool = False
+
+
+@dataclass(frozen=True)
+class Link:
+    name: str
+    sites: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Risk:
+    """What fails together. `paths` are the nodes that lose contact with the witness."""
+
+    name: str
+    nodes: tuple[str, ...] = ()
+    sites: tuple[str, ...] = ()
+    links: tuple[str, ...] = ()
+    paths: tuple[str, ...] = ()
+    witness: bool = False
+    accepted: bool = False
+
+
+@dataclass(frozen=True)
+class Promises:
+    """The keys of [survives]. `written` has the numbers of faults that are not left to defaults."""
+
+    written: tuple[tuple[Fault, int], ...] = ()
+    in_order: tuple[tuple[Fault, ...], ...] = ()
+    any_two: bool | None = None
+    what_if: tuple[tuple[str, tuple[str, ...]], ...] = ()
+
+    def times(self, fault: Fault) -> int:
+        return dict(self.written).get(fault, DEFAULT_PROMISES.get(fault, 0))
+
+    def is_written(self, fault: Fault) -> bool:
+        return fault in dict(self.written)
+
+    def with_times(self, fault: Fault, times: int) -> Self:
+        return replace(self, written=tuple(sorted({**dict(self.written), fault: times}.items())))
+
+
+@dataclass(frozen=True)
+class Accepted:
+    """An entry of [[accept]]."""
+
+    claim: str
+    reason: str
+    group: str = ""
+
+
+@dataclass(frozen=True)
+class Now:
+    """What a status shows: the nodes that it lacks, and whether the witness gives no vote. `doubt`
+    says why the model cannot start from there."""
+
+    down: tuple[str, ...] = ()
+    witness_is_down: bool = False
+    doubt: str = ""
+
+
+@dataclass(frozen=True)
+class Outage:
+    """What the loss of a site or a risk does. `is_modelled` unless the sites that remain fall into
+    more than two parts, or into parts that overlap."""
+
+    takes_down: Nodes
+    cuts_off: Nodes = frozenset()
+    hides_witness: Nodes = frozenset()
+    is_modelled: bool = True
+
+
+@dataclass(frozen=True)
+class Cluster:
+    """A family derives its configuration from this, and adds its settings as fields. `places` has
+    the place of each setting by a key of the family's choice, and `now` is None without a status.
+    What is not compared is not stored."""
+
+    witness_name: ClassVar[str] = "witness"
+    status_name: ClassVar[str] = "one"
+    """What users have to give for `now`."""
+
+    name: str
+    nodes: tuple[Host, ...]
+    _: KW_ONLY
+    sites: tuple[Site, ...] = ()
+    links: tuple[Link, ...] = ()
+    risks: tuple[Risk, ...] = ()
+    promises: Promises = Promises()
+    unmodelled: tuple[Unmodelled, ...] = ()
+    accepted: tuple[Accepted, ...] = field(default=(), compare=False)
+    places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
+    now: Now | None = field(default=None, compare=False)
+
+    @cached_property
+    def names(self) -> tuple[str, ...]:
+        return tuple(node.name for node in self.nodes)
+
+    def nodes_in(self, *sites: str) -> Nodes:
+        return frozenset(node.name for node in self.nodes if node.site in sites)
+
+    @property
+    def witness(self) -> Witness | None:
+        """A cluster that can have one overrides this and `with_witness`."""
+        return None
+
+    def with_witness(self, witness: Witness) -> Self:
+        raise NotImplementedError
+
+    @property
+    def witness_site(self) -> str | None:
+        if self.witness is None:
+            return None
+        hosts = (node.site for node in self.nodes if node.name == self.witness.on_node)
+        return next(hosts, self.witness.site)
+
+    @property
+    def nodes_beside_witness(self) -> Nodes:
+        if self.witness and self.witness.on_node:
+            return frozenset({self.witness.on_node})
+        return self.nodes_in(self.witness_site) if self.witness_site else frozenset()
+
+    @property
+    def promised_sites(self) -> list[str]:
+        """Those that hold something, unless their loss leaves only sites with manual failover."""
+        manual = {site.name for site in self.sites if site.manual_failover}
+        with_nodes = {node.site for node in self.nodes}
+        promised = []
+        for site in self.sites:
+            holds_something = site.name in with_nodes or site.name == self.witness_site
+            others = with_nodes - {site.name}
+            leaves_only_manual = bool(others) and others <= manual
+            if holds_something and not leaves_only_manual:
+                promised.append(site.name)
+        return promised
+
+    def outage_of(self, risk: Risk) -> Outage:
+        def are_linked(one: str | None, other: str | None) -> bool:
+            links = {link.name for link in self.links if set(link.sites) == {one, other}}
+            return not links or not links <= set(risk.links)
+
+        down = self.nodes_in(*risk.sites).union(risk.nodes)
+        left = [node for node in self.nodes if node.name not in down]
+        parts = {frozenset(b.name for b in left if are_linked(a.site, b.site)) for a in left}
+        site = self.witness_site
+        is_lost = risk.witness or site in risk.sites
+        hidden = {node.name for node in self.nodes if is_lost or not are_linked(node.site, site)}
+        return Outage(
+            down,
+            min(parts, key=sorted) if len(parts) > 1 else frozenset(),
+            frozenset(hidden.union(risk.paths)),
+            len(parts) <= 2 and sum(map(len, parts)) == len(left),
+        )
+
+    def outages(self, risk: str = "") -> dict[str, Outage]:
+        """That of the risk with this name, or else those of the promised sites."""
+        risks = [known for known in self.risks if known.name == risk]
+        risks = risks or [Risk(site, sites=(site,)) for site in self.promised_sites]
+        return {known.name: self.outage_of(known) for known in risks}

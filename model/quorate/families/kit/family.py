@@ -1,0 +1,106 @@
+"""What a family gets for having a `Cluster`: the file of `--with`, promises and acceptances."""
+
+import sys
+from collections.abc import Iterable, Mapping, Sequence
+from importlib import resources
+from importlib.resources.abc import Traversable
+from pathlib import Path
+from typing import Any, ClassVar
+
+from quorate.checker.claim import Acceptance, Claim
+from quorate.checker.family import C, Example, Family, Loaded
+from quorate.checker.files import shown
+from quorate.checker.model import Scenario
+from quorate.checker.notes import Note
+from quorate.errors import InputError
+from quorate.families.kit import promises
+from quorate.families.kit.cluster import Cluster
+
+
+class ClusterFamily(Family[C]):
+    """A family whose configuration is a `Cluster`, or has one. `scenario_type` is its class of
+    `SpecScenario`."""
+
+    scenario_type: ClassVar[Any]
+
+    def read_files(
+        self, paths: Sequence[Path], supplement: Path | None
+    ) -> tuple[C, Iterable[Note]]:
+        """Raises `InputError`, with the place and a remedy, for input that cannot be used."""
+        raise NotImplementedError
+
+    def cluster_of(self, config: C) -> Cluster:
+        """Override this and `with_cluster` if the configuration is not itself the cluster."""
+        assert isinstance(config, Cluster)
+        return config
+
+    def with_cluster(self, config: C, cluster: Any) -> C:
+        changed: C = cluster
+        return changed
+
+    def read(self, path: Path, supplement: Path | None) -> Loaded[C]:
+        return self.read_together([path], supplement)
+
+    def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded[C]:
+        config, notes = self.read_files(paths, supplement)
+        first, *others = map(shown, paths)
+        beside = shown(supplement) if supplement else None
+        return Loaded(self, config, first, tuple(notes), beside, tuple(others))
+
+    def convert(self, loaded: Loaded[C]) -> str:
+        """`dump` lacks what no model reads."""
+        remedy = "edit a copy, and put sites and promises in a file for --with"
+        raise InputError(f"this needs no conversion; {remedy}", loaded.source)
+
+    def examples(self) -> Mapping[str, Example]:
+        """The files and folders in examples/ of the family's package. The first line of a file, or
+        of one in a folder, is a comment with the summary."""
+        package = sys.modules[type(self).__module__].__package__
+        if not package or not (folder := resources.files(package) / "examples").is_dir():
+            return {}
+        return {Path(entry.name).stem: _example(entry) for entry in folder.iterdir()}
+
+    def promising(self, config: C, name: str) -> C | None:
+        cluster = promises.promising(self.cluster_of(config), name)
+        return None if cluster is None else self.with_cluster(config, cluster)
+
+    def acceptances(self, config: C) -> Sequence[Acceptance]:
+        return promises.acceptances(self.cluster_of(config))
+
+    def remedies(self, config: C, claims: Sequence[Claim]) -> Iterable[str]:
+        return promises.remedies(self.cluster_of(config), claims)
+
+    def not_checked(self, config: C) -> Iterable[str]:
+        return promises.not_checked(self.cluster_of(config))
+
+    def facts(self, config: C) -> Mapping[str, str]:
+        cluster = self.cluster_of(config)
+        witness = cluster.witness_name if cluster.witness else "none"
+        return {"nodes": str(len(cluster.nodes)), "witness": witness}
+
+    def encode(self, scenario: Any) -> Mapping[str, Any]:
+        return dict(scenario.to_json())
+
+    def decode(self, data: Mapping[str, Any]) -> Scenario:
+        scenario: Scenario = self.scenario_type.from_json(data)
+        return scenario
+
+
+def _example(entry: Traversable) -> Example:
+    text: str | Mapping[str, str]
+    if entry.is_dir():
+        text = _texts_in(entry)
+        first = next(own for own in text.values() if own.startswith("# "))
+    else:
+        first = text = entry.read_text(encoding="utf-8")
+    return Example(entry.name, first.partition("\n")[0].removeprefix("# "), text)
+
+
+def _texts_in(folder: Traversable, prefix: str = "") -> dict[str, str]:
+    texts: dict[str, str] = {}
+    for entry in sorted(folder.iterdir(), key=lambda entry: entry.name):
+        if entry.is_dir():
+            texts |= _texts_in(entry, f"{prefix}{entry.name}/")
+        else:
+            texts[prefix + entry.name] = entry.read_text(encoding="utf-8")
+    return texts

@@ -1,0 +1,220 @@
+"""What a cluster promises to survive, in claims' names and in words, and what it accepts."""
+
+import json
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, TypeVar
+
+from quorate.checker.claim import Acceptance, Claim, Expectation
+from quorate.checker.naming import slug
+from quorate.errors import Place
+from quorate.families.kit.cluster import (
+    DEFAULT_PROMISES,
+    FAULTS,
+    MOST_FAULTS,
+    Cluster,
+    Fault,
+    Risk,
+)
+from quorate.text import enumerated, escaped, written
+
+_C = TypeVar("_C", bound=Cluster)
+
+_ONE: Mapping[Fault, str] = {
+    "crash": "a node crash",
+    "reboot": "a reboot",
+    "planned-stop": "a planned stop",
+    "isolation": "a node that is cut off",
+    "partition": "any split of the network in two",
+    "witness": "the loss of the {witness}",
+    "path": "a node's loss of contact with the {witness}",
+    "site": "the loss of a site",
+}
+_SEVERAL: Mapping[Fault, str] = {
+    "crash": "{times} node crashes",
+    "isolation": "{times} nodes that are cut off",
+    "partition": "any {times} splits of the network",
+    "witness": "{times} losses of the {witness}",
+    "site": "the loss of {times} sites",
+}
+
+
+@dataclass(frozen=True)
+class Faults:
+    """Faults in turn, with the `kinds` that each may have, or else the `steps` of a what-if. With
+    neither, anything may happen. If they are `different`, no kind follows itself. `risk` names the
+    one that the kind "risk" is about."""
+
+    kinds: tuple[tuple[str, ...], ...] = ()
+    different: bool = False
+    risk: str = ""
+    steps: tuple[str, ...] = ()
+
+    @property
+    def are_any(self) -> bool:
+        return not (self.kinds or self.steps)
+
+
+@dataclass(frozen=True)
+class Promise:
+    """The cluster survives these `faults`, which sentences call `what`. The other fields are those
+    of its claim."""
+
+    name: str
+    what: str
+    faults: Faults
+    topic: str
+    topic_rank: int = 10
+    expectation: Expectation = Expectation.HOLDS
+
+    @property
+    def claim_parts(self) -> dict[str, Any]:
+        """For `spec_claim`."""
+        return {
+            "name": self.name,
+            "label": "" if self.faults.steps else slug(self.name),
+            "topic": self.topic,
+            "topic_rank": self.topic_rank,
+            "expectation": self.expectation,
+        }
+
+
+def promised(cluster: Cluster) -> Iterator[Promise]:
+    """The most important first. A split that is not promised is asked all the same."""
+    promises = cluster.promises
+    for fault in DEFAULT_PROMISES:
+        times, is_default = promises.times(fault), not promises.is_written(fault)
+        if times and (can_happen(cluster, fault) or (fault == "site" and not is_default)):
+            yield _repeated(cluster, fault, times)
+        elif fault == "partition" and is_default and can_happen(cluster, fault):
+            yield replace(_repeated(cluster, fault, 1), expectation=Expectation.OPEN)
+    for faults in promises.in_order:
+        what = ", then ".join(_in_words(cluster, fault) for fault in faults)
+        kinds = tuple((fault,) for fault in faults)
+        yield _promise(f"survives-{'-then-'.join(faults)}", what, Faults(kinds))
+    if promises.any_two:
+        yield _any_two(cluster)
+    others = promises.in_order or promises.any_two or promises.what_if
+    if others or any(map(promises.times, DEFAULT_PROMISES)):
+        yield from (_about_risk(risk) for risk in cluster.risks if not risk.accepted)
+    for name, steps in promises.what_if:
+        what, topic = (
+            f"the steps {'; '.join(steps)}",
+            f'Does the cluster run after the steps "{name}"?',
+        )
+        yield Promise(f"survives-steps({name})", what, Faults(steps=steps), topic, topic_rank=11)
+
+
+def on_request(cluster: Cluster) -> Iterator[Promise]:
+    """The risks that are accepted."""
+    return (_about_risk(risk) for risk in cluster.risks if risk.accepted)
+
+
+def can_happen(cluster: Cluster, fault: Fault) -> bool:
+    if fault == "site":
+        return len({node.site for node in cluster.nodes}) > 1 and bool(cluster.promised_sites)
+    if fault == "witness":
+        return cluster.witness is not None
+    return fault == "crash" or len(cluster.nodes) > 1
+
+
+def why_unmodelled(cluster: Cluster, risk: str) -> str | None:
+    """Why no `Outage` says what the risk with this name does."""
+    if all(cluster.outage_of(known).is_modelled for known in cluster.risks if known.name == risk):
+        return None
+    return "quorate models a loss of links only if it divides the sites into two parts"
+
+
+def _in_words(cluster: Cluster, fault: Fault, times: int = 1) -> str:
+    words = _ONE[fault] if times == 1 else f"{_SEVERAL[fault]}, one after another"
+    return words.format(times=times, witness=cluster.witness_name)
+
+
+def _promise(name: str, what: str, faults: Faults) -> Promise:
+    return Promise(name, what, faults, f"Does the cluster survive {what}?")
+
+
+def _repeated(cluster: Cluster, fault: Fault, times: int) -> Promise:
+    """Of more faults than can happen, as many as possible are asked."""
+    count, sites = len(cluster.nodes), len(cluster.promised_sites)
+    most = {"crash": count, "witness": 1, "site": sites}.get(fault, count - 1)
+    faults = Faults(((fault,),) * max(1, min(times, most)))
+    promise = _promise(f"survives-{fault}({times})", _in_words(cluster, fault, times), faults)
+    topic, rank = promise.topic, 2 + [*DEFAULT_PROMISES].index(fault)
+    manual = [written(site.name) for site in cluster.sites if site.manual_failover]
+    has_both = cluster.promises.times("crash") == cluster.promises.times("isolation") == 1
+    if fault == "site" and manual:
+        exception = f"failover to {enumerated(manual)} is manual"
+        topic = f"Does the cluster survive {promise.what} ({exception})?"
+    elif fault in {"crash", "isolation"} and has_both and count > 1:
+        topic, rank = "Does the cluster survive a node that crashes or is cut off?", 1
+    return replace(promise, topic=topic, topic_rank=rank)
+
+
+def _any_two(cluster: Cluster) -> Promise:
+    asked = [f for f in DEFAULT_PROMISES if f != "partition" and cluster.promises.times(f)]
+    kinds = [*(fault for fault in asked if can_happen(cluster, fault)), "planned-stop"]
+    if cluster.witness:
+        kinds.append("path")
+    faults = Faults((tuple(kinds), tuple(kinds)), different=True)
+    return _promise("survives-any-two-faults", "any two faults", faults)
+
+
+def _about_risk(risk: Risk) -> Promise:
+    faults = Faults((("risk",),), risk=risk.name)
+    return _promise(f"survives-risk({risk.name})", f"the loss of {risk.name}", faults)
+
+
+def promising(cluster: _C, name: str) -> _C | None:
+    """The cluster with the promise that a claim of this name checks."""
+    promises = cluster.promises
+    counted = re.fullmatch(r"survives-([a-z]+)\(([1-9][0-9]?)\)", name)
+    faults: Any = tuple(name.removeprefix("survives-").split("-then-"))
+    if counted and counted[1] in DEFAULT_PROMISES and int(counted[2]) <= MOST_FAULTS:
+        fault: Any = counted[1]
+        promises = promises.with_times(fault, int(counted[2]))
+    elif name == "survives-any-two-faults":
+        promises = replace(promises, any_two=True)
+    elif name.startswith("survives-") and {*faults} <= {*FAULTS} and len(faults) <= MOST_FAULTS:
+        promises = replace(promises, in_order=(*promises.in_order, faults))
+    else:
+        return None
+    return replace(cluster, promises=promises)
+
+
+def acceptances(cluster: Cluster) -> list[Acceptance]:
+    return [
+        Acceptance(
+            entry.claim, entry.group, entry.reason, cluster.places.get(f"accept.{n}", Place(""))
+        )
+        for n, entry in enumerate(cluster.accepted)
+    ]
+
+
+def remedies(
+    cluster: Cluster, claims: Sequence[Claim], when: str = "To accept it"
+) -> Iterator[str]:
+    """What to write if these refuted claims of one question are not wanted. `when` opens the
+    sentence about [[accept]]."""
+    names = [*dict.fromkeys(claim.name for claim in claims)]
+    defaults = [
+        f"{fault} = 0"
+        for fault in DEFAULT_PROMISES
+        if f"survives-{fault}(1)" in names and not cluster.promises.is_written(fault)
+    ]
+    if defaults:
+        what = f"write {' and '.join(defaults)} below [survives] in a file for --with"
+        yield f"This is asked by default. If you do not need it, {what}."
+    first, *others = (json.dumps(name, ensure_ascii=False) for name in names)
+    more = f"; the same for {enumerated(others)}" if others else ""
+    about = claims[0].about
+    group = f", group = {json.dumps(about, ensure_ascii=False)}" if about else ""
+    entry = f'with claim = {first}{group} and reason = "..."{more}'
+    yield escaped(f"{when}, add [[accept]] to a file for --with, {entry}.")
+
+
+def not_checked(cluster: Cluster) -> Iterator[str]:
+    for fault, times in cluster.promises.written:
+        if not times and can_happen(cluster, fault):
+            yield f"{_in_words(cluster, fault)}, because of {fault} = 0"

@@ -1,0 +1,144 @@
+"""Scenarios whose model is a spec: their cache, symmetry class, mutants and stored form."""
+
+from collections.abc import Hashable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cache, cached_property, lru_cache
+from typing import Any, ClassVar, Protocol, Self
+
+from quorate.checker.claim import Claim
+from quorate.checker.model import Context, Explanation
+from quorate.checker.specs.claims import SpecMutant
+from quorate.checker.specs.model import SpecModel
+from quorate.families.kit import stored
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import SpecRun
+from quorate.spec.language import Spec
+from quorate.spec.types import exact
+from quorate.system import Trace
+from quorate.system.first_order.grounding import Grounding
+
+
+class Problem(Hashable, Protocol):
+    """All that the model of a scenario depends on. Equal ones are compiled once."""
+
+    def build(self) -> SpecInstance: ...
+
+
+@cache
+def combined(*parts: type) -> type[Spec]:
+    """One spec of several classes. Earlier parts override later ones, but every class comes before
+    its bases. It has the name of the last."""
+    distinct = dict.fromkeys(parts)
+    bases = tuple(a for a in distinct if not any(b is not a and issubclass(b, a) for b in parts))
+    return type(parts[-1].__name__, bases, {"__module__": parts[-1].__module__})
+
+
+@dataclass(frozen=True)
+class SpecProblem:
+    """The `combined` specs, with their sizes and constants."""
+
+    specs: tuple[Any, ...]
+    sizes: Mapping[str, Sequence[str]] = field(compare=False)
+    constants: Mapping[str, Any] = field(compare=False)
+    key: Hashable = field(init=False, repr=False)
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "key", exact([dict(self.sizes), dict(self.constants)]))
+
+    def build(self) -> SpecInstance:
+        return SpecInstance(combined(*self.specs), self.sizes, self.constants)
+
+
+@lru_cache(maxsize=256)
+def built(problem: Problem) -> SpecInstance:
+    """The same object for equal problems, since compiled specs are cached by their instance."""
+    return problem.build()
+
+
+@lru_cache(maxsize=16)
+def _grounding(instance: SpecInstance, *, adders: bool) -> Grounding:
+    return SpecModel(instance, adders=adders).grounding
+
+
+@dataclass(frozen=True, eq=False)
+class ScenarioModel(SpecModel):
+    """Its `scenario` explains its runs."""
+
+    scenario: Any = None
+
+    @cached_property
+    def grounding(self) -> Grounding:
+        if self.errors or self.without:
+            return SpecModel(self.instance, self.errors, self.without, self.adders).grounding
+        return _grounding(self.instance, adders=self.adders)
+
+    def explanation(self, trace: Trace, context: Context) -> Explanation:
+        scenario: SpecScenario = self.scenario
+        return scenario.explanation(self.instance, self.run(trace), context)
+
+
+@dataclass(frozen=True)
+class _SymmetryClass:
+    problem: Problem
+    question: Hashable
+
+    def renamed(self, trace: Trace, of: object) -> Trace:
+        """Traces have no names."""
+        if of != self:
+            raise ValueError("the runs are of different systems")
+        return trace
+
+
+class SpecScenario:
+    """Derive a frozen dataclass with a field `subject`. All its fields are stored."""
+
+    family: ClassVar[str]
+    label = ""
+
+    def sentences(self) -> Iterator[str]:
+        """Every assumption."""
+        raise NotImplementedError
+
+    @property
+    def problem(self) -> Problem:
+        raise NotImplementedError
+
+    def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Explanation:
+        """`instance` may be that of a mutant."""
+        raise NotImplementedError
+
+    @property
+    def adders(self) -> bool:
+        """As for `SpecModel`."""
+        return True
+
+    @property
+    def instance(self) -> SpecInstance:
+        return built(self.problem)
+
+    def model(self) -> ScenarioModel:
+        return ScenarioModel(self.instance, adders=self.adders, scenario=self)
+
+    def mutant(self, name: str, sentence: str, rule: type) -> SpecMutant:
+        """The spec with the methods of the class `rule`."""
+        whole: type = self.instance.spec
+        return SpecMutant(name, sentence, combined(rule, whole))
+
+    def symmetry_class(self, claim: Claim) -> _SymmetryClass | None:
+        """A scenario whose model depends on more than its `problem` must override this."""
+        question = (claim.make_property, claim.make_cover, claim.expectation)
+        search = (claim.depth_bound, claim.path, claim.shown_along, self.adders)
+        return _SymmetryClass(self.problem, (question, search))
+
+    def to_json(self) -> dict[str, Any]:
+        return stored.stored(self.family, self)
+
+    @classmethod
+    def from_json(cls, data: Mapping[str, Any]) -> Self:
+        scenario = stored.read(cls.family, cls, data)
+        scenario.validate()
+        return scenario
+
+    def validate(self) -> None:
+        """Raises `ValueError` or `InputError` if no claim can have this stored scenario."""
+        _ = self.instance.attributes
