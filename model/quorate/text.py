@@ -94,14 +94,9 @@ def _form(name: str, suffix: str, fits: Callable[[str], bool]) -> str:
 def quoted(form: str) -> str:
     """`form`, in quotation marks if its place in a sentence would be unclear without them."""
     words = f" {form} "
-    plain = (
-        form == form.strip()
-        and "  " not in form
-        and not form.isdigit()
-        and not any(mark in form for mark in ',;:"')
-        and " and " not in words
-        and " to " not in words
-    )
+    has_odd_spaces = form != form.strip() or "  " in form
+    has_separator = any(mark in form for mark in ',;:"') or " and " in words or " to " in words
+    plain = not (has_odd_spaces or has_separator or form.isdigit())
     return form if plain else '"' + form.replace('"', '\\"') + '"'
 
 
@@ -110,6 +105,13 @@ def enumerated(words: Sequence[str], last: str = "and") -> str:
     if len(words) < 2:
         return "".join(words)
     return f"{', '.join(words[:-1])} {last} {words[-1]}"
+
+
+def abridged(words: Sequence[str], most: int, rest: str = "more") -> list[str]:
+    """The first `most` words, and how many others there are. With `enumerated`, this gives "A, B
+    and 3 more"."""
+    left_out = len(words) - most
+    return [*words[:most], f"{left_out} {rest}"] if left_out > 0 else [*words]
 
 
 def written(text: str) -> str:
