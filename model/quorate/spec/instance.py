@@ -172,10 +172,13 @@ class SpecInstance:
             late |= _late_starts(base) if LATE in vars(base) else {}
         return late
 
+    @cached_property
+    def _constant_values(self) -> Mapping[str, Any]:
+        return {n: self._start(n) for n, a in self._annotations.items() if _is_constant(a)}
+
     def _type(self, annotation: Any, owner: Any, name: str) -> Type:
-        constants = {n: self._start(n) for n, a in self._annotations.items() if _is_constant(a)}
         try:
-            return type_of(annotation, constants)
+            return type_of(annotation, self._constant_values)
         except UnsupportedType as error:
             raise InputError(str(error), place_of(owner, name)) from None
 

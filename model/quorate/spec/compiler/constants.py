@@ -5,13 +5,14 @@ import enum
 import inspect
 from collections import deque
 from collections.abc import Sequence
+from functools import cache
 from typing import Any
 
 from quorate.spec import types
 from quorate.spec.compiler import layout, values
 from quorate.spec.compiler.execution import labels_in
 from quorate.spec.compiler.lists import list_of
-from quorate.spec.compiler.source import check_class
+from quorate.spec.compiler.source import check_class, source_of
 from quorate.spec.compiler.values import Atom, Case, Container, Product, Refusal, Value
 from quorate.spec.instance import Attribute, Late, SpecInstance
 from quorate.spec.interpreter import Interpreter
@@ -23,6 +24,7 @@ from quorate.spec.types import (
     SetType,
     SortType,
     Type,
+    UnionType,
     has_type,
 )
 from quorate.spec.values import fields, is_record
@@ -50,6 +52,10 @@ class Constants:
         declared += [type_ for method in instance.methods for _, type_ in method.parameters]
         self.labels = [label for type_ in declared for label in labels_in(type_)]
         every_type = [part for type_ in declared for part in types.parts(type_)]
+        self.unions = {part for part in every_type if isinstance(part, UnionType | EnumType)}
+        """The declared types whose values may be of several kinds."""
+        self.source_of = cache(source_of)
+        """The files are read once for each spec."""
         self.has_lists = any(isinstance(part, ListType) for part in every_type)
         self._strings: tuple[str, ...] = ()
         if any(map(types.is_text, every_type)):

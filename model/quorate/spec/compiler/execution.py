@@ -175,11 +175,15 @@ class Execution:
     ) -> Value:
         """Uses whichever option the value is. One that is not accepted, such as None, raises an
         exception in Python; if none is accepted, the spec is refused."""
-        options = [*values.options(value)]
-        accepted = [(condition, option) for condition, option in options if accepts(option)]
-        if options and not accepted:
+        accepted, failing = [], []
+        for condition, option in values.options(value):
+            if accepts(option):
+                accepted.append((condition, option))
+            else:
+                failing.append(condition)
+        if failing and not accepted:
             raise Refusal(refusal)
-        self.fail(or_(*(condition for condition, option in options if not accepts(option))))
+        self.fail(or_(*failing))
 
         def use_from(position: int) -> Value | None:
             condition, option = accepted[position]

@@ -5,7 +5,7 @@ import builtins
 import enum
 import inspect
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
@@ -117,13 +117,19 @@ class Expressions(ABC):
         try:
             yield
         except Refusal as refusal:
-            if isinstance(refusal, DependsOnOrder) and refusal.loop in self.has_order:
-                raise Unroll(refusal.loop) from None
-            raise refusal.at(source.place(node)) from None
+            raise self._placed(refusal, source, node) from None
+
+    def _placed(self, refusal: Refusal, source: Source, node: ast.AST) -> Exception:
+        if isinstance(refusal, DependsOnOrder) and refusal.loop in self.has_order:
+            return Unroll(refusal.loop)
+        return refusal.at(source.place(node))
 
     def expression(self, node: ast.expr) -> Value:
-        with self.at(node):
+        source = self.frames[-1].source
+        try:  # As `at`, which would take longer than most expressions.
             value = self._expression(node)
+        except Refusal as refusal:
+            raise self._placed(refusal, source, node) from None
         if (
             isinstance(value, Atom)
             and (folded := self.constants.folded(value.term)) is not value.term
@@ -346,6 +352,8 @@ class Expressions(ABC):
         return immutable(lifted)
 
     def attribute(self, target: Value, name: str) -> Value:
+        if isinstance(target, SpecObject) and name in target.attributes:
+            return self.execution.read(target.attributes[name])
         owners = [option for _, option in values.options(target) if option is not NONE]
         if name in ("index", "name") and any(self._is_member(owner) for owner in owners):
             raise Refusal(
@@ -359,13 +367,15 @@ class Expressions(ABC):
             and hasattr(target.value, name)
         ):
             return self.constant(name, getattr(target.value, name))
-        known = [n for owner in owners for n in self._attributes(owner) if not n.startswith("__")]
-        return self.execution.each(
-            target,
-            lambda option: option is not NONE and name in self._attributes(option),
-            f"there is no attribute {name}; {_correction(name, known)}",
-            lambda option: self._attribute(option, name),
-        )
+
+        def has(option: Value) -> bool:
+            return option is not NONE and any(name in own for own in self._attributes(option))
+
+        if not any(map(has, owners)) and [*values.options(target)]:
+            every = (n for owner in owners for own in self._attributes(owner) for n in own)
+            known = [n for n in every if not n.startswith("__")]
+            raise Refusal(f"there is no attribute {name}; {_correction(name, known)}")
+        return self.execution.each(target, has, "", lambda option: self._attribute(option, name))
 
     @staticmethod
     def _is_member(option: Value) -> bool:
@@ -383,11 +393,13 @@ class Expressions(ABC):
             return content.cls.__mro__
         return self.library.class_of(option).__mro__
 
-    def _attributes(self, option: Value) -> list[str]:
+    def _attributes(self, option: Value) -> Iterator[Collection[str]]:
+        """The names of the value itself, and then those of each of its classes."""
         if isinstance(option, Known):
-            return dir(option.value) + [n for cls in self._classes(option) for n in vars(cls)]
-        own = option.attributes if isinstance(option, SpecObject) else library.fields(option)
-        return [*own, *(name for cls in self._classes(option) for name in vars(cls))]
+            yield dir(option.value)
+        else:
+            yield option.attributes if isinstance(option, SpecObject) else library.fields(option)
+        yield from map(vars, self._classes(option))
 
     def _attribute(self, option: Value, name: str) -> Value:
         match option:

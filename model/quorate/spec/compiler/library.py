@@ -10,7 +10,7 @@ import typing
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import reduce
+from functools import lru_cache, reduce
 from typing import Any
 
 from quorate.spec import language, processes, types
@@ -256,13 +256,8 @@ class Library:
         left, right = ({k for v in side for k in _kinds(v)} for side in (items, [other]))
         if not left or not right or left & right:
             return
-        instance = self.constants.instance
-        declared = [attribute.type for attribute in instance.attributes]
-        declared += [type_ for method in instance.methods for _, type_ in method.parameters]
-        for part in (part for type_ in declared for part in types.parts(type_)):
-            joined = _kinds_of_type(part)
-            if joined & left and joined & right:
-                return
+        if any(own & left and own & right for own in map(_kinds_of_type, self.constants.unions)):
+            return
         is_set = left | right == {"a set", "a dict"}
         remedy = "the empty set is set(), not {}" if is_set else "compare values of one type"
         raise Mistake(f"{min(left)} is never equal to {min(right)}; {remedy}")
@@ -507,14 +502,14 @@ class Library:
                 name, "see docs/protocols/language.md for the functions that are"
             )
             raise Refusal(f"{name} is not compiled; {advice}")
-        bind(inspect.signature(compiled), [NONE, *arguments], named)
+        bind(signature_of(compiled), [NONE, *arguments], named)
         return compiled(self, *arguments, **named)
 
     def _record(self, cls: Any, arguments: Sequence[Value], named: Mapping[str, Value]) -> Value:
         if issubclass(cls, Sort):
             raise Refusal("members of a sort cannot be made; take one as a parameter or a q.Const")
         check_class(cls)
-        signature = inspect.signature(cls)
+        signature = signature_of(cls)
         given = bind(signature, arguments, named)
         items = {
             name: immutable(given.get(name) or self._default(cls, signature.parameters[name]))
@@ -863,6 +858,11 @@ _SET_OPERATORS = {
 def is_built_in(function: Any) -> bool:
     words = (language.each, processes.at, relations.enabled)
     return function in _FUNCTIONS or function in words or not inspect.isfunction(function)
+
+
+@lru_cache(maxsize=1024)
+def signature_of(function: Callable[..., Any]) -> inspect.Signature:
+    return inspect.signature(function, follow_wrapped=False)
 
 
 def bind(

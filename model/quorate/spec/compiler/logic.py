@@ -3,12 +3,25 @@ binders with the one-point rule."""
 
 import math
 from collections.abc import Callable, Collection, Iterator, Sequence
-from functools import cache
+from typing import TypeVar
 
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, TRUE, Domain, Op, Term, and_, if_, not_, or_
 
 Variables = tuple[Term, ...]
+_Result = TypeVar("_Result")
+
+
+def _remembered(function: Callable[[Term], _Result]) -> Callable[[Term], _Result]:
+    """As `functools.cache`, which takes longer to set up than most of these walks take."""
+    results: dict[Term, _Result] = {}
+
+    def remembered(term: Term) -> _Result:
+        if term not in results:
+            results[term] = function(term)
+        return results[term]
+
+    return remembered
 
 
 def default(domain: Domain) -> Term:
@@ -88,7 +101,7 @@ def consequences(term: Term) -> Iterator[Term]:
 def bounds(term: Term, facts: Collection[Term] = ()) -> tuple[float, float]:
     """Of a number, or of a `Maybe` number that is not None."""
 
-    @cache
+    @_remembered
     def visit(term: Term) -> tuple[float, float]:
         low, high = _own_bounds(term, visit)
         for fact in facts:
@@ -142,7 +155,7 @@ def within(term: Term, domain: Domain) -> Term:
     if (low, high) == (-math.inf, math.inf):
         return TRUE
 
-    @cache
+    @_remembered
     def visit(term: Term) -> Term:
         least, most = bounds(term)
         if low <= least and most <= high:
@@ -164,8 +177,10 @@ def within(term: Term, domain: Domain) -> Term:
 
 def given(term: Term, facts: Collection[Term]) -> Term:
     """A formula that is equal to this one where the facts hold."""
+    if term.op is Op.LITERAL:
+        return term
 
-    @cache
+    @_remembered
     def visit(term: Term) -> Term:
         if term.op is Op.LITERAL:
             return term

@@ -21,7 +21,6 @@ from quorate.spec.compiler.expressions import (
 from quorate.spec.compiler.library import Iteration
 from quorate.spec.compiler.lists import list_of
 from quorate.spec.compiler.loops import UnorderedLoop
-from quorate.spec.compiler.source import source_of
 from quorate.spec.compiler.values import (
     INT,
     NONE,
@@ -40,6 +39,7 @@ from quorate.spec.language import OrderedSort
 from quorate.system.first_order.terms import FALSE, TRUE, Term, and_, not_, or_
 
 Bindings = dict[str, Value]
+_STANDARD_LIBRARY = sysconfig.get_path("stdlib")
 
 
 class Statements(Expressions):
@@ -64,10 +64,13 @@ class Statements(Expressions):
             raise Refusal(f"{name} is not compiled; write a plain function or a comprehension")
         if any(frame.source.function is function for frame in self.frames):
             raise Refusal(f"{function.__name__} calls itself; write a loop over a range instead")
-        source, code = source_of(function, self.texts.get(function)), function.__code__
+        source, code = (
+            self.constants.source_of(function, self.texts.get(function)),
+            function.__code__,
+        )
         if source.tree.args.kwarg:
             raise Refusal(f"** is not compiled; name each parameter of {function.__name__}")
-        signature = inspect.signature(function, follow_wrapped=False)
+        signature = library.signature_of(function)
         given = library.bind(signature, arguments, named)
         names = {name: Root(name) for name in (*code.co_varnames, *code.co_cellvars)}
         store = dict.fromkeys(names.values(), UNBOUND)
@@ -402,7 +405,7 @@ def _leaves(block: Sequence[ast.stmt]) -> bool:
 
 def _is_standard(function: Any) -> bool:
     path: str = function.__code__.co_filename
-    return path.startswith(sysconfig.get_path("stdlib")) and "-packages" not in path
+    return path.startswith(_STANDARD_LIBRARY) and "-packages" not in path
 
 
 _ONLY_DICTS = (

@@ -199,7 +199,9 @@ def is_object(option: Value) -> bool:
 
 
 def is_mutable(value: Value) -> bool:
-    return any(is_object(part) for _, part in branches(value))
+    if isinstance(value, Choice):
+        return any(is_object(part) for _, part in value.branches)
+    return is_object(value)
 
 
 def branches(value: Value) -> tuple[tuple[Term, Value], ...]:
@@ -218,7 +220,7 @@ def choice(parts: Iterable[tuple[Term, Value]]) -> Value:
 def options(value: Value) -> Iterator[tuple[Term, Value]]:
     """The branches, with None and each label as one of its own."""
     for condition, part in branches(value):
-        if not isinstance(part, Atom):
+        if not isinstance(part, Atom) or _has_one_option(part):
             yield condition, part
             continue
         absent = logic.is_none(part.term)
@@ -228,6 +230,10 @@ def options(value: Value) -> Iterator[tuple[Term, Value]]:
         else:
             split.append((not_(absent), Atom(logic.unwrapped(part.term), part.kind)))
         yield from ((and_(condition, c), option) for c, option in split if c is not FALSE)
+
+
+def _has_one_option(atom: Atom) -> bool:
+    return not (isinstance(atom.kind, EnumType) or isinstance(atom.term.domain, fo.Maybe))
 
 
 def parts(value: Value) -> Iterator[Value]:

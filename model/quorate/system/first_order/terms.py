@@ -11,8 +11,7 @@ same object.
 import enum
 import itertools
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
-from functools import cached_property
+from dataclasses import dataclass, field
 from typing import Any, TypeAlias, assert_never
 from weakref import WeakValueDictionary
 
@@ -70,6 +69,9 @@ class Symbol:
     arguments: tuple[Domain, ...]
     result: Domain
 
+    def __hash__(self) -> int:
+        return hash(self.name)
+
     def __call__(self, *arguments: "Term") -> "Term":
         return _term(Op.APPLY, self.result, arguments, self)
 
@@ -84,6 +86,8 @@ Interpretation: TypeAlias = Mapping[Symbol, Mapping[tuple[Scalar, ...], Scalar]]
 
 
 class Op(enum.Enum):
+    __hash__ = object.__hash__  # That of Enum is slow.
+
     LITERAL = "literal"
     VARIABLE = "variable"
     APPLY = "apply"
@@ -122,30 +126,30 @@ class Term:
     domain: Domain
     arguments: tuple["Term", ...]
     data: Any
+    free: frozenset["Term"] = field(init=False, repr=False)
+    """The variables that no binder in it binds."""
+    symbols: frozenset[Symbol] = field(init=False, repr=False)
+    height: int = field(init=False, repr=False)
+    """The deepest nesting of binders."""
+
+    def __post_init__(self) -> None:
+        # Computed now, from the arguments, so that a deep term needs no recursion later.
+        free = frozenset({self}) if self.op is Op.VARIABLE else _EMPTY
+        symbols = frozenset({self.data}) if self.op is Op.APPLY else _EMPTY
+        height = 0
+        for argument in self.arguments:
+            free, symbols = free | argument.free, symbols | argument.symbols
+            height = max(height, argument.height)
+        if self.op in BINDERS:
+            free, height = free - {self.arguments[0]}, height + 1
+        vars(self).update(free=free, symbols=symbols, height=height)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return _term, (self.op, self.domain, self.arguments, self.data)
 
-    @cached_property
-    def free(self) -> frozenset["Term"]:
-        """The variables that no binder in it binds."""
-        if self.op is Op.VARIABLE:
-            return frozenset({self})
-        free = frozenset[Term]().union(*(argument.free for argument in self.arguments))
-        return free - {self.arguments[0]} if self.op in BINDERS else free
 
-    @cached_property
-    def symbols(self) -> frozenset[Symbol]:
-        own = frozenset({self.data} if self.op is Op.APPLY else ())
-        return own.union(*(argument.symbols for argument in self.arguments))
-
-    @cached_property
-    def height(self) -> int:
-        """The deepest nesting of binders."""
-        inner = max((argument.height for argument in self.arguments), default=0)
-        return inner + (self.op in BINDERS)
-
-
+_EMPTY = frozenset[Any]()
+_TRUTH = Truth()
 _TERMS: WeakValueDictionary[tuple[Any, ...], Term] = WeakValueDictionary()
 _FRESH = itertools.count()
 
@@ -155,8 +159,6 @@ def _term(op: Op, domain: Domain, arguments: tuple[Term, ...] = (), data: Any = 
     term = _TERMS.get(key)
     if term is None:
         term = _TERMS[key] = Term(op, domain, arguments, data)
-        # Computed now, from the arguments, so that a deep term needs no recursion later.
-        _ = term.free, term.symbols, term.height
     return term
 
 
@@ -186,27 +188,31 @@ def fresh(domain: Domain) -> Term:
 def not_(term: Term) -> Term:
     if term.op is Op.LITERAL:
         return FALSE if term.data else TRUE
-    return term.arguments[0] if term.op is Op.NOT else _term(Op.NOT, Truth(), (term,))
+    return term.arguments[0] if term.op is Op.NOT else _term(Op.NOT, _TRUTH, (term,))
 
 
-def _connective(op: Op, neutral: Term, terms: tuple[Term, ...]) -> Term:
-    parts = {
-        part: None
-        for term in terms
-        for part in (term.arguments if term.op is op else (term,))
-        if part is not neutral
-    }
-    if not_(neutral) in parts or any(p.op is Op.NOT and p.arguments[0] in parts for p in parts):
-        return not_(neutral)
-    return _term(op, Truth(), tuple(parts)) if len(parts) > 1 else next(iter(parts), neutral)
+def _connective(op: Op, neutral: Term, absorbing: Term, terms: tuple[Term, ...]) -> Term:
+    parts: dict[Term, None] = {}
+    for term in terms:
+        if term is absorbing:
+            return absorbing
+        if term.op is op:
+            parts |= dict.fromkeys(term.arguments)
+        elif term is not neutral:
+            parts[term] = None
+    if len(parts) < 2:
+        return next(iter(parts), neutral)
+    if any(part.op is Op.NOT and part.arguments[0] in parts for part in parts):
+        return absorbing
+    return _term(op, _TRUTH, tuple(parts))
 
 
 def and_(*terms: Term) -> Term:
-    return _connective(Op.AND, TRUE, terms)
+    return _connective(Op.AND, TRUE, FALSE, terms)
 
 
 def or_(*terms: Term) -> Term:
-    return _connective(Op.OR, FALSE, terms)
+    return _connective(Op.OR, FALSE, TRUE, terms)
 
 
 def implies(premise: Term, conclusion: Term) -> Term:
