@@ -18,6 +18,7 @@ import click
 import jsonschema
 import pytest
 
+from quorate.checker.claim import Claim
 from quorate.checker.claim_files import load_claims
 from quorate.checker.installed import families
 from quorate.cli import main
@@ -516,3 +517,10 @@ def test_a_forged_obligation_of_format_1_is_not_confirmed_or_executed(files, scr
     run = quorate("recheck", "certificates", "--jobs", 1)
     assert (run.returncode, reason in run.stdout) == (1, True), run.stdout
     assert not (files / "victim").exists()
+
+
+def test_a_claim_takes_its_optional_parts_by_position():
+    claim = Claim(
+        "name", "sentence", "why", "violation", None, None, None, ("a",), "open", (), ("s",)
+    )
+    assert (claim.path, claim.expectation, claim.sources) == (("a",), "open", ("s",))

@@ -7,8 +7,9 @@ import pytest
 
 import quorate as q
 from quorate.checker.batch import decide_batch
+from quorate.checker.completion import complete_results
 from quorate.checker.query import ProofFound, Query, QueryKind, queries_about
-from quorate.checker.results import MODEL, Result, complete_results
+from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.claims import SpecMutant, spec_claim
 from quorate.checker.specs.files import Settings, spec_claims
 from quorate.checker.specs.model import SpecModel

@@ -7,9 +7,10 @@ from collections.abc import Mapping
 import pytest
 
 from quorate.checker.comparison import Differences
+from quorate.checker.completion import complete_results
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import QueryKind
-from quorate.checker.results import Result, complete_results
+from quorate.checker.results import Result
 from quorate.checker.selection import VariantSelection, is_called, solve
 from quorate.families.windows.family import Windows
 from quorate.families.windows.importers import Imported, parse_native

@@ -12,13 +12,19 @@ from typing import Any
 
 
 def add_old_arguments(owner: object, name: str, renamed: Mapping[str, str]) -> None:
-    """Makes the function or method `name` of a module or class take the old keywords."""
+    """Makes the function or method `name` of a module or class take the old keywords. An old
+    spelling that is a number is a position, of what is now a keyword."""
+    positions = {int(old): new for old, new in renamed.items() if old.isdigit()}
+    first = min(positions, default=None)
     member = vars(owner)[name]
     is_wrapped = isinstance(member, classmethod | staticmethod)
     function = member.__func__ if is_wrapped else member
 
     @wraps(function)
     def call(*arguments: Any, **keywords: Any) -> Any:
+        if first is not None and len(arguments) > first:
+            keywords |= {positions[n]: value for n, value in enumerate(arguments) if n >= first}
+            arguments = arguments[:first]
         if keywords:
             # The old keyword wins, since `dataclasses.replace` also passes the field's old value.
             for old in renamed.keys() & keywords.keys():

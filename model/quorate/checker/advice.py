@@ -1,20 +1,22 @@
 """The changes after which the claims hold that fail now, and a search for them."""
 
 import difflib
-import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from time import monotonic
-from typing import Any, Protocol, runtime_checkable
+from typing import Any, Protocol, TypeAlias, runtime_checkable
 
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Outcome, Result
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Selection, SharedAnswers, solve
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED
 from quorate.text import escaped
+
+_Decide: TypeAlias = Callable[[Selection], Sequence[Result]]
 
 MOST_DECISIONS = 2
 """With more decisions, there are too many combinations to prove. More are combined only if each
@@ -153,29 +155,35 @@ def find_advice(
     advice = without_search(loaded, results)
     if not has_edits(loaded):
         return replace(advice, tried=NO_EDITS, not_finished=())
+    if not advice.failing:
+        return replace(advice, tried=f"{ALL_TRIED}.", not_finished=())
+    shared = SharedAnswers(family)
+    for result in results:
+        shared.add(result)
+    decide = partial(solve, limits=limits, shared=shared)
     repairs, is_decided = list[Repair](), True
-    for edits in _edited(loaded) if advice.failing else ():
+    for edits in _edited(loaded):
         if len(repairs) == MANY or (repairs and len(edits) > len(repairs[0].decisions)):
             break
         if monotonic() > until:
             if not repairs:
                 return advice
             break
-        if _fails_again(family, edits[-1].config, results, limits):
+        if _fails_again(family, edits[-1].config, results, decide):
             continue
-        after = solve(Selection(family, edits[-1].config), limits)
+        after = decide(Selection(family, edits[-1].config))
         comparison = Comparison(by_title(results), by_title(after))
         is_decided &= not any(result.outcome is Outcome.UNDECIDED for result in after)
         if _is_repaired(comparison, after):
             repairs.append(_repair(loaded, edits, comparison, advice.failing))
     if not repairs and len(advice.failing) > 1:
-        repairs += _one_by_one(loaded, results, limits, until)
+        repairs += _one_by_one(loaded, results, decide, until)
     tried = f"{ALL_TRIED}{'' if is_decided else ', but not all could be decided'}."
     return replace(advice, repairs=tuple(repairs), tried=tried, not_finished=())
 
 
 def _one_by_one(
-    loaded: Loaded[Any], results: Sequence[Result], limits: Limits, until: float
+    loaded: Loaded[Any], results: Sequence[Result], decide: _Decide, until: float
 ) -> list[Repair]:
     """One repair, or none: edits of which each repairs some more of the claims and harms none. Some
     claims may still fail after all of them."""
@@ -183,10 +191,12 @@ def _one_by_one(
     edits, untried = list[Edit[Any]](), iter(family.edits(config))
     while _failing(now) and monotonic() < until and (edit := next(untried, None)):
         names = tuple(c.title for c in family.claims(edit.config) if c.title in _failing(now))
-        again = solve(Selection(family, edit.config, names), limits) if names else ()
+        if not names:
+            continue
+        again = decide(Selection(family, edit.config, names))
         if not any(result.is_claim and result.as_expected for result in again):
             continue
-        after = solve(Selection(family, edit.config), limits)
+        after = decide(Selection(family, edit.config))
         left = {*_failing(now)} & {*_failing(by_title(after))}
         if len(left) < len(_failing(now)) and _is_repaired(
             Comparison(now, by_title(after)), after, left
@@ -205,13 +215,13 @@ def _failing(results: Mapping[str, Result]) -> list[str]:
 
 
 def _fails_again(
-    family: Family[Any], config: Any, before: Sequence[Result], limits: Limits
+    family: Family[Any], config: Any, before: Sequence[Result], decide: _Decide
 ) -> bool:
     """Most edits do not repair even one failing claim, which is quicker to decide than all."""
     failing = _failing(by_title(before))
     if not any(claim.title == failing[-1] for claim in family.claims(config)):
         return False
-    again = by_title(solve(Selection(family, config, (failing[-1],)), limits)).get(failing[-1])
+    again = by_title(decide(Selection(family, config, (failing[-1],)))).get(failing[-1])
     return again is not None and again.is_promised and again.as_expected is False
 
 
@@ -268,7 +278,7 @@ def _is_repaired(
         return claim.expectation, claim.sentence, claim.provided and claim.provided.sentence
 
     def assumptions(claim: Claim) -> set[str]:
-        return set(re.split(", and (?:that )?", claim.assuming)) - {""}
+        return set(claim.assumptions or [claim.assuming]) - {""}
 
     before, after = comparison.before, comparison.after
     assumed = {

@@ -46,35 +46,100 @@ class SideCondition:
         return f"{self.what} (see {self.decided_by})" if self.decided_by else self.what
 
 
+@dataclass(frozen=True, kw_only=True)
+class ClaimKind:
+    """What sort of statement a claim is."""
+
+    expectation: Expectation = Expectation.HOLDS
+    is_liveness: bool = False
+    """It is about infinite runs, and assumes fairness."""
+    static: bool = False
+    """It is about the configuration alone, and assumes nothing about runs."""
+    is_sometimes: bool = False
+    """It says that a situation can arise. Its property is that it never does, and the run that
+    refutes this is no counterexample."""
+    is_warning: bool = field(default=False, compare=False)
+    """It is searched only briefly, and nothing but its refutation is worth telling."""
+    is_generic: bool = field(default=False, compare=False)
+    """It shows what is so in every subject of its kind, so a plain `check` leaves it out."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClaimWording:
+    """What readers are told besides its sentence."""
+
+    about: str = ""
+    """The part of the subject, such as one group; empty for the whole."""
+    assuming: str = ""
+    """An unusual assumption."""
+    assumptions: tuple[str, ...] = field(default=(), compare=False)
+    """Each of them, if `assuming` joins several."""
+    sources: tuple[str, ...] = ()
+    """Where the rule comes from."""
+    label: str = ""
+    """For the names of files, if the title is not unique."""
+    topic: str = field(default="", compare=False)
+    """The question that it helps to answer, in `check` and in a review. Its good answer is yes."""
+    topic_rank: int = field(default=0, compare=False)
+    """Questions with a lower rank are listed first."""
+    refused: Callable[["Claim"], str] | None = None
+    """Names the steps that it is about but the system refuses."""
+    why_never: Callable[["Claim"], str | None] | None = None
+    """Says why its situation cannot arise, if it cannot."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClaimSearch:
+    """How runs are looked for."""
+
+    depth_bound: int = 12
+    """Limits the search for counterexamples, in steps."""
+    path: tuple[str, ...] = ()
+    """Actions that lead to the cover, so that no search is needed."""
+    shown_along: tuple[str, ...] = ()
+    """The actions of a known counterexample that would take long to find."""
+    mutants: tuple[Mutant, ...] = ()
+    """Rules to break. The claim must be refuted with each."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClaimDependencies:
+    """What its verdict needs from other claims, and gives to them."""
+
+    provided: SideCondition | None = None
+    implies: tuple[str, ...] = ()
+    """The names of weaker claims, which are conditions of others."""
+    unless_refuted: "Claim | None" = field(default=None, compare=False, repr=False)
+    """The same claim about a smaller system. If that is refuted, this one is not asked."""
+    follows_from: "Claim | None" = field(default=None, compare=False, repr=False)
+    """A more general claim. Its proof counts for this one, which may then not be asked."""
+    doubt: str = field(default="", compare=False)
+    """Why a proof would not count, if the model takes some setting at its best. The claim is then
+    REFUTED, or UNKNOWN for this reason. One that follows from it needs the same doubt."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClaimExplanation:
+    """How a run that refutes it is shown, and shown only once."""
+
+    shown: object = None
+    """Tells the explanation what to look for in a run. Without it, the run ends in `violation`."""
+    illustration: Illustration | None = None
+    shown_by: tuple[str, ...] = ()
+    """A run that refutes one of these claims, under the same scenario, also refutes this one."""
+    mirrors: str = ""
+    """What another claim of this name is about, if both say the same from two sides. Only the
+    second one has it."""
+
+
 @dataclass(frozen=True)
-class Claim:
-    """A statement about all runs of the model that `scenario` describes.
+class Claim(ClaimKind, ClaimWording, ClaimSearch, ClaimDependencies, ClaimExplanation):
+    """A statement about all runs of the model that `scenario` describes. The fields of its base
+    classes are optional keywords.
 
-    For readers: `sentence` is the claim in words, `why` says why it matters, `violation` what went
-    wrong if it is refuted, and `sources` where the rule comes from. `about` names the part of the
-    subject that it is about, such as one group, and is empty for the whole. `assuming` names an
-    unusual assumption. `label` is used in names of files if the title is not unique. `provided` is
-    a condition that another claim decides. `refused` names the steps that the claim is about but
-    the system refuses, and `why_never` says why its situation cannot arise, if it cannot. `implies`
-    names weaker claims, which are conditions of others. `topic` is the question that it helps
-    to answer, in `check` and in a review; its good answer is yes. A claim that `is_generic` shows
-    what is so in every subject of its kind, and a plain `check` leaves it out.
-
-    For the decision: `make_property` and `make_cover` make formulas from the model. The cover is
-    the situation that the claim is about, which must be reachable; None if it has none. `path`
-    names actions that lead there, so that no search is needed. `mutants` are rules to break; the
-    claim must be refuted with each. `depth_bound` limits the search for counterexamples, in steps.
-    `shown_along` names the actions of a known counterexample that would take long to find.
-    `is_liveness` marks claims about infinite runs, which assume fairness, and `static` those about
-    the configuration alone, which assume nothing about runs. A claim that `is_sometimes` says that
-    a situation can arise: its property is that it never does, and the run that refutes this is no
-    counterexample. A claim is decided only `unless_refuted` is: the same claim about a smaller
-    system.
-
-    To explain a run only once: a run that refutes a claim in `shown_by`, under the same
-    scenario, also refutes this one. `mirrors` names what another claim with this name is
-    about, if both say the same from two sides; only the second one has it. `shown` tells the
-    explanation what to look for in a run. Without it, the run ends in `violation`.
+    `sentence` is the claim in words, `why` says why it matters, and `violation` what went wrong if
+    it is refuted. `make_property` and `make_cover` make formulas from the model. The cover is the
+    situation that the claim is about, which must be reachable; None if it has none.
     """
 
     name: str
@@ -84,38 +149,6 @@ class Claim:
     scenario: Scenario
     make_property: Callable[[Any], Property]
     make_cover: Callable[[Any], Sometimes] | None
-    path: tuple[str, ...] = ()
-    expectation: Expectation = Expectation.HOLDS
-    mutants: tuple[Mutant, ...] = ()
-    sources: tuple[str, ...] = ()
-    depth_bound: int = 12
-    about: str = ""
-    label: str = ""
-    illustration: Illustration | None = None
-    shown_by: tuple[str, ...] = ()
-    shown_along: tuple[str, ...] = ()
-    mirrors: str = ""
-    shown: object = None
-    assuming: str = ""
-    provided: SideCondition | None = None
-    is_liveness: bool = False
-    static: bool = False
-    implies: tuple[str, ...] = ()
-    refused: Callable[["Claim"], str] | None = None
-    why_never: Callable[["Claim"], str | None] | None = None
-    is_sometimes: bool = False
-    unless_refuted: "Claim | None" = field(default=None, compare=False, repr=False)
-    follows_from: "Claim | None" = field(default=None, compare=False, repr=False)
-    """A more general claim. Its proof counts for this one, which may then not be asked."""
-    doubt: str = field(default="", compare=False)
-    """Why a proof would not count, if the model takes some setting at its best. The claim is then
-    REFUTED, or UNKNOWN for this reason. One that follows from it needs the same doubt."""
-    is_warning: bool = field(default=False, compare=False)
-    """It is searched only briefly, and nothing but its refutation is worth telling."""
-    topic: str = field(default="", compare=False)
-    is_generic: bool = field(default=False, compare=False)
-    topic_rank: int = field(default=0, compare=False)
-    """Questions with a lower rank are listed first."""
 
     @property
     def subject(self) -> Subject:

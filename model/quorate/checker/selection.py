@@ -1,7 +1,7 @@
 """Selects the claims to decide about a configuration, and decides them."""
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
@@ -9,14 +9,16 @@ from time import monotonic
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation
+from quorate.checker.completion import complete_results, explained
+from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Family, Loaded
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.parallel.executor import ChosenQueries, JoinedQueries
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import COVER, SHOWN_COVER, ProofFound, Query, QueryKind, queries_about
-from quorate.checker.results import IMPORTER, Result, complete_results, explained
+from quorate.checker.results import IMPORTER, Result
 from quorate.errors import InputError
-from quorate.system import Unknown
+from quorate.system import Refuted, Unknown
 from quorate.text import escaped, written
 
 PATIENCE = 1.0
@@ -210,6 +212,32 @@ class Progress:
             self.show("")
 
 
+class SharedAnswers:
+    """Answers about some configurations of one family, for others that ask the same. A run is in
+    the names of its own query, so only that gets it."""
+
+    def __init__(self, family: Family[Any]) -> None:
+        self._family = family
+        self._results: dict[Hashable, Result] = {}
+
+    def _symmetry_class(self, query: Query) -> Hashable:
+        key = attempted(self._family.symmetry_class, query.claim)
+        return query if key is None or isinstance(key, Failed) else (query.kind, key)
+
+    def add(self, result: Result) -> None:
+        query, answer = result.query, result.answer
+        if query.mutant is None and isinstance(answer, ProofFound | Refuted):
+            self._results[query] = result
+            if isinstance(answer, ProofFound):
+                self._results[self._symmetry_class(query)] = result
+
+    def get(self, query: Query) -> Result | None:
+        if query.mutant is not None:
+            return None
+        known = self._results.get(query) or self._results.get(self._symmetry_class(query))
+        return known and Result(query, known.answer, 0.0, {}, situation=known.situation)
+
+
 def solve(
     selection: Selection,
     limits: Limits,
@@ -217,10 +245,14 @@ def solve(
     *,
     certify: bool = False,
     explain: bool = False,
+    shared: SharedAnswers | None = None,
 ) -> list[Result]:
     """The results of the selection, in order. With `certify`, proofs have their certificates. With
-    `explain`, the causes of counterexamples are searched while the workers go on."""
-    return solve_together([selection], limits, progress, certify=certify, explain=explain)[0]
+    `explain`, the causes of counterexamples are searched while the workers go on. What is
+    `shared` already is not asked again, and new answers are added there."""
+    return solve_together(
+        [selection], limits, progress, certify=certify, explain=explain, shared=shared
+    )[0]
 
 
 def solve_together(
@@ -230,6 +262,7 @@ def solve_together(
     *,
     certify: bool = False,
     explain: bool = False,
+    shared: SharedAnswers | None = None,
 ) -> list[list[Result]]:
     """As `solve` for each selection, with the same workers, which reuse what they have proved."""
     source = JoinedQueries(tuple(selections))
@@ -251,8 +284,10 @@ def solve_together(
         for result in explained(arriving) if explain else arriving:
             answered.append(result)
             progress.done += 1
+            if shared:
+                shared.add(result)
 
-    def turn(query: Query) -> int:
+    def stage(query: Query) -> int:
         """A claim waits for a more general one, unless that waits for it. A certificate, though,
         needs a proof of the claim itself."""
         smaller, general = query.claim.unless_refuted, query.claim.follows_from
@@ -261,20 +296,24 @@ def solve_together(
         return 0 if smaller is None else 1
 
     with progress.doing():
-        for now in sorted({0, *map(turn, queries)}):
+        for now in sorted({0, *map(stage, queries)}):
             refuted = {result.claim for result in answered if result.counterexample is not None}
             proofs = {
                 r.claim: r.answer for r in answered if r.is_claim and type(r.answer) is ProofFound
             }
             places = []
-            for place, query in ((p, q) for p, q in enumerate(queries) if turn(q) == now):
+            for place, query in ((p, q) for p, q in enumerate(queries) if stage(q) == now):
                 general = query.claim.follows_from
                 if query.claim.unless_refuted in refuted:
                     progress.total -= 1
                 elif now == 2 and general in proofs and query.kind is QueryKind.CLAIM:
                     answered.append(Result(query, proofs[general], 0.0, {}))
                     progress.done += 1
+                elif shared and (known := shared.get(query)):
+                    answered.append(known)
+                    progress.done += 1
                 else:
                     places.append(place)
-            decide(places)
+            if places:
+                decide(places)
     return [selection.completed(answered) for selection in selections]

@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 
 from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Expectation
-from quorate.checker.results import complete_results
+from quorate.checker.completion import complete_results
 from quorate.families.windows.catalogue import claims_about, claims_under
 from quorate.families.windows.config import Fault
 from quorate.families.windows.importers.document import document

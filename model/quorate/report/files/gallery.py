@@ -6,10 +6,11 @@ from collections.abc import Hashable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
 
+from quorate.checker.completion import explained
 from quorate.checker.family import Chapter
 from quorate.checker.installed import families
 from quorate.checker.model import Subject
-from quorate.checker.results import Result, explained
+from quorate.checker.results import Result
 from quorate.checker.specs.files import SpecScenario
 from quorate.drawing.layout import svg
 from quorate.report.files.labels import Called

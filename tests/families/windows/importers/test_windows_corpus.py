@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
+from quorate.checker.completion import complete_results
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import QueryKind
-from quorate.checker.results import complete_results
 from quorate.checker.selection import Selection
 from quorate.families.windows.family import Windows
 from quorate.families.windows.importers import (

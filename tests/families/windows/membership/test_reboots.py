@@ -5,7 +5,7 @@ import pytest
 import z3
 
 from quorate.checker.batch import decide_batch
-from quorate.checker.results import complete_results
+from quorate.checker.completion import complete_results
 from quorate.families.windows.catalogue import claims_under
 from quorate.families.windows.importers.native import read_document
 from quorate.families.windows.membership.assumptions import Assumptions, Faults

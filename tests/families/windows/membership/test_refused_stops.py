@@ -7,8 +7,9 @@ import pytest
 
 from quorate.checker.batch import decide_batch
 from quorate.checker.claim import Claim
+from quorate.checker.completion import complete_results
 from quorate.checker.query import NeverHappens, ProofFound, Query, QueryKind
-from quorate.checker.results import Result, complete_results
+from quorate.checker.results import Result
 from quorate.families.windows.catalogue import claims_about
 from quorate.families.windows.importers.native import parse_native
 from quorate.families.windows.membership.claims.refused_stops import why_refused

@@ -1,0 +1,87 @@
+"""Completes results by what the other results show, and by the causes of their runs."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from quorate.checker.causes import Relaxed, causes, relax, replay_query
+from quorate.checker.claim import Claim
+from quorate.checker.failures import attempted
+from quorate.checker.model import Causes
+from quorate.checker.query import NeverHappens, ProofFound, Query
+from quorate.checker.results import IMPORTER, MODEL, Result
+from quorate.system import HoldsTo, Trace, Unknown
+
+
+def complete_results(results: Sequence[Result]) -> list[Result]:
+    """The results, in order, each completed by what the others show.
+
+    If no run reaches the cover of a claim, that is also the answer to the claim: that it holds
+    would say nothing, so only the cover keeps its certificate. The side condition of a claim is met
+    if the claim that decides it was proved for the same subject. A claim with a doubt is never
+    proved.
+    """
+    proofs = {r.claim: r.answer for r in results if r.is_claim and isinstance(r.answer, ProofFound)}
+    never = {r.claim: r.answer for r in results if isinstance(r.answer, NeverHappens)}
+    covered = [_doubted(_without_cover(_from_general(r, proofs), never)) for r in results]
+    proved = {
+        (result.claim.subject, name)
+        for result in covered
+        if result.is_claim and isinstance(result.answer, ProofFound)
+        for name in (result.claim.name, *result.claim.implies)
+    }
+
+    def completed(result: Result) -> Result:
+        claim, is_never = result.claim, isinstance(result.answer, NeverHappens)
+        return replace(
+            result,
+            is_met=claim.provided is not None
+            and (claim.subject, claim.provided.decided_by) in proved,
+            refused=result.query.refused if isinstance(result.answer, ProofFound) else "",
+            why_never=result.query.why_never if is_never else "",
+        )
+
+    return [*map(completed, covered)]
+
+
+def _from_general(result: Result, proofs: Mapping[Claim, ProofFound]) -> Result:
+    general = result.claim.follows_from
+    is_open = result.is_claim and result.is_undecided and result.answer.engine != MODEL
+    if is_open and general is not None and general in proofs:
+        return replace(result, answer=proofs[general])
+    return result
+
+
+def _without_cover(result: Result, never: Mapping[Claim, NeverHappens]) -> Result:
+    holds = result.is_claim and isinstance(result.answer, ProofFound | HoldsTo)
+    if holds and result.claim in never:
+        return replace(result, answer=never[result.claim], certificate={})
+    return result
+
+
+def _doubted(result: Result) -> Result:
+    """Without a proof that rests on a doubtful setting."""
+    is_proof = isinstance(result.answer, ProofFound | HoldsTo | NeverHappens)
+    if not (result.claim.doubt and is_proof):
+        return result
+    unknown = Unknown(result.claim.doubt, IMPORTER)
+    return replace(result, answer=unknown, certificate={}, decided_as=None)
+
+
+def explained(results: Iterable[Result]) -> Iterator[Result]:
+    """The results as they arrive, each counterexample with its causes. These are searched once for
+    all results that differ only in names; for the others, a replay in their own names is enough."""
+    relaxed = dict[Query, Sequence[Relaxed]]()
+
+    def because(result: Result, trace: Trace) -> Causes | None:
+        if result.decided_as is not None:
+            replay_query(result.query, trace)
+        decided = result.decided_as or result.query
+        if decided not in relaxed:
+            relaxed[decided] = relax(result.query, trace)
+        return causes(result.query, relaxed[decided])
+
+    for result in results:
+        trace = result.counterexample
+        # If this fails, explaining the run fails in the same way, and reports it.
+        facts = None if trace is None else attempted(because, result, trace)
+        yield replace(result, because=facts) if isinstance(facts, Causes) else result
