@@ -11,10 +11,14 @@ from typing import TYPE_CHECKING, Any
 from quorate.version import __version__
 
 if TYPE_CHECKING:
+    from quorate.analysis.advise import advise
     from quorate.analysis.audit import audit
-    from quorate.analysis.check import advise, availability, check, compare, load
+    from quorate.analysis.availability import availability
+    from quorate.analysis.check import check
+    from quorate.analysis.compare import compare
     from quorate.analysis.conformance import play, reproduces, state_machine
     from quorate.analysis.export import export
+    from quorate.analysis.loading import load
     from quorate.analysis.recheck import recheck
     from quorate.analysis.replay import replay
     from quorate.analysis.reproduce import reproduce
@@ -110,7 +114,11 @@ _MODULES = (
     "quorate.spec.network",
     "quorate.spec.processes",
     "quorate.spec.refinement",
+    "quorate.analysis.loading",
     "quorate.analysis.check",
+    "quorate.analysis.compare",
+    "quorate.analysis.advise",
+    "quorate.analysis.availability",
     "quorate.analysis.audit",
     "quorate.analysis.review",
     "quorate.analysis.verify",
@@ -127,10 +135,11 @@ _MODULES = (
 
 
 def __getattr__(name: str) -> Any:
-    for module in map(import_module, _MODULES if name in __all__ else ()):
-        if hasattr(module, name):
-            # A spec looks up `q.require` in every step.
-            return globals().setdefault(name, getattr(module, name))
+    if name in __all__:
+        for module in map(import_module, _MODULES):
+            if hasattr(module, name):
+                # A spec looks up `q.require` in every step.
+                return globals().setdefault(name, getattr(module, name))
     raise AttributeError(f"module 'quorate' has no attribute {name!r}")
 
 

@@ -238,7 +238,7 @@ class ClusterFile(pytest.File):
 
     @cached_property
     def loaded(self) -> "Loaded[Any]":
-        from quorate.analysis.check import load_all  # noqa: PLC0415
+        from quorate.analysis.loading import load_all  # noqa: PLC0415
 
         [loaded] = load_all(self.found.paths, self.found.supplement)
         return loaded

@@ -9,7 +9,7 @@ import pytest
 
 from quorate import __version__
 from quorate.cli import COMMANDS, commands, main, spec_commands
-from quorate.cli.commands import SHELLS
+from quorate.cli.setup_commands import SHELLS
 from quorate.errors import InputError
 from quorate.report.files.writing import write
 from tests.cli.running import in_a_process

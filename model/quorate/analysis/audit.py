@@ -11,7 +11,8 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Any, TypeAlias
 
-from quorate.analysis.check import AnyPath, Show, ignore
+from quorate.analysis.check import Show, ignore
+from quorate.analysis.loading import AnyPath
 from quorate.checker.causes import replay_query
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import ConfigFile, Family, Loaded

@@ -1,17 +1,13 @@
-"""Checks the claims about configurations, compares two of them, and looks for repairs."""
+"""Checks the claims about clusters and specs."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
-from os import PathLike
-from pathlib import Path
 from typing import Any, TypeAlias
 
-from quorate.checker.advice import Advice, find_advice
+from quorate.analysis.loading import AnyPath, load_all, optional_path
 from quorate.checker.claim_files import CLAIM_FILES
-from quorate.checker.comparison import Comparison, Differences, by_title, changed_lines
-from quorate.checker.family import Family, Loaded, head_of
-from quorate.checker.installed import families
+from quorate.checker.comparison import Differences
+from quorate.checker.family import Loaded
 from quorate.checker.model import Subject
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Result
@@ -23,9 +19,6 @@ from quorate.report.files.labels import Called, always, labels
 from quorate.report.files.output import ArtifactWriter
 from quorate.report.files.renderer import renderer
 from quorate.report.reports import Checked, CheckReport
-from quorate.report.text.availability import Availability, Estimator
-
-AnyPath: TypeAlias = str | PathLike[str]
 
 Show: TypeAlias = Callable[[str], object]
 """Gets a line about the progress, about once a second, and an empty one at the end."""
@@ -33,66 +26,6 @@ Show: TypeAlias = Callable[[str], object]
 
 def ignore(_: str) -> None:
     """Shows no progress."""
-
-
-def optional_path(path: AnyPath | None) -> Path | None:
-    return None if path is None else Path(path)
-
-
-def load(
-    path: AnyPath, supplement: AnyPath | None = None, settings: Settings | None = None
-) -> Loaded[Any]:
-    """The configuration in a file or folder, read by the family that recognises it. A file that
-    ends in `.py` is a claim file, and is run. Raises `InputError`."""
-    file, head = Path(path), head_of(Path(path))
-    if CLAIM_FILES.recognises(file, head):
-        return CLAIM_FILES.read(file, optional_path(supplement), settings)
-    if settings:
-        raise InputError("only a spec has sizes and constants; leave them out", Place.of(file))
-    names = (name for name, own in families().recognisers() if own.recognises(file, head))
-    return families()[next(names, families().default_name)].read(file, optional_path(supplement))
-
-
-def load_all(
-    paths: Sequence[AnyPath], supplement: AnyPath | None = None, settings: Settings | None = None
-) -> list[Loaded[Any]]:
-    """Files that describe one cluster together give one configuration. Raises a single `InputError`
-    with everything that is wrong in any of the files."""
-    if not paths:
-        raise InputError("there is nothing to check; name a file")
-    files, beside = [*map(Path, paths)], optional_path(supplement)
-    readers = {n: partial(load, path, supplement, settings) for n, path in enumerate(paths)}
-    if not settings:
-        for family, group in _described_together(files):
-            readers = {n: reader for n, reader in readers.items() if files[n] not in group}
-            readers[min(map(files.index, group))] = partial(family.read_together, group, beside)
-    if supplement is not None and len(readers) > 1:
-        raise InputError(
-            "a supplement belongs to a single export; check the others without it", str(supplement)
-        )
-    return _read_all(readers[n] for n in sorted(readers))
-
-
-def _described_together(files: Sequence[Path]) -> Iterator[tuple[Family[Any], Sequence[Path]]]:
-    """Each set of several files that describe one cluster."""
-    recognisers = families().recognisers()
-    while len(files) > 1 and (found := next(recognisers, None)):
-        name, recogniser = found
-        for group in [*recogniser.together(files)]:
-            files = [file for file in files if file not in group]
-            yield families()[name], group
-
-
-def _read_all(readers: Iterable[Callable[[], Loaded[Any]]]) -> list[Loaded[Any]]:
-    loaded, errors = [], list[InputError]()
-    for reader in readers:
-        try:
-            loaded.append(reader())
-        except InputError as error:
-            errors.append(error)
-    if errors:
-        raise errors[0].and_others([*errors[0].others, *errors[1:]])
-    return loaded
 
 
 def check(
@@ -216,39 +149,3 @@ def file_labels(every: Sequence[Loaded[Any]]) -> list[Called]:
         names.__getitem__ if loaded.family is CLAIM_FILES else always(names[loaded.config])
         for loaded in every
     ]
-
-
-def compare(before: AnyPath, after: AnyPath, *, limits: Limits | None = None) -> Comparison:
-    """Decides every claim about two clusters. Raises `InputError` if the input cannot be used."""
-    both = _read_all(partial(load, path) for path in (before, after))
-    results = [solve(Selection(side.family, side.config), limits or Limits()) for side in both]
-    results = [[result for result in own if not result.claim.is_warning] for own in results]
-    old, new = both
-    return Comparison(
-        by_title(results[0], beside=results[1]),
-        by_title(results[1], beside=results[0]),
-        changed_lines(old.family.dump(old.config), new.family.dump(new.config)),
-        (old.config.name, new.config.name),
-        (old.family.describe(old.config), new.family.describe(new.config)),
-    )
-
-
-def advise(
-    path: AnyPath, *others: AnyPath, supplement: AnyPath | None = None, limits: Limits | None = None
-) -> Advice:
-    """Finds the changes after which every claim holds that fails now. `others` are more files of
-    the same cluster. Raises `InputError` if the input cannot be used."""
-    loaded, *more = load_all([path, *others], supplement)
-    if more:
-        raise InputError("this describes another cluster; ask about one at a time", more[0].source)
-    return find_advice(loaded, limits or Limits())
-
-
-def availability(path: AnyPath, *, supplement: AnyPath | None = None) -> Availability:
-    """Estimates how much of the time the cluster runs. Raises `InputError` if the input cannot be
-    used."""
-    loaded = load(path, supplement)
-    if not isinstance(loaded.family, Estimator):
-        reason = f"there are no figures for {loaded.family.name}; use quorate check"
-        raise InputError(reason, loaded.source)
-    return loaded.family.availability(loaded)

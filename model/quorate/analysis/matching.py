@@ -15,7 +15,7 @@ from itertools import zip_longest
 from pathlib import Path
 from typing import Any, TypeAlias, assert_never
 
-from quorate.analysis.check import load_all
+from quorate.analysis.loading import load_all
 from quorate.checker.any_size import AnySizeModel
 from quorate.checker.certify import statement
 from quorate.checker.claim import Claim, Expectation

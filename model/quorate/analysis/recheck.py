@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, assert_never
 
 from quorate._compat import first_format
-from quorate.analysis.check import AnyPath, optional_path
+from quorate.analysis.loading import AnyPath, optional_path
 from quorate.analysis.matching import Claims, Gap, Key, Match, RuleComparison, compare
 from quorate.checker.parallel.pool import NoResult, map_unordered
 from quorate.checker.parallel.run import Limits

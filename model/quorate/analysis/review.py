@@ -6,15 +6,8 @@ from functools import partial
 from pathlib import Path
 from time import monotonic
 
-from quorate.analysis.check import (
-    AnyPath,
-    Show,
-    check_loaded,
-    file_labels,
-    ignore,
-    load_all,
-    optional_path,
-)
+from quorate.analysis.check import Show, check_loaded, file_labels, ignore
+from quorate.analysis.loading import AnyPath, load_all, optional_path
 from quorate.checker.advice import find_advice, without_search
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.failures import Failed, Parts, attempted

@@ -4,7 +4,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from quorate.analysis.check import AnyPath, Show, file_labels, ignore, optional_path, placed
+from quorate.analysis.check import Show, file_labels, ignore, placed
+from quorate.analysis.loading import AnyPath, optional_path
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection, solve

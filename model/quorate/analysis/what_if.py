@@ -6,7 +6,7 @@ from dataclasses import replace
 from itertools import count, takewhile
 from pathlib import Path
 
-from quorate.analysis.check import AnyPath, load_all
+from quorate.analysis.loading import AnyPath, load_all
 from quorate.drawing.layout import svg
 from quorate.errors import InputError
 from quorate.report.files.labels import always

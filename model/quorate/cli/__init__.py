@@ -35,9 +35,18 @@ COMMANDS = {
     "verify": "Check the specs and claims in PATH, with their mutants and covers.",
     "what-if": "Show every outcome of some steps, such as crashes, for the cluster in FILE.",
 }
-"""The commands, in the order of the help. Each is a function of `commands` or `spec_commands`."""
+"""The commands, in the order of the help."""
 
-_ABOUT_ONE_SPEC = ("export", "graph", "replay", "simulate")
+_MODULES = {
+    "check_command": ("check",),
+    "cluster_commands": ("advise", "availability", "compare", "convert", "what-if"),
+    "page_commands": ("audit", "review"),
+    "proof_commands": ("recheck", "verify"),
+    "setup_commands": ("completion", "export-script", "init", "schema"),
+    "spec_commands": ("export", "graph", "replay", "simulate"),
+    "trace_commands": ("reproduce", "show"),
+}
+"""Where the commands are. Each calls one function of `analysis`, and prints what it returns."""
 
 
 class _Group(click.Group):
@@ -49,8 +58,8 @@ class _Group(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in COMMANDS:
             return None
+        module = next(module for module, names in _MODULES.items() if cmd_name in names)
         name = cmd_name.replace("-", "_")
-        module = "spec_commands" if name in _ABOUT_ONE_SPEC else "commands"
         command: click.Command = getattr(import_module(f"quorate.cli.{module}"), name)
         return command
 

@@ -12,14 +12,10 @@ from quorate.analysis.export import export as exported
 from quorate.analysis.replay import replay as replayed
 from quorate.checker.specs.files import Settings
 from quorate.checker.specs.logs import json_lines
-from quorate.cli.spec_options import with_settings
+from quorate.cli.shared import PATH, json_option, with_settings
 from quorate.drawing.layout import svg
 from quorate.errors import Place
 from quorate.report.files.writing import json_text, refuse_unwritable_file, write
-
-PATH = click.Path(path_type=Path)
-
-json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 
 
 def with_spec(command: Callable[..., Any]) -> Callable[..., Any]:

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.analysis.check import load_all
+from quorate.analysis.loading import load_all
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.corosync.family import Corosync

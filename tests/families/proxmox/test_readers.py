@@ -11,7 +11,7 @@ import pytest
 
 import quorate
 from quorate.analysis.audit import AuditStore, find_configs
-from quorate.analysis.check import load, load_all
+from quorate.analysis.loading import load, load_all
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.proxmox.config import Ceph, Guest, NodeRule, Pool, Replication, ResourceRule

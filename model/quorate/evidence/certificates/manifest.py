@@ -28,7 +28,7 @@ SEARCH = "states of an explicit search"
 def build_digest() -> str:
     """A digest of the code that makes systems. The version alone would not do: rules also change
     between two versions, and z3 takes part in making terms."""
-    sources = Path(__file__).parents[1].rglob("*.py")
+    sources = Path(__file__).parents[2].rglob("*.py")
     return sha256(" ".join([z3.get_version_string(), *sorted(map(file_sha256, sources))]))[:16]
 
 

@@ -1,0 +1,23 @@
+"""Compares the verdicts about two clusters."""
+
+from functools import partial
+
+from quorate.analysis.loading import AnyPath, load, read_all
+from quorate.checker.comparison import Comparison, by_title, changed_lines
+from quorate.checker.parallel.run import Limits
+from quorate.checker.selection import Selection, solve
+
+
+def compare(before: AnyPath, after: AnyPath, *, limits: Limits | None = None) -> Comparison:
+    """Decides every claim about two clusters. Raises `InputError` if the input cannot be used."""
+    both = read_all(partial(load, path) for path in (before, after))
+    results = [solve(Selection(side.family, side.config), limits or Limits()) for side in both]
+    results = [[result for result in own if not result.claim.is_warning] for own in results]
+    old, new = both
+    return Comparison(
+        by_title(results[0], beside=results[1]),
+        by_title(results[1], beside=results[0]),
+        changed_lines(old.family.dump(old.config), new.family.dump(new.config)),
+        (old.config.name, new.config.name),
+        (old.family.describe(old.config), new.family.describe(new.config)),
+    )

@@ -1,0 +1,75 @@
+"""Reads the files that a command is given, each with the family that recognises it."""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
+from os import PathLike
+from pathlib import Path
+from typing import Any, TypeAlias
+
+from quorate.checker.claim_files import CLAIM_FILES
+from quorate.checker.family import Family, Loaded, head_of
+from quorate.checker.installed import families
+from quorate.checker.specs.files import Settings
+from quorate.errors import InputError, Place
+
+AnyPath: TypeAlias = str | PathLike[str]
+
+
+def optional_path(path: AnyPath | None) -> Path | None:
+    return None if path is None else Path(path)
+
+
+def load(
+    path: AnyPath, supplement: AnyPath | None = None, settings: Settings | None = None
+) -> Loaded[Any]:
+    """The configuration in a file or folder, read by the family that recognises it. A file that
+    ends in `.py` is a claim file, and is run. Raises `InputError`."""
+    file, head = Path(path), head_of(Path(path))
+    if CLAIM_FILES.recognises(file, head):
+        return CLAIM_FILES.read(file, optional_path(supplement), settings)
+    if settings:
+        raise InputError("only a spec has sizes and constants; leave them out", Place.of(file))
+    names = (name for name, own in families().recognisers() if own.recognises(file, head))
+    return families()[next(names, families().default_name)].read(file, optional_path(supplement))
+
+
+def load_all(
+    paths: Sequence[AnyPath], supplement: AnyPath | None = None, settings: Settings | None = None
+) -> list[Loaded[Any]]:
+    """Files that describe one cluster together give one configuration. Raises a single `InputError`
+    with everything that is wrong in any of the files."""
+    if not paths:
+        raise InputError("there is nothing to check; name a file")
+    files, beside = [*map(Path, paths)], optional_path(supplement)
+    readers = {n: partial(load, path, supplement, settings) for n, path in enumerate(paths)}
+    if not settings:
+        for family, group in _described_together(files):
+            readers = {n: reader for n, reader in readers.items() if files[n] not in group}
+            readers[min(map(files.index, group))] = partial(family.read_together, group, beside)
+    if supplement is not None and len(readers) > 1:
+        raise InputError(
+            "a supplement belongs to a single export; check the others without it", str(supplement)
+        )
+    return read_all(readers[n] for n in sorted(readers))
+
+
+def _described_together(files: Sequence[Path]) -> Iterator[tuple[Family[Any], Sequence[Path]]]:
+    """Each set of several files that describe one cluster."""
+    recognisers = families().recognisers()
+    while len(files) > 1 and (found := next(recognisers, None)):
+        name, recogniser = found
+        for group in [*recogniser.together(files)]:
+            files = [file for file in files if file not in group]
+            yield families()[name], group
+
+
+def read_all(readers: Iterable[Callable[[], Loaded[Any]]]) -> list[Loaded[Any]]:
+    loaded, errors = [], list[InputError]()
+    for reader in readers:
+        try:
+            loaded.append(reader())
+        except InputError as error:
+            errors.append(error)
+    if errors:
+        raise errors[0].and_others([*errors[0].others, *errors[1:]])
+    return loaded

@@ -1,0 +1,154 @@
+"""The command `check`. It is alone here, so that it does not wait for the imports of others."""
+
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
+
+import click
+
+from quorate.analysis.check import check_each
+from quorate.checker.parallel.run import Limits
+from quorate.checker.specs.files import Settings
+from quorate.cli.publishing import is_annotated, publish, publishing_errors, with_formats
+from quorate.cli.shared import (
+    files_argument,
+    json_option,
+    json_output,
+    path_option,
+    quiet_option,
+    scheduler_option,
+    supplement_option,
+    with_limits,
+    with_settings,
+)
+from quorate.cli.streams import Printer, StatusLine
+from quorate.cli.watch import watch
+from quorate.report.formats import Formats
+from quorate.report.reports import Checked, CheckReport
+from quorate.report.text import check as check_text
+from quorate.report.text import questions
+from quorate.report.text import specs as spec_text
+from quorate.report.text.results import summary
+
+
+@click.command()
+@files_argument
+@path_option("-o", "--output", text="Folder for a picture of each refutation and for certificates.")
+@click.option(
+    "--claim",
+    "claims",
+    multiple=True,
+    help="Only the claim of this name, promised or not, or as -v prints it; repeatable.",
+)
+@click.option(
+    "--watch",
+    "watched",
+    is_flag=True,
+    help="Check again whenever a file is saved, until an interrupt; say first what changed.",
+)
+@supplement_option
+@with_settings
+@click.option("--mutants", is_flag=True, help="Name the guards of a spec that no property needs.")
+@click.option("--lemmas", is_flag=True, help="Print the lemmas that were inferred for a spec.")
+@with_limits
+@scheduler_option
+@with_formats
+@json_option
+@quiet_option
+@click.option("-v", "--verbose", is_flag=True, help="Print every claim, with its verdict.")
+def check(
+    *,
+    files: Sequence[Path],
+    output: Path | None,
+    claims: Sequence[str],
+    watched: bool,
+    supplement: Path | None,
+    settings: Settings,
+    mutants: bool,
+    lemmas: bool,
+    limits: Limits,
+    formats: Formats,
+    as_json: bool,
+    quiet: bool,
+    verbose: bool,
+) -> None:
+    """Check the cluster, specs or claims in each FILE.
+
+    \b
+    protocol     a Python file with specs or CLAIMS, or a .vmt file
+    Windows      an export, or a cluster file (.toml)
+    corosync     corosync.conf
+    Proxmox VE   /etc/pve, or a copy of it
+    Pacemaker    the CIB, together with corosync.conf
+
+    Prints a line for each question or property, then each failure step by step. The last line
+    begins with PASS, FAIL or UNDECIDED. Failures are drawn if you name a folder with -o.
+    """
+    inputs = [*files, *filter(None, [supplement])]
+    if watched and as_json:
+        raise click.UsageError("--watch prints what changed; use --json without it")
+    if watched and Path("-") in inputs:
+        raise click.UsageError("--watch cannot read the standard input again; name a file")
+    if lemmas and any(file.suffix != ".py" for file in files):
+        raise click.UsageError("--lemmas is for specs; name only Python files, or leave it out")
+    is_published = formats.wanted or is_annotated()
+    detailed = verbose or bool(claims)
+    plain = not (detailed or as_json or is_published or output)
+    previous: dict[str, Checked] = {}
+
+    def lines(checked: Checked) -> Iterator[str]:
+        before = previous.get(checked.loaded.source) if watched else None
+        previous[checked.loaded.source] = checked
+        is_spec = spec_text.are_of_specs(checked.results)
+        if is_spec:
+            yield from spec_text.lines(
+                checked.results, checked.notes, quiet=quiet, every_run=detailed, lemmas=lemmas
+            )
+        elif before is None:
+            yield from (check_text.lines if detailed else questions.lines)(checked, quiet=quiet)
+        else:
+            yield from check_text.change_lines(before, checked)
+        yield from check_text.file_lines(checked.written, output, quiet=quiet)
+        if detailed and not (quiet or is_spec):
+            yield summary(checked.results)
+        if len(files) > 1 and not quiet:
+            yield ""
+
+    def run(decided: Callable[[int], object]) -> int:
+        formats.ready(inputs)
+        printer, clusters = Printer(leaves_files=output is not None or is_published), []
+        status = StatusLine(shown=not (as_json or quiet)).write
+        explain = as_json or is_published
+        with publishing_errors(formats):
+            for checked in check_each(
+                files,
+                claims,
+                supplement,
+                output,
+                limits,
+                status,
+                explain=explain,
+                plain=plain,
+                settings=settings,
+                mutants=mutants,
+            ):
+                clusters.append(checked)
+                decided(CheckReport(clusters).exit_code)
+                if not as_json:
+                    printer.lines(lines(checked))
+        report = CheckReport(clusters)
+        if as_json:
+            printer.lines(json_output(report.to_json()))
+        errors = [*report.errors, *publish(report.suites, formats)]
+        # With errors the exit code is 2, which no verdict agrees with.
+        if not (as_json or errors):
+            printer.lines([_verdict_line(report)])
+        printer.end(errors)
+        return report.exit_code
+
+    raise SystemExit(watch(run, inputs) if watched else run(lambda _: None))
+
+
+def _verdict_line(report: CheckReport) -> str:
+    if spec_text.are_of_specs(report.results):
+        return spec_text.verdict_line(report.results)
+    return questions.verdict_line(report)

@@ -1,0 +1,133 @@
+"""The commands that answer further questions about a cluster, or convert its file."""
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+import click
+
+from quorate.analysis.advise import advise as advice_for
+from quorate.analysis.availability import availability as estimate_availability
+from quorate.analysis.compare import compare as compare_clusters
+from quorate.analysis.loading import load
+from quorate.analysis.what_if import what_if as outcomes_of
+from quorate.checker.parallel.run import Limits
+from quorate.cli.shared import (
+    PATH,
+    file_argument,
+    files_argument,
+    finish,
+    json_option,
+    json_output,
+    path_option,
+    supplement_option,
+    with_limits,
+)
+from quorate.cli.streams import Printer, complain
+from quorate.errors import InputError, Place
+from quorate.report.files.writing import write
+from quorate.report.text.changes import advice_lines, comparison_lines
+from quorate.report.text.table import flowing
+
+
+@click.command()
+@files_argument
+@supplement_option
+@with_limits
+@json_option
+def advise(
+    files: Sequence[Path], supplement: Path | None, limits: Limits, *, as_json: bool
+) -> None:
+    """List changes of the cluster in FILE after which no promise fails.
+
+    Tries changes to the quorum and to what the cluster runs, such as a witness or more nodes. Every
+    option is proved, and comes with a diff and with the commands that make and undo it on the
+    cluster. Several files may describe the one cluster.
+    """
+    advice = advice_for(*files, supplement=supplement, limits=limits)
+    finish(json_output(advice.to_json()) if as_json else advice_lines(advice), advice.exit_code)
+
+
+@click.command()
+@click.argument("before", type=PATH, metavar="BEFORE")
+@click.argument("after", type=PATH, metavar="AFTER")
+@with_limits
+@json_option
+def compare(before: Path, after: Path, limits: Limits, *, as_json: bool) -> None:
+    """Compare the verdicts about two clusters.
+
+    BEFORE and AFTER are each a file or folder that check reads. Also shows the lines of the
+    configuration that differ. The exit code is 1 if a claim that is as expected before is not, or
+    is unknown, after.
+    """
+    comparison = compare_clusters(before, after, limits=limits)
+    text = map(flowing, comparison_lines(comparison))
+    finish(json_output(comparison.to_json()) if as_json else text, comparison.exit_code)
+
+
+@click.command()
+@file_argument
+@click.argument("steps", nargs=-1, metavar="STEP...")
+@click.option("--now", is_flag=True, help="Start from the state in a Windows export.")
+@path_option("-o", "--output", text="Folder for a picture of each outcome.")
+@supplement_option
+@json_option
+def what_if(file: Path, steps: Sequence[str], *, as_json: bool, **options: Any) -> None:
+    """Show every outcome of some steps, such as crashes, for the cluster in FILE.
+
+    Each STEP is one argument, so put it in quotation marks. The cluster settles after each. The
+    answer ends with the smallest further failure that would stop the cluster.
+
+    \b
+    "crash A"  "crash A,B"  "shutdown A"  "stop A"  "start A,B"  "force A"
+    "start-prevented A"  "isolate A"  "split A,B C,D"  "lose-site S"
+    lose-witness  repair-witness  heal
+
+    start-prevented is for Windows only. Proxmox VE also has "reboot A", "maintenance A" and
+    "end-maintenance A".
+    """
+    answer = outcomes_of(file, steps, **options)
+    printer = Printer(leaves_files=options["output"] is not None)
+    printer.lines(json_output(answer.to_json()) if as_json else answer.lines())
+    for why in answer.written.failed:
+        complain(why)
+    printer.end([answer.written.error] if answer.written.error else [])
+    raise SystemExit(answer.exit_code)
+
+
+@click.command()
+@file_argument
+@supplement_option
+@json_option
+def availability(file: Path, supplement: Path | None, *, as_json: bool) -> None:
+    """Estimate how much of the time a Windows cluster runs, and what stops it.
+
+    The figures follow exactly from how reliable each part is, and from the risks that parts share,
+    as the file says them. Values that the file does not give are assumed, and marked.
+    """
+    figures = estimate_availability(file, supplement=supplement)
+    finish(json_output(figures.to_json()) if as_json else figures.lines(), figures.exit_code)
+
+
+@click.command()
+@file_argument
+@path_option("-o", "--output", text="The file to write.  [default: standard output]")
+@supplement_option
+@click.option("--replace", is_flag=True, help="Replace the file if it exists.")
+def convert(file: Path, output: Path | None, supplement: Path | None, *, replace: bool) -> None:
+    """Convert the Windows export in FILE to a cluster file that you can edit.
+
+    The notes about the original are in it as comments. Settings that an export does not contain are
+    lines for you to fill in.
+    """
+    if file.suffix.lower() == ".py":
+        raise InputError("a claim file cannot be converted; name an export", Place.of(file))
+    loaded = load(file, supplement)
+    text = loaded.family.convert(loaded)
+    if output is None:
+        click.echo(text, nl=False)
+    elif output.exists() and not replace:
+        reason = "this file already exists; name another one, or use --replace"
+        raise InputError(reason, Place.of(output))
+    else:
+        write(output, text)

@@ -1,0 +1,108 @@
+"""The commands that test proofs: by their mutants and covers, and by their certificates."""
+
+from pathlib import Path
+from typing import Any
+
+import click
+
+from quorate.analysis.recheck import recheck as confirm_certificates
+from quorate.analysis.verify import verify as verify_claims
+from quorate.checker.specs.files import Settings
+from quorate.cli.publishing import publish, publishing_errors, with_formats
+from quorate.cli.shared import (
+    PATH,
+    finish,
+    json_option,
+    json_output,
+    path_option,
+    quiet_option,
+    scheduler_option,
+    supplement_option,
+    with_limits,
+    with_settings,
+)
+from quorate.cli.streams import Printer, StatusLine, complain
+from quorate.report.formats import Formats
+from quorate.report.text import specs as spec_text
+from quorate.report.text import verify as verify_text
+
+
+@click.command()
+@click.argument("path", type=PATH, default=Path("proofs"))
+@path_option("-o", "--output", "gallery", text="Folder for the gallery of refutations.")
+@click.option(
+    "--all-pictures", is_flag=True, help="Draw every refutation, not only the best of each kind."
+)
+@path_option("--certificates", text="Folder for the certificates of proofs.")
+@path_option("--table", metavar="FILE", text="Also write a table with a line for each query.")
+@with_settings
+@with_limits
+@scheduler_option
+@with_formats
+@json_option
+@quiet_option
+def verify(
+    path: Path, formats: Formats, settings: Settings, *, as_json: bool, quiet: bool, **options: Any
+) -> None:
+    """Check the specs and claims in PATH, with their mutants and covers.
+
+    PATH is a Python file or a folder of them (default: proofs). Three things are asked about each
+    claim: does it hold, is it refuted if a rule is broken on purpose (its mutants), and can the
+    situation that it is about happen (its cover). For a single file of specs, the guards that no
+    property needs are named.
+    """
+    formats.ready([path])
+    with publishing_errors(formats):
+        status = StatusLine(shown=not (as_json or quiet)).write
+        report = verify_claims(
+            path, progress=status, sizes=settings.sizes, constants=settings.constants, **options
+        )
+    printer = Printer(leaves_files=formats.wanted)
+    if as_json:
+        printer.lines(json_output(report.to_json()))
+    elif spec_text.are_of_specs(report.results):
+        printer.lines(spec_text.lines(report.results, report.notes, quiet=quiet))
+        if not (quiet or report.errors):
+            printer.lines([spec_text.verdict_line(report.results)])
+    else:
+        printer.lines(verify_text.lines(report.results, quiet=quiet))
+    for why in report.written.failed:
+        complain(why)
+    printer.end([*report.errors, *publish(report.suites, formats)])
+    raise SystemExit(report.exit_code)
+
+
+@click.command()
+@click.argument("directory", type=PATH)
+@click.option(
+    "--against",
+    multiple=True,
+    type=PATH,
+    metavar="FILE",
+    help="Accept only claims that FILE makes: a cluster, spec, claim file or folder; repeatable.",
+)
+@click.option(
+    "--complete",
+    is_flag=True,
+    help="With --against: demand a certificate for every claim that should hold.",
+)
+@supplement_option
+@with_settings
+@with_limits
+@json_option
+@quiet_option
+def recheck(
+    directory: Path, settings: Settings, *, as_json: bool, quiet: bool, **options: Any
+) -> None:
+    """Confirm every certificate in DIRECTORY and below it.
+
+    Everything that has to be proved is rebuilt from the text of the system in the certificate. Each
+    obligation is then decided from its file in a fresh z3, and in cvc5 if that is installed. No
+    engine of quorate takes part.
+    """
+    report = confirm_certificates(
+        directory, sizes=settings.sizes, constants=settings.constants, **options
+    )
+    finish(
+        json_output(report.to_json()) if as_json else report.lines(quiet=quiet), report.exit_code
+    )

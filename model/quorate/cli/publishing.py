@@ -1,0 +1,60 @@
+"""Gives the answers of `check` and `verify` to other programs, as files and annotations."""
+
+import os
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from functools import wraps
+from pathlib import Path
+from typing import Any
+
+import click
+
+from quorate.cli.shared import (
+    path_option,
+)
+from quorate.cli.streams import announce
+from quorate.errors import InputError, Place
+from quorate.report.formats import Formats
+from quorate.report.formats.annotations import annotations
+from quorate.report.reports import Suite
+
+
+def with_formats(command: Callable[..., Any]) -> Callable[..., Any]:
+    """Adds --junit, --sarif and --markdown, and passes them as `formats`."""
+
+    @path_option("--junit", metavar="FILE", text="Also write the answers as JUnit XML.")
+    @path_option("--sarif", metavar="FILE", text="Also write the answers as SARIF, for code hosts.")
+    @path_option("--markdown", metavar="FILE", text="Also write the answers as Markdown.")
+    @wraps(command)
+    def run(junit: Path | None, sarif: Path | None, markdown: Path | None, **rest: Any) -> Any:
+        return command(formats=Formats(junit, sarif, markdown), **rest)
+
+    return run
+
+
+def is_annotated() -> bool:
+    return os.environ.get("GITHUB_ACTIONS") == "true"
+
+
+def publish(suites: Iterable[Suite], formats: Formats) -> list[InputError]:
+    """Writes the files for other programs, and the annotations if quorate runs in GitHub Actions.
+    Returns the errors of the files that could not be written."""
+    if not (formats.wanted or is_annotated()):
+        return []
+    every = list(suites)
+    errors = formats.write(every)
+    if is_annotated():
+        for line in annotations(every):
+            announce(line)
+    return errors
+
+
+@contextmanager
+def publishing_errors(formats: Formats) -> Iterator[None]:
+    try:
+        yield
+    except InputError as error:
+        for picture in error.pictures:
+            click.echo(f"Picture: {Place.of(picture)}")
+        publish([Suite.of_error(error)], formats)
+        raise

@@ -1,0 +1,96 @@
+"""The commands that write examples, scripts and schemas."""
+
+import os
+from pathlib import Path
+
+import click
+from click.shell_completion import get_completion_class
+
+from quorate.analysis.examples import cluster_examples, spec_examples
+from quorate.checker.installed import default_family, families
+from quorate.cli.completion import ASKS_FOR_COMPLETION
+from quorate.cli.shared import (
+    finish,
+    path_option,
+)
+from quorate.errors import InputError, Place, input_arguments
+from quorate.report.files.writing import json_text, write
+from quorate.report.formats.schema import results_schema
+
+SHELLS = ("bash", "zsh", "fish", "powershell")
+
+
+@click.command()
+@click.argument("name", required=False)
+@path_option("-o", "--output", text="The file or folder to write.  [default: named after NAME]")
+def init(name: str | None, output: Path | None) -> None:
+    """Write the example NAME, a spec or the configuration of a cluster, to edit and check.
+
+    Without NAME, list the examples. An existing file is never replaced.
+    """
+    specs, clusters = spec_examples(), cluster_examples()
+    examples = {**specs, **clusters}
+    if name is None:
+        width, lines = max(map(len, examples)), []
+        for heading, group in (("Protocols", specs), ("Clusters", clusters)):
+            listed = (f"  {key:{width}}  {example.summary}" for key, example in group.items())
+            lines += [heading, *listed, ""]
+        finish([*lines, "To write one of them: quorate init NAME"], 0)
+    if name not in examples:
+        raise InputError(f"there is no example {name!r}; use one of {', '.join(examples)}")
+    path = output or Path(examples[name].file_name)
+    if name in specs and path.suffix != ".py":
+        raise InputError("a spec is a Python file; end its name with .py", Place.of(path))
+    if os.path.lexists(path):
+        raise InputError("this file already exists; name another one with -o", Place.of(path))
+    text = examples[name].text
+    for inside, content in ({"": text} if isinstance(text, str) else text).items():
+        write(path / inside, content)
+    advice = "To check it, run:" if name in specs else "Edit it to match your cluster, then run:"
+    click.echo(f"Wrote {Place.of(path)}. {advice}")
+    click.echo(f"quorate check {input_arguments(str(path), None)}")
+
+
+@click.command()
+@click.argument("kind", required=False)
+def export_script(kind: str | None) -> None:
+    """Print a script that exports the configuration of a cluster.
+
+    KIND is windows (the default), corosync, proxmox, pacemaker, or another installed family. Save
+    the script, and run it on a node of the cluster, as its first lines say. It writes the export
+    and changes nothing.
+    """
+    if kind is not None and kind not in families():
+        raise InputError(f"there is no script for {kind!r}; use one of {', '.join(families())}")
+    click.echo((families()[kind] if kind else default_family()).export_script(), nl=False)
+
+
+@click.command()
+@click.argument("what", type=click.Choice(["cluster", "results"]), default="cluster")
+@click.option("--json", is_flag=True, expose_value=False, help="Print JSON, as without it.")
+def schema(what: str) -> None:
+    """Print a JSON Schema, for editors and programs.
+
+    WHAT is cluster for the Windows cluster file (the default), or results for what commands print
+    with --json.
+    """
+    document = results_schema() if what == "results" else default_family().config_schema()
+    click.echo(json_text(document), nl=False)
+
+
+@click.command()
+@click.argument("shell", type=click.Choice(SHELLS))
+@click.pass_context
+def completion(context: click.Context, shell: str) -> None:
+    """Print the completion script of SHELL.
+
+    \b
+    bash:        eval "$(quorate completion bash)"
+    zsh:         eval "$(quorate completion zsh)"
+    fish:        quorate completion fish | source
+    PowerShell:  quorate completion powershell | Out-String | Invoke-Expression
+    """
+    script = get_completion_class(shell)
+    if script is None:
+        raise click.UsageError(f"there is no completion for {shell}")
+    click.echo(script(context.find_root().command, {}, "quorate", ASKS_FOR_COMPLETION).source())
