@@ -8,8 +8,8 @@ import shutil
 import sys
 from pathlib import Path, PurePosixPath
 
-from quorate.checker.query import COVER
 from quorate.evidence.certificates.contents import NAME, Contents, contents_of, is_manifest
+from quorate.evidence.certificates.manifest import COVER
 
 
 def claim_name(title):

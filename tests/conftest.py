@@ -113,7 +113,9 @@ def asked_once(_solved: tuple[Results, Discharged]) -> Iterator[None]:
         new = [place for place, key in keys.items() if key not in known]
         for batch in replace(work, asked=new).batches(1):
             queries = [work.queries[place] for place in batch.places]
-            for result in decide_batch(queries, work.seconds, certify=work.certify, met=discharged):
+            for result in decide_batch(
+                queries, work.seconds, certify=work.certify, discharged=discharged
+            ):
                 known[result.query, work.seconds, work.certify] = result
         for place, key in keys.items():
             yield replace(known[key], query=work.queries[place])

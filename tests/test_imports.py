@@ -16,7 +16,7 @@ FILES = {
 }
 
 LAYERS = [
-    {"errors", "text", "version"},
+    {"errors", "naming", "text", "version"},
     {"system", "drawing"},
     {"spec"},
     {"engines", "evidence"},

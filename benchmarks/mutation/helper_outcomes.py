@@ -18,7 +18,7 @@ from benchmarks.mutation.targets import targets
 from quorate.checker.batch import Clock
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
-from quorate.evidence.binding import Obligations
+from quorate.evidence.certificates.systems import Obligations
 from quorate.system import Formula, System
 
 _NO_MODEL = ValueError, LookupError, AttributeError, TypeError, RecursionError, z3.Z3Exception

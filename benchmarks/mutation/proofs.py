@@ -19,7 +19,7 @@ from quorate.checker.batch import Clock
 from quorate.checker.decide import Checker
 from quorate.checker.portfolio import Engines
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import Obligations
+from quorate.evidence.certificates.systems import Obligations
 from quorate.evidence.invariants import stage_obligations, step_obligations
 from quorate.evidence.liveness import progress_obligations
 from quorate.evidence.obligation import Obligation

@@ -12,6 +12,12 @@ STANDARD_INPUT = "standard input"
 """What messages call the path `-`."""
 
 
+def worst_exit_code(codes: Iterable[int]) -> int:
+    """The exit code of a command whose parts have these."""
+    worst_first = (NOT_AS_EXPECTED, NOT_USABLE, UNDECIDED, SAYS_NOTHING, ALL_AS_EXPECTED)
+    return min(codes, key=worst_first.index, default=ALL_AS_EXPECTED)
+
+
 class QuorateError(Exception):
     """The base class of everything that a caller of the library may want to catch."""
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.checker.naming import slug, slug_among
+from quorate.naming import slug, slug_among
 
 READABLE = [
     ("Köln", "koeln"),

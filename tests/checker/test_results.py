@@ -6,11 +6,11 @@ import pytest
 
 from quorate.checker.claim import Expectation, SideCondition
 from quorate.checker.completion import complete_results
-from quorate.checker.naming import slug
 from quorate.checker.query import NeverHappens, ProofFound, Query, QueryKind, answer, queries_about
 from quorate.checker.results import Outcome, Result, exit_code
 from quorate.families.windows.membership import Mutant
 from quorate.families.windows.membership.claims.catalogue import split_brain
+from quorate.naming import slug
 from quorate.report.reports import Checked, CheckReport
 from quorate.system import HoldsTo, Lemma, Proved, Refuted, Sometimes, Step, Trace, Unknown
 from tests.corpus.cases import cluster

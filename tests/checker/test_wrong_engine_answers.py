@@ -73,7 +73,7 @@ def engines(*, prove=None, search=None) -> Engines:
     return Engines(
         provers=(prove,) if prove is not None else usual.provers,
         searchers=(search,) if search is not None else usual.searchers,
-        settlers=() if search is not None else usual.settlers,
+        liveness_searchers=() if search is not None else usual.liveness_searchers,
         unbounded=None,
     )
 

@@ -10,10 +10,11 @@ from pathlib import Path
 import pytest
 import z3
 
-from quorate.checker.certify import Certifier, statement
+from quorate.checker.certify import statement
 from quorate.checker.query import Query, QueryKind
-from quorate.evidence.binding import Bound
+from quorate.evidence.certificates.making import certificate
 from quorate.evidence.certificates.manifest import manifest_of
+from quorate.evidence.certificates.systems import StoredSystem
 from quorate.families.windows.catalogue import claims_about
 from quorate.families.windows.importers import read_cluster
 from quorate.system import Proved
@@ -70,8 +71,8 @@ def certify_with(folder, change, **maker):
     system = replace(model.system, actions=tuple(map(change, model.system.actions)))
     about = statement(Query(claim, QueryKind.CLAIM), manifest.statement.scenario)
     proof = Proved(lemmas_of(manifest.invariant, system), "induction")
-    files = Certifier(Bound(system)).files(
-        about, claim.make_property(model), proof, f"x/{path.name}"
+    files = certificate(
+        StoredSystem(system), about, claim.make_property(model), proof, f"x/{path.name}"
     )
     shutil.rmtree(folder / "certificates")
     (folder / "certificates" / "x").mkdir(parents=True)

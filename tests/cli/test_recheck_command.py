@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.matching import Gap
-from quorate.analysis.recheck import Confirmation, code
+from quorate.analysis.recheck import Against, RecheckReport
+from quorate.evidence.certificates.confirmation import Confirmation, Gap
 from quorate.evidence.certificates.manifest import manifest_of
 from quorate.evidence.certificates.texts import json_text
 from tests.cli.running import CLUSTERS, quorate, refused
@@ -361,7 +361,9 @@ def test_a_promise_that_cannot_be_asked_is_not_complete(tmp_path):
 )
 def test_gaps_have_the_exit_codes_of_check(found, exit_code):
     assert (
-        code([Confirmation(Path(), "C", "c", "", 0, {}, ("why",), gap=g) for g in found])
+        RecheckReport(
+            [Confirmation(Path(), "C", "c", "", 0, {}, ("why",), gap=g) for g in found], Against()
+        ).exit_code
         == exit_code
     )
 

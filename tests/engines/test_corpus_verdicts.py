@@ -6,7 +6,7 @@ import pytest
 import z3
 
 from quorate.engines import bmc, explicit, induction, unrolling
-from quorate.evidence.binding import Obligations
+from quorate.evidence.certificates.systems import Obligations
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.evidence.replay import replay
 from quorate.families.windows.membership.mutants import Mutant

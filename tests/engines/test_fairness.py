@@ -10,8 +10,8 @@ import z3
 
 from quorate.checker.decide import Checker
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import bound
 from quorate.evidence.certificates.rebuild import Proof
+from quorate.evidence.certificates.systems import system_of_text
 from quorate.evidence.replay import replay_refutation
 from quorate.system import (
     Action,
@@ -76,11 +76,11 @@ def test_strong_fairness_is_enough_and_the_proof_is_rebuilt_from_its_texts():
     claim = eventually(BLINKER, SEEN.term, BLINKS, STRONGLY)
     proof = checker.decide(claim, 4)
     assert (type(proof), proof.engine) == (Proved, "ic3 of lassos")
-    stored = bound(checker.bound.text)
+    stored = system_of_text(checker.stored.text)
     read = property_of(property_data(claim), stored.system)
     texts = [
-        [obligation.to_smt2() for obligation in Proof.of(*asked, proof).owed()]
-        for asked in ((checker.bound, claim), (stored, read))
+        [obligation.to_smt2() for obligation in Proof.of(*asked, proof).obligations()]
+        for asked in ((checker.stored, claim), (stored, read))
     ]
     assert texts[0] == texts[1]
 

@@ -12,9 +12,9 @@ from hypothesis import strategies as st
 
 from quorate.checker.decide import Checker
 from quorate.engines import bmc, explicit
-from quorate.evidence.binding import Bound, bound
 from quorate.evidence.certificates.rebuild import Proof
-from quorate.evidence.certificates.recheck import Z3, recheck
+from quorate.evidence.certificates.solvers import Z3, recheck
+from quorate.evidence.certificates.systems import StoredSystem, system_of_text
 from quorate.system import (
     Action,
     ActionKind,
@@ -173,16 +173,16 @@ def test_all_engines_find_the_same(asked: tuple[System, Always]) -> None:
             assert isinstance(seen, Proved)
             assert searched == HoldsTo(DEEPEST, bmc.ENGINE)
             assert isinstance(decided, HoldsTo | Proved)
-            certified(checker.bound, claim, seen)
+            certified(checker.stored, claim, seen)
 
 
-def certified(asked: Bound, claim: Always, proof: Proved) -> None:
+def certified(asked: StoredSystem, claim: Always, proof: Proved) -> None:
     """The proof is confirmed from its text alone."""
-    again = bound(asked.text)
-    texts = [one.to_smt2() for one in Proof.of(asked, claim, proof).owed()]
-    assert [one.to_smt2() for one in Proof.of(again, claim, proof).owed()] == texts
+    again = system_of_text(asked.text)
+    texts = [one.to_smt2() for one in Proof.of(asked, claim, proof).obligations()]
+    assert [one.to_smt2() for one in Proof.of(again, claim, proof).obligations()] == texts
     with tempfile.TemporaryDirectory() as folder:
-        for one in Proof.of(again, claim, proof).owed():
+        for one in Proof.of(again, claim, proof).obligations():
             path = Path(folder) / "f.smt2"
             path.write_bytes(one.to_smt2().encode())
             assert recheck(path, Z3, 60) == one.expected

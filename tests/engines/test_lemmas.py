@@ -7,7 +7,7 @@ import z3
 
 from quorate.engines import induction
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import Obligations
+from quorate.evidence.certificates.systems import Obligations
 from quorate.evidence.liveness import progress_obligations
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.families.windows.config import (

@@ -113,7 +113,7 @@ def test_a_claim_that_is_not_inductive_is_proved_and_its_certificate_rechecks():
     checker = Checker(system, minute)
     verdict = checker.decide(claim, 2)
     assert (type(verdict), verdict.engine) == (Proved, "ic3")
-    certified(checker.bound, claim, verdict)
+    certified(checker.stored, claim, verdict)
 
 
 def test_claims_about_steps_and_covers_are_proved_too():
@@ -172,7 +172,7 @@ def test_a_two_inductive_claim_about_integers_is_proved_and_its_certificate_rech
     checker, claim = Checker(system, minute), Always("natural", x >= 0)
     verdict = checker.decide(claim, 2)
     assert (type(verdict), verdict.engine) == (Proved, "k-induction")
-    certified(checker.bound, claim, verdict)
+    certified(checker.stored, claim, verdict)
 
 
 def test_spacer_proves_a_claim_that_is_k_inductive_for_no_k():
@@ -181,7 +181,7 @@ def test_spacer_proves_a_claim_that_is_k_inductive_for_no_k():
     assert isinstance(integers.k_induction(system, claim, 0, minute, most_terms=200), Unknown)
     verdict = checker.decide(claim, 2)
     assert (type(verdict), verdict.engine) == (Proved, "spacer")
-    certified(checker.bound, claim, verdict)
+    certified(checker.stored, claim, verdict)
 
 
 def test_guessed_lemmas_are_used_if_they_hold_and_dropped_otherwise():
@@ -220,7 +220,7 @@ def test_ic3_over_counts_proves_a_majority_in_few_clauses_and_its_certificate_re
     assert verdict.invariant[-1].formula.num_args() < 20
     stored = lemmas_of(lemmas_data(verdict.invariant), system)
     assert [lemma.in_unary for lemma in stored] == [True]
-    certified(checker.bound, claim, verdict)
+    certified(checker.stored, claim, verdict)
 
 
 def test_ic3_over_counts_gives_up_on_a_false_claim():

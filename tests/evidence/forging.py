@@ -4,12 +4,12 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 
-from quorate.checker.certify import Certifier
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import Bound
 from quorate.evidence.certificates.contents import NAME, SYSTEM_SUFFIX, Contents, audit, is_manifest
+from quorate.evidence.certificates.making import certificate
 from quorate.evidence.certificates.manifest import Statement
 from quorate.evidence.certificates.rebuild import Folder
+from quorate.evidence.certificates.systems import StoredSystem
 from quorate.evidence.certificates.texts import file_sha256, json_text
 from quorate.system import Lemma, Property, Proved, System
 
@@ -27,7 +27,7 @@ def certify(
 ) -> Path:
     """Writes the certificate of a proof below `folder`, and returns the path of its manifest."""
     proof = Proved(invariant, "somebody", reduced)
-    files = Certifier(Bound(system)).files(SUBJECT, claim, proof, f"toy/{name}.json")
+    files = certificate(StoredSystem(system), SUBJECT, claim, proof, f"toy/{name}.json")
     for path, text in files.items():
         (folder / path).parent.mkdir(exist_ok=True)
         (folder / path).write_bytes(text.encode())

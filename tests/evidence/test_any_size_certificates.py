@@ -10,11 +10,11 @@ from quorate.analysis.recheck import recheck
 from quorate.analysis.verify import verify
 from quorate.checker.parallel.run import Limits
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import any_bound
 from quorate.evidence.certificates.rebuild import Folder
-from quorate.evidence.certificates.recheck import recheck as ask
+from quorate.evidence.certificates.solvers import recheck as ask
+from quorate.evidence.certificates.systems import any_system_of_text
 from quorate.evidence.certificates.texts import json_text
-from quorate.evidence.first_order_data import FirstOrderBound
+from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from tests.evidence.elections import election
 
 LIMITS = Limits(15, 1)
@@ -116,7 +116,7 @@ def test_without_its_laws_an_obligation_is_satisfiable(stored, tmp_path):
     ],
 )
 def test_a_stored_term_with_wrong_sorts_or_an_empty_domain_is_refused(initial):
-    data = json.loads(FirstOrderBound(election()[0], {}).text)
-    assert any_bound(json_text(data)).system == replace(election()[0], lemmas=())
+    data = json.loads(StoredFirstOrderSystem(election()[0], {}).text)
+    assert any_system_of_text(json_text(data)).system == replace(election()[0], lemmas=())
     with pytest.raises(EvidenceError, match="not the text of a system"):
-        any_bound(json_text({**data, "initial": initial}))
+        any_system_of_text(json_text({**data, "initial": initial}))

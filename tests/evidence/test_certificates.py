@@ -9,8 +9,8 @@ import z3
 
 from quorate.engines import induction
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import Obligations
-from quorate.evidence.certificates.recheck import recheck, solvers
+from quorate.evidence.certificates.solvers import recheck, solvers
+from quorate.evidence.certificates.systems import Obligations
 from quorate.evidence.invariants import (
     exemptions,
     step_obligations,
@@ -368,11 +368,11 @@ BECAUSE = "it changes nothing that the lemmas of the stage speak of"
 def test_each_stage_asks_of_each_step_that_may_break_it_and_says_so_of_the_others(of_one_stage):
     """If the definitions of one lemma are expanded, so are those of its stage and of the
     implication, but not those of other stages."""
-    owed, later = Obligations(waiting()), replace(RESTS, stage=1)
+    required, later = Obligations(waiting()), replace(RESTS, stage=1)
     invariant = (*of_one_stage, later, replace(later, name="it still rests"))
     out = DOUBLED in of_one_stage
     claim = Always("as it says", z3.And(COUNT != 7, DOUBLE(COUNT) <= 10 if out else COUNT != 7))
-    asked = [(o.name, o.written_out) for o in owed.everything(claim, invariant)]
+    asked = [(o.name, o.written_out) for o in required.everything(claim, invariant)]
     assert asked == [
         ("a first state exists", True),
         ("initiation of stage 0", True),
@@ -382,12 +382,12 @@ def test_each_stage_asks_of_each_step_that_may_break_it_and_says_so_of_the_other
         ("consecution of stage 1 by rest", False),
         ("implication", out),
     ]
-    assert list(owed.exemptions(claim, invariant)) == [
+    assert list(required.exemptions(claim, invariant)) == [
         Exemption("consecution of stage 0 by rest", BECAUSE),
         Exemption("consecution of stage 1 by count", BECAUSE),
         Exemption("consecution of stage 1 by reset", BECAUSE),
     ]
-    judge(waiting(), owed.everything(claim, invariant))
+    judge(waiting(), required.everything(claim, invariant))
 
 
 @pytest.mark.parametrize("order", [1, -1])
@@ -597,7 +597,7 @@ def test_a_step_gets_no_theorems_about_unused_functions():
         (told.votes, told.subset_has_no_more),
         (told.size, told.subset_is_no_larger),
     ):
-        owed = [*Obligations(system).invariant((Lemma("somebody", count(members.term) >= 1),))]
-        [asked] = [one for one in owed if one.role is Role.CONSECUTION]
+        required = [*Obligations(system).invariant((Lemma("somebody", count(members.term) >= 1),))]
+        [asked] = [one for one in required if one.role is Role.CONSECUTION]
         assert asked.instances == (theorem.name,)
-        judge(system, owed)
+        judge(system, required)

@@ -13,8 +13,8 @@ import z3
 from quorate.checker.portfolio import searched
 from quorate.engines import explicit
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import Bound, bound
 from quorate.evidence.certificates.contents import NAME
+from quorate.evidence.certificates.systems import StoredSystem, system_of_text
 from quorate.evidence.certificates.texts import json_text
 from quorate.system import (
     Action,
@@ -476,12 +476,12 @@ def test_a_system_that_says_nothing_is_rejected_however_well_it_is_written(
     system: System, why: str
 ) -> None:
     with pytest.raises(EvidenceError, match=why):
-        bound(Bound(system).text)
+        system_of_text(StoredSystem(system).text)
 
 
 def test_the_text_of_a_system_is_the_same_whatever_lemmas_are_offered() -> None:
-    assert Bound(mutated(equal())).text == Bound(mutated()).text
-    assert bound(Bound(counting()).text).text == Bound(counting()).text
+    assert StoredSystem(mutated(equal())).text == StoredSystem(mutated()).text
+    assert system_of_text(StoredSystem(counting()).text).text == StoredSystem(counting()).text
 
 
 def test_a_system_of_another_format_is_said_to_be_one(forged: Path) -> None:

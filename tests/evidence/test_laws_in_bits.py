@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.certify import Certifier
 from quorate.checker.decide import Checker
+from quorate.evidence.certificates.making import certificate
 from quorate.evidence.certificates.rebuild import Folder
-from quorate.evidence.certificates.recheck import recheck
+from quorate.evidence.certificates.solvers import recheck
 from quorate.evidence.invariants import theorem_obligations
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.families.windows.config import Cluster, Node, NodeMajority, WindowsVersion
@@ -60,13 +60,13 @@ def test_the_certificate_has_the_laws_and_is_rejected_without_them(tmp_path):
     proof = checker.decide(claim, 1)
     assert isinstance(proof, Proved)
     assert proof.engine == "induction"
-    files = Certifier(checker.bound).files(SUBJECT, claim, proof, "c/c.json")
+    files = certificate(checker.stored, SUBJECT, claim, proof, "c/c.json")
     for name, text in files.items():
         (tmp_path / name.removeprefix("c/")).write_text(text, encoding="utf-8")
     folder = Folder(tmp_path)
     manifest = folder.manifest("c.json")
     assert not folder.objections(manifest)
-    for listed in manifest.owed:
+    for listed in manifest.obligations:
         assert recheck(tmp_path / listed.file, "z3", 60) == listed.expected
     assert folder.objections(replace(manifest, hints={}))
     wrong = dict.fromkeys(manifest.hints, [[0, "not negative", [99], []]])  # noqa: RUF024
@@ -86,4 +86,4 @@ def test_no_split_brain_of_16_nodes_needs_none_of_the_instances_of_the_model(ver
     system, claim = without_instances(16, version)
     checker = Checker(system, lambda: 120)
     assert isinstance(checker._offered_proof(claim), Proved)
-    assert checker.met.has_laws
+    assert checker.discharged.has_laws

@@ -10,7 +10,7 @@ import z3
 from quorate.checker.portfolio import searched
 from quorate.engines import bmc, induction
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import Obligations
+from quorate.evidence.certificates.systems import Obligations
 from quorate.evidence.liveness import progress_obligations
 from quorate.evidence.obligation import Exemption, Role
 from quorate.evidence.proof_checker import ProofChecker
@@ -303,16 +303,16 @@ def test_each_step_is_either_asked_about_or_said_not_to_be():
     both = (replace(DONE, calm=("do", "pause", "undo")), replace(ENDS, allowed=("do", "pause")))
     because = "it is not counted on, and changes nothing that is measured"
     for claim, asked in zip(both, (["do", "undo"], ["do"]), strict=True):
-        owed = Obligations(SYSTEM)
-        names = [o.name for o in owed.claim(claim, ())]
+        required = Obligations(SYSTEM)
+        names = [o.name for o in required.claim(claim, ())]
         assert names[-len(asked) :] == [f"progress by {name}" for name in asked]
-        assert list(owed.exemptions(claim, ())) == [Exemption("progress by pause", because)]
+        assert list(required.exemptions(claim, ())) == [Exemption("progress by pause", because)]
         which = "calm" if claim is both[0] else "allowed"
         turned = replace(claim, **{which: tuple(reversed(getattr(claim, which)))})
-        assert list(owed.exemptions(turned, ())) == [Exemption("progress by pause", because)]
+        assert list(required.exemptions(turned, ())) == [Exemption("progress by pause", because)]
         idle = replace(claim, **{"fair" if claim is both[0] else "counted": ("do", "pause")})
-        assert list(owed.exemptions(idle, ())) == []
-        assert "progress by pause" in {o.name for o in owed.claim(idle, ())}
+        assert list(required.exemptions(idle, ())) == []
+        assert "progress by pause" in {o.name for o in required.claim(idle, ())}
 
 
 # Loops.

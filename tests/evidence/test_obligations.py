@@ -1,7 +1,7 @@
 """Every obligation of a proof is asked, however often and by whomever."""
 
-from quorate.checker.certify import Certifier
-from quorate.evidence.binding import Bound, Obligations
+from quorate.evidence.certificates.making import certificate
+from quorate.evidence.certificates.systems import Obligations, StoredSystem
 from quorate.evidence.liveness import shrinking
 from quorate.evidence.obligation import Role
 from quorate.system import EachStep, Lemma, Proved, System
@@ -15,8 +15,8 @@ STAGES = (equal(), Lemma(CLAIM.name, CLAIM.formula, 1))
 
 
 def test_what_several_proofs_rely_on_is_made_once_and_asked_of_each() -> None:
-    owed = Obligations(SYSTEM)
-    first, again = (list(owed.everything(CLAIM, STAGES)) for _ in range(2))
+    required = Obligations(SYSTEM)
+    first, again = (list(required.everything(CLAIM, STAGES)) for _ in range(2))
     assert [one.role for one in first] == [
         Role.START,
         *(Role.INITIATION, Role.CONSECUTION) * 2,
@@ -40,15 +40,15 @@ def test_lemmas_that_a_step_cannot_change_are_not_checked_after_it() -> None:
 
 
 def test_what_was_not_asked_to_the_end_is_asked_again() -> None:
-    owed = Obligations(SYSTEM)
-    assert next(owed.stage(STAGES[:1])).role is Role.INITIATION
-    assert [one.role for one in owed.stage(STAGES[:1])] == [Role.INITIATION, Role.CONSECUTION]
+    required = Obligations(SYSTEM)
+    assert next(required.stage(STAGES[:1])).role is Role.INITIATION
+    assert [one.role for one in required.stage(STAGES[:1])] == [Role.INITIATION, Role.CONSECUTION]
 
 
 def test_stages_of_one_number_and_other_lemmas_are_not_taken_for_each_other() -> None:
-    owed = Obligations(SYSTEM)
+    required = Obligations(SYSTEM)
     other = Lemma("nothing", SYSTEM.variable["left"].term >= 0)
-    one, another = (list(owed.stage((lemma,))) for lemma in (equal(), other))
+    one, another = (list(required.stage((lemma,))) for lemma in (equal(), other))
     assert [o.name for o in one] == [o.name for o in another]
     assert all(o.formulas != a.formulas for o, a in zip(one, another, strict=True))
 
@@ -66,8 +66,8 @@ def test_a_second_certificate_of_one_system_is_as_whole_as_the_first(tmp_path) -
     certify(tmp_path, SYSTEM, CLAIM, STAGES)
     assert wrong(tmp_path) == []
     alone = {path.name: path.read_bytes() for path in obligations(tmp_path)}
-    certifier, proof = Certifier(Bound(SYSTEM)), Proved(STAGES, "somebody")
+    stored, proof = StoredSystem(SYSTEM), Proved(STAGES, "somebody")
     for name in ("one", "other"):
-        files = certifier.files(SUBJECT, CLAIM, proof, f"toy/{name}.json")
+        files = certificate(stored, SUBJECT, CLAIM, proof, f"toy/{name}.json")
         texts = {path.removeprefix("toy/"): text.encode() for path, text in files.items()}
         assert {n: t for n, t in texts.items() if n.endswith(".smt2")} == alone

@@ -8,7 +8,7 @@ import z3
 
 from quorate.errors import EvidenceError
 from quorate.evidence import proof_checker
-from quorate.evidence.binding import Obligations
+from quorate.evidence.certificates.systems import Obligations
 from quorate.evidence.invariants import claim_obligations
 from quorate.evidence.obligation import Discharged, Obligation, Role
 from quorate.evidence.proof_checker import ProofChecker
@@ -235,27 +235,31 @@ def test_a_failed_obligation_is_rejected_each_time(role):
 
 
 def test_a_discharged_obligation_is_not_asked_again(monkeypatch):
-    met = Discharged()
-    ProofChecker((SIZE,), met).check([Obligation(Role.CONSECUTION, "once", (X == Y, X != Y))], hour)
+    discharged = Discharged()
+    ProofChecker((SIZE,), discharged).check(
+        [Obligation(Role.CONSECUTION, "once", (X == Y, X != Y))], hour
+    )
     monkeypatch.setattr(proof_checker, "_ask", None)
-    ProofChecker((SIZE,), met).check([Obligation(Role.THEOREM, "again", (X != Y, X == Y))], hour)
+    ProofChecker((SIZE,), discharged).check(
+        [Obligation(Role.THEOREM, "again", (X != Y, X == Y))], hour
+    )
 
 
 def test_a_discharged_obligation_says_nothing_of_other_definitions():
     """Three nodes have at most three votes by one definition, and seven by another."""
-    met, larger = Discharged(), replace(SIZE, body=VALUE.body)
+    discharged, larger = Discharged(), replace(SIZE, body=VALUE.body)
     asked = Obligation(Role.IMPLICATION, "at most three", (SIZE(X) > 3,))
-    ProofChecker((SIZE,), met).check([asked], hour)
+    ProofChecker((SIZE,), discharged).check([asked], hour)
     with pytest.raises(EvidenceError):
-        ProofChecker((larger,), met).check([asked], hour)
+        ProofChecker((larger,), discharged).check([asked], hour)
 
 
 def test_a_discharged_obligation_holds_whatever_the_members_of_sets_are_called(monkeypatch):
-    met, asked = Discharged(), Obligation(Role.IMPLICATION, "at most three", (SIZE(X) > 3,))
-    ProofChecker((SIZE,), met).check([asked], hour)
+    discharged, asked = Discharged(), Obligation(Role.IMPLICATION, "at most three", (SIZE(X) > 3,))
+    ProofChecker((SIZE,), discharged).check([asked], hour)
     monkeypatch.setattr(proof_checker, "_ask", None)
     renamed = replace(SIZE, parameter=Variable("set", Bits(("p", "q", "r"))))
-    ProofChecker((renamed,), met).check([asked], hour)
+    ProofChecker((renamed,), discharged).check([asked], hour)
 
 
 NEVER = (X == Y, X != Y)
@@ -295,10 +299,13 @@ def test_nothing_of_one_theorem_helps_with_the_next():
 
 
 def test_the_cache_tells_expected_sat_from_unsat():
-    met, possible = Discharged(), Obligation(Role.START, "a state", (X == Y,), satisfiable=True)
-    ProofChecker((), met).check([possible], hour)
+    discharged, possible = (
+        Discharged(),
+        Obligation(Role.START, "a state", (X == Y,), satisfiable=True),
+    )
+    ProofChecker((), discharged).check([possible], hour)
     with pytest.raises(EvidenceError):
-        ProofChecker((), met).check([replace(possible, satisfiable=False)], hour)
+        ProofChecker((), discharged).check([replace(possible, satisfiable=False)], hour)
 
 
 @pytest.mark.parametrize("rule", one_in(2, QUORUM_RULES), ids=lambda rule: rule.mode)

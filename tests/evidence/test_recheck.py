@@ -6,9 +6,9 @@ from itertools import combinations
 import pytest
 
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import Obligations
-from quorate.evidence.certificates import recheck as recheck_module
-from quorate.evidence.certificates.recheck import CVC5, Z3, recheck, solvers
+from quorate.evidence.certificates import solvers as solvers_module
+from quorate.evidence.certificates.solvers import CVC5, Z3, recheck, solvers
+from quorate.evidence.certificates.systems import Obligations
 from quorate.evidence.invariants import claim_obligations, start_obligation
 from tests.corpus.toys import both_three, equal, mutated
 
@@ -159,7 +159,7 @@ def test_cvc5_is_asked_in_another_way_where_one_does_not_know(monkeypatch, tmp_p
         asked.append(dict(how[-1]))
         return "unknown (TIMEOUT)" if len(asked) < patience else "unsat"
 
-    monkeypatch.setattr(recheck_module, "_ask_cvc5_once", ask)
+    monkeypatch.setattr(solvers_module, "_ask_cvc5_once", ask)
     (tmp_path / "f.smt2").write_text(SATISFIABLE, encoding="utf-8")
     for patience, answer in ((1, "unsat"), (2, "unsat"), (3, "unknown (TIMEOUT)")):
         asked.clear()

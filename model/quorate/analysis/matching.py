@@ -6,14 +6,12 @@ it, the rules may have changed since. Nothing can tell that from a system that s
 so such a certificate is confirmed for its own text only, and is reported under another heading.
 """
 
-import enum
 import json
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
-from itertools import zip_longest
 from pathlib import Path
-from typing import Any, TypeAlias, assert_never
+from typing import Any, assert_never
 
 from quorate.analysis.loading import load_all
 from quorate.checker.any_size import AnySizeModel
@@ -23,7 +21,7 @@ from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
 from quorate.checker.installed import families
 from quorate.checker.model import Model, Scenario
-from quorate.checker.query import COVER, Query, QueryKind, queries_about
+from quorate.checker.query import Query, QueryKind, queries_about
 from quorate.checker.specs.claims import PropertyOf
 from quorate.checker.specs.files import Settings, SpecScenario
 from quorate.checker.specs.model import SpecModel
@@ -31,44 +29,38 @@ from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.symmetry import are_one
 from quorate.checker.trace_lines import SCENARIO_VERSION, Families
 from quorate.errors import InputError
-from quorate.evidence.binding import UNREADABLE, Bound
-from quorate.evidence.certificates.manifest import Manifest, Statement
+from quorate.evidence.certificates.confirmation import Gap, Key
+from quorate.evidence.certificates.differences import (
+    RuleComparison,
+    first_difference,
+    may_be_of_other_rules,
+    rule_differences,
+)
+from quorate.evidence.certificates.manifest import COVER, Manifest, Statement
+from quorate.evidence.certificates.systems import UNREADABLE, StoredSystem
 from quorate.evidence.certificates.texts import json_object, json_text
-from quorate.evidence.first_order_data import FirstOrderBound, claim_data
-from quorate.system import Bits, Single, System
+from quorate.evidence.first_order_data import StoredFirstOrderSystem, claim_data
 from quorate.system.serialization import property_data
 
-_ORDER_OF_GUARDS = "the order of guards"
-_MOST_PARTS_NAMED = 4
 OTHER_FORMULA = "the formula of the claim"
 _ONLY_FORMULAS = (
     "only its formulas are confirmed; --against checks that they say what its words say"
 )
 
 
-@dataclass(frozen=True)
-class RuleComparison:
-    """`objections` reject the certificate, and `remarks` are shown below it. `differences` names
-    the parts in which today's rules differ from its own: empty if none, None if that is unknown."""
-
-    objections: tuple[str, ...] = ()
-    remarks: tuple[str, ...] = ()
-    differences: str | None = None
-
-
-def compare(manifest: Manifest, stored: Bound | FirstOrderBound) -> RuleComparison:
+def compare(manifest: Manifest, stored: StoredSystem | StoredFirstOrderSystem) -> RuleComparison:
     """Compares a certificate, whose system is `stored`, with the cluster that it contains."""
     statement = manifest.statement
     if "own" in statement.scenario:
         return RuleComparison(remarks=(_ONLY_FORMULAS,))
-    if isinstance(stored, FirstOrderBound):
+    if isinstance(stored, StoredFirstOrderSystem):
         return RuleComparison(("a proof for any size cannot be about the cluster that it names",))
     try:
         today = _build(json_text(statement.scenario))
     except (InputError, *UNREADABLE) as error:
         return RuleComparison((f"its cluster or its assumptions cannot be read: {error}",))
-    differences = rule_differences(stored, today.bound)
-    if differences and not may_be_of_other_rules(manifest, stored, today.bound):
+    differences = rule_differences(stored, today.stored)
+    if differences and not may_be_of_other_rules(manifest, stored, today.stored):
         return RuleComparison(
             ("its system is not that of the cluster and the assumptions that it names",)
         )
@@ -106,44 +98,6 @@ def compare(manifest: Manifest, stored: Bound | FirstOrderBound) -> RuleComparis
     )
 
 
-def may_be_of_other_rules(manifest: Manifest, stored: Bound, today: Bound) -> bool:
-    """Whether changed rules can explain that two systems differ. They do not change the name of a
-    system, or the nodes, resources and fault counts that a variable ranges over."""
-    if manifest.is_of_this_build:
-        return rule_differences(stored, today) == _ORDER_OF_GUARDS
-    then, now = _members(stored.system), _members(today.system)
-    same_members = all(then[name] == now[name] for name in then.keys() & now.keys())
-    return same_members and stored.system.name == today.system.name
-
-
-def _members(system: System) -> Mapping[str, frozenset[str]]:
-    sorts = {variable.name: variable.sort for variable in system.variables}
-    return {
-        n: frozenset(sort.names) for n, sort in sorts.items() if isinstance(sort, Bits | Single)
-    }
-
-
-@lru_cache(maxsize=1)
-def _text_differences(stored: str, today: str) -> str:
-    then, now = dict(_parts(stored)), dict(_parts(today))
-    names = [name for name in then | now if then.get(name) != now.get(name)]
-    more = len(names) - _MOST_PARTS_NAMED
-    named = ", ".join(names[:_MOST_PARTS_NAMED]) + (f" and {more} more" if more > 0 else "")
-    return named or _ORDER_OF_GUARDS
-
-
-def rule_differences(stored: Bound, today: Bound) -> str:
-    """The parts in which the texts of two systems differ, in words; empty if they are equal."""
-    return "" if stored.text == today.text else _text_differences(stored.text, today.text)
-
-
-def _parts(text: str) -> Iterator[tuple[str, Any]]:
-    system = json_object(text)
-    for action in system.pop("actions"):
-        yield f"the action {action['name']!r}", {**action, "guard": sorted(action["guard"])}
-    yield from ((f"the {key}", value) for key, value in system.items())
-
-
 @dataclass(frozen=True)
 class _Today:
     """The name of a cluster, its model, its system, and what the catalogue asks about it, by
@@ -151,7 +105,7 @@ class _Today:
 
     name: str
     model: Model
-    bound: Bound
+    stored: StoredSystem
     queries: Mapping[str, Query]
 
     def asks(self, title: str, manifest: Manifest) -> bool:
@@ -170,7 +124,7 @@ def _build(written: str) -> _Today:
     scenario, _ = families.read(json_object(written))
     claims, model = families.claims(scenario), scenario.model()
     queries = {q.stored_title: q for claim in claims for q in queries_about(claim, thorough=False)}
-    return _Today(scenario.subject.name, model, Bound(model.system), queries)
+    return _Today(scenario.subject.name, model, StoredSystem(model.system), queries)
 
 
 def _is_of_the_catalogue(title: str, today: _Today) -> bool:
@@ -178,11 +132,6 @@ def _is_of_the_catalogue(title: str, today: _Today) -> bool:
     name = title.partition(" of ")[0].partition("(")[0].removesuffix(COVER)
     names = {query.claim.name.partition("(")[0] for query in today.queries.values()}
     return name in names or any(family.has_claim(name) for family in families().values())
-
-
-Key: TypeAlias = tuple[str, int]
-"""The title of a query, and its place among those with that title. Nothing in words tells them
-all apart: two clusters may have one name, and two claims about a cluster one title."""
 
 
 @dataclass(frozen=True)
@@ -193,16 +142,6 @@ class Match:
     covered: frozenset[Key] = frozenset()
 
 
-class Gap(enum.Enum):
-    """Why a claim has no certificate for the answer that it should have."""
-
-    MISSING = "missing"
-    UNKNOWN = "unknown"
-    """It cannot be asked, because a setting that no model reads may affect it."""
-    NEVER_HAPPENS = "never happens"
-    """A certificate shows that it says nothing."""
-
-
 @dataclass
 class Claims:
     """The claims that cluster files and claim files make: the `usual` ones, those that are asked
@@ -211,7 +150,9 @@ class Claims:
     usual: tuple[Claim, ...]
     by_name: tuple[Claim, ...] = ()
     not_asked: Mapping[Claim, str] = field(default_factory=dict)
-    _built: dict[Scenario, tuple[Model, Bound | FirstOrderBound]] = field(default_factory=dict)
+    _built: dict[Scenario, tuple[Model, StoredSystem | StoredFirstOrderSystem]] = field(
+        default_factory=dict
+    )
 
     @classmethod
     def of(
@@ -229,7 +170,7 @@ class Claims:
             {claim: why for claims in each for claim, why in claims.not_asked.items()},
         )
 
-    def match(self, manifest: Manifest, stored: Bound | FirstOrderBound) -> Match:
+    def match(self, manifest: Manifest, stored: StoredSystem | StoredFirstOrderSystem) -> Match:
         """Compares the certificate, whose system is `stored`, with every query that has its
         title and its scenario."""
         statement = manifest.statement
@@ -295,7 +236,7 @@ class Claims:
                 yield claim, Gap.UNKNOWN
 
     def _compare(
-        self, query: Query, manifest: Manifest, stored: Bound | FirstOrderBound
+        self, query: Query, manifest: Manifest, stored: StoredSystem | StoredFirstOrderSystem
     ) -> RuleComparison:
         """It has no objections if the certificate answers this query."""
         then = manifest.statement
@@ -312,13 +253,15 @@ class Claims:
         try:
             model, today = self._model(query.claim.scenario)
             asked: Any = query.asks(model)
-            property_ = property_data(asked) if isinstance(today, Bound) else claim_data(asked)
+            property_ = (
+                property_data(asked) if isinstance(today, StoredSystem) else claim_data(asked)
+            )
         except (ValueError, TypeError) as error:
             return RuleComparison((*objections, f"the claim cannot be made today: {error}"))
         differences = "" if stored.text == today.text else "the system"
         if differences:
             objections.append("the claim is about another system today; prove it again")
-        if differences and isinstance(stored, Bound) and isinstance(today, Bound):
+        if differences and isinstance(stored, StoredSystem) and isinstance(today, StoredSystem):
             differences = rule_differences(stored, today)
             # A claim file can change without quorate.
             if "own" not in then.scenario and not may_be_of_other_rules(manifest, stored, today):
@@ -365,31 +308,17 @@ class Claims:
         if not about:
             return f"nobody claims this of {statement.name!r} here"
         then, now = map(json.loads, (json_text(statement.scenario), _scenario(about[0])))
-        where = _difference(then, _as_far_as_stored(now, then))
+        where = first_difference(then, _as_far_as_stored(now, then))
         return f"it was proved under another scenario than that of today: {where}; prove it again"
 
-    def _model(self, scenario: Scenario) -> tuple[Model, Bound | FirstOrderBound]:
+    def _model(self, scenario: Scenario) -> tuple[Model, StoredSystem | StoredFirstOrderSystem]:
         """Keeps only the last model: certificates about the same system come one after another."""
         if scenario not in self._built:
             self._built.clear()
             model = scenario.model()
-            bound = model.bound if isinstance(model, AnySizeModel) else Bound(model.system)
-            self._built[scenario] = (model, bound)
+            stored = model.stored if isinstance(model, AnySizeModel) else StoredSystem(model.system)
+            self._built[scenario] = (model, stored)
         return self._built[scenario]
-
-
-def _difference(then: object, now: object, key: str = "") -> str:
-    """The first place in which two JSON values differ."""
-    inside: dict[str, tuple[object, object]] = {}
-    if isinstance(then, dict) and isinstance(now, dict):
-        inside = {f"{key}.{name}": (then.get(name), now.get(name)) for name in then | now}
-    elif isinstance(then, list) and isinstance(now, list):
-        inside = {f"{key}[{place}]": pair for place, pair in enumerate(zip_longest(then, now))}
-    for place, (old, new) in inside.items():
-        if old != new:
-            return _difference(old, new, place)
-    was, is_ = ("absent" if old is None else json.dumps(old) for old in (then, now))
-    return f"{key.lstrip('.')} was {was} and is {is_}"
 
 
 def _claims_in(loaded: Loaded[Any]) -> Claims:

@@ -2,7 +2,7 @@
 cores."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from os import PathLike
 from os.path import isfile
@@ -11,31 +11,34 @@ from typing import Any, assert_never
 
 from quorate._compat import first_format
 from quorate.analysis.loading import AnyPath, optional_path
-from quorate.analysis.matching import Claims, Gap, Key, Match, RuleComparison, compare
+from quorate.analysis.matching import Claims, Match, compare
 from quorate.checker.parallel.pool import NoResult, map_unordered
 from quorate.checker.parallel.run import Limits
-from quorate.checker.query import COVER
 from quorate.checker.specs.files import Settings, Sizes
 from quorate.checker.specs.python_model import PythonModel
 from quorate.errors import (
-    ALL_AS_EXPECTED,
-    NOT_AS_EXPECTED,
-    SAYS_NOTHING,
-    UNDECIDED,
     EvidenceError,
     InputError,
+    worst_exit_code,
 )
-from quorate.evidence.certificates.contents import Wrong, audit
-from quorate.evidence.certificates.manifest import SEARCH, Listed, Manifest
+from quorate.evidence.certificates.confirmation import (
+    UNKNOWN,
+    Answers,
+    Confirmation,
+    Gap,
+    Rebuilt,
+    confirmation,
+    summary,
+    unused_files,
+)
+from quorate.evidence.certificates.contents import audit
+from quorate.evidence.certificates.differences import RuleComparison
+from quorate.evidence.certificates.manifest import SEARCH, Manifest
 from quorate.evidence.certificates.rebuild import Folder
-from quorate.evidence.certificates.recheck import recheck as ask_solver
-from quorate.evidence.certificates.recheck import solvers
+from quorate.evidence.certificates.solvers import recheck as ask_solver
+from quorate.evidence.certificates.solvers import solvers
 from quorate.evidence.certificates.texts import file_sha256
-from quorate.evidence.obligation import SAT, UNSAT
 from quorate.evidence.plain_search import PlainSearch
-from quorate.text import escaped, number_of
-
-UNKNOWN = "unknown"
 
 _CHANGED = "one of its files was changed after the proof"
 
@@ -69,99 +72,6 @@ class Against:
 
 
 @dataclass(frozen=True)
-class Confirmation:
-    """What one solver says about one certificate.
-
-    `not_confirmed` has the obligations that the solver does not confirm. `objections` is what is
-    wrong with the certificate whatever solvers say. `also` are the symmetric claims that
-    it covers, and `qualifications` what it does not show of them. `never_happens` says that it
-    shows their cover to be out of reach. For a file that belongs to no certificate there are only
-    objections, and for a claim that lacks one also the `gap`.
-
-    `version` is that of the quorate that made it, if it says so. `rules_differ` says whether
-    today's rules differ from the system that it contains, and is None if they were not compared.
-    Without `has_system`, only its files are confirmed.
-    """
-
-    folder: Path
-    cluster: str
-    claim: str
-    solver: str
-    obligations: int
-    not_confirmed: Mapping[str, str]
-    objections: tuple[str, ...] = ()
-    also: tuple[str, ...] = ()
-    qualifications: tuple[str, ...] = ()
-    never_happens: bool = False
-    gap: Gap | None = None
-    version: str | None = None
-    rules_differ: bool | None = None
-    has_system: bool = True
-
-    @property
-    def heading(self) -> str:
-        """A plain CONFIRMED is never about other rules than today's."""
-        if not self.is_confirmed:
-            return "NOT CONFIRMED"
-        if not self.has_system:
-            return "CONFIRMED FOR NO CLUSTER"
-        if self.rules_differ is None:
-            return "CONFIRMED FOR ITS FORMULAS"
-        return "CONFIRMED FOR OTHER RULES" if self.rules_differ else "CONFIRMED"
-
-    @property
-    def needs_attention(self) -> bool:
-        return not self.is_confirmed or not self.has_system or bool(self.rules_differ)
-
-    @property
-    def is_confirmed(self) -> bool:
-        return not self.not_confirmed and not self.objections
-
-    @property
-    def code(self) -> int:
-        """The exit code if this were all, with the meanings that it has for `check`."""
-        match self.gap:
-            case Gap.UNKNOWN:
-                return UNDECIDED
-            case Gap.NEVER_HAPPENS:
-                return SAYS_NOTHING
-            case Gap.MISSING | None:
-                answers = self.not_confirmed.values()
-                if self.objections or not all(answer.startswith(UNKNOWN) for answer in answers):
-                    return NOT_AS_EXPECTED
-                return UNDECIDED if answers else ALL_AS_EXPECTED
-            case _:
-                assert_never(self.gap)
-
-    def lines(self) -> Iterator[str]:
-        """Escaped, since a forged text could otherwise look like a line of its own."""
-        return map(escaped, self._lines())
-
-    def _lines(self) -> Iterator[str]:
-        others = f" and {number_of(len(self.also), 'symmetric claim')}" if self.also else ""
-        what = f"{self.claim}{others}"
-        if self.never_happens:
-            what = f"{self.claim.removesuffix(COVER)}{others} NEVER HAPPENS"
-        texts = [self.heading, what, str(self.folder)]
-        if self.solver:
-            texts += [f"{self.obligations} obligations"] if self.obligations else []
-            texts.append(self.solver)
-        if self.version is not None:
-            texts.append(f"made by quorate {self.version}")
-        yield "  ".join(texts)
-        yield from (f"  {remark}" for remark in (*self.qualifications, *self.objections))
-        for name, answer in self.not_confirmed.items():
-            yield f"  {self.folder / name}: {answer}"
-
-    def data(self) -> dict[str, Any]:
-        return {
-            **asdict(self),
-            "folder": str(self.folder),
-            "gap": None if self.gap is None else self.gap.value,
-        }
-
-
-@dataclass(frozen=True)
 class RecheckReport:
     """The `results`, in the order of the certificates."""
 
@@ -170,14 +80,15 @@ class RecheckReport:
 
     @property
     def exit_code(self) -> int:
-        return code(self.results)
+        return worst_exit_code(result.code for result in self.results)
 
     def to_json(self) -> list[dict[str, Any]]:
         return [result.data() for result in self.results]
 
     def lines(self, *, quiet: bool = False) -> Iterator[str]:
         for result in self.results:
-            yield from result.lines() if result.needs_attention or not quiet else ()
+            if result.needs_attention or not quiet:
+                yield from result.lines()
         if not quiet:
             if not (self.against.complete or all(r.needs_attention for r in self.results)):
                 yield INCOMPLETE if self.against.files else UNBOUND
@@ -232,41 +143,22 @@ def _confirmations(directory: Path, against: Against, limits: Limits) -> list[Co
     ]
     checked += (_of_first_format(path, against) for path in contents.of_first_format)
     answers = _answers(checked, limits)
-    misplaced = [
+    results = [
         Confirmation(wrong.path.parent, "", wrong.path.name, "", 0, {}, (wrong.what,))
-        for wrong in contents.wrong or _unused(contents.listed, checked)
+        for wrong in contents.wrong or unused_files(contents.listed, checked)
     ]
-    return [
-        *misplaced,
-        *(
-            _result(certificate, solver, answers)
-            for certificate in checked
-            for solver in _solvers(certificate)
-        ),
-        *(_uncertified(directory, checked, against) if against.complete else ()),
-    ]
+    results += (
+        confirmation(certificate, solver, answers)
+        for certificate in checked
+        for solver in _solvers(certificate)
+    )
+    if against.complete:
+        results += _uncertified(directory, checked, against)
+    return results
 
 
-def _solvers(certificate: "_Checked") -> Sequence[str]:
+def _solvers(certificate: Rebuilt) -> Sequence[str]:
     return solvers() if certificate.search is None else ["CPython"]
-
-
-def code(results: Sequence[Confirmation]) -> int:
-    """The exit code: 1 if something is wrong; else 3 if something was not decided; else 4 if a
-    claim that should hold never happens; else 0."""
-    return min({result.code for result in results} - {ALL_AS_EXPECTED}, default=ALL_AS_EXPECTED)
-
-
-def summary(results: Sequence[Confirmation]) -> str:
-    """How many certificates were checked, and by which solvers."""
-    asked = [result for result in results if result.solver]
-    used = " and ".join(dict.fromkeys(result.solver for result in asked))
-    count = len({(result.folder, result.claim) for result in asked})
-    if not count:
-        return "nothing was asked"
-    outdated = {(r.folder, r.claim) for r in asked if r.rules_differ or not r.has_system}
-    warning = f"; {len(outdated)} of them not about today's rules" if outdated else ""
-    return f"{number_of(count, 'certificate')}, asked of {used}{warning}"
 
 
 @dataclass(frozen=True)
@@ -280,45 +172,8 @@ class _FolderTask:
     seconds: float
 
 
-@dataclass(frozen=True)
-class _Checked:
-    """A certificate whose obligations were rebuilt."""
-
-    folder: Path
-    cluster: str
-    claim: str
-    obligations: tuple[Listed, ...]
-    objections: tuple[str, ...]
-    also: tuple[str, ...] = ()
-    files: frozenset[Path] = frozenset()
-    """Empty if its manifest cannot be read."""
-    qualifications: tuple[str, ...] = ()
-    never_happens: bool = False
-    covered: frozenset[Key] = frozenset()
-    """The queries that it answers, of the files that it was compared with."""
-    is_rebuilt: bool = False
-    """Its obligations are texts that were just made again, or that do nothing but ask."""
-    version: str | None = None
-    differences: str | None = None
-    """As in `RuleComparison`."""
-    is_of_this_build: bool = False
-    has_system: bool = True
-    search: Mapping[str, str] | None = None
-    """For the certificate of an explicit search, why it could not be repeated, by its file."""
-
-
-def _unused(listed: Sequence[Path], checked: Sequence[_Checked]) -> Iterator[Wrong]:
-    """For each folder, one of the files that a certificate left behind when it was struck off."""
-    used = {path for certificate in checked for path in certificate.files}
-    reported = {certificate.folder for certificate in checked if certificate.objections}
-    for path in listed:
-        if path not in used and path.parent not in reported:
-            reported.add(path.parent)
-            yield Wrong(path, "the certificate that this file belongs to is missing")
-
-
 def _uncertified(
-    folder: Path, checked: Sequence[_Checked], against: Against
+    folder: Path, checked: Sequence[Rebuilt], against: Against
 ) -> Iterator[Confirmation]:
     covered = {key for certificate in checked for key in certificate.covered}
     objected = {
@@ -342,7 +197,7 @@ def _uncertified(
         yield Confirmation(folder, name, claim.title, "", 0, {}, (f"in {name!r}, {why}",), gap=gap)
 
 
-def _checked(manifests: Sequence[Path], against: Against, limits: Limits) -> list[_Checked]:
+def _checked(manifests: Sequence[Path], against: Against, limits: Limits) -> list[Rebuilt]:
     folders: dict[Path, list[str]] = {}
     for path in manifests:
         folders.setdefault(path.parent, []).append(path.name)
@@ -350,28 +205,28 @@ def _checked(manifests: Sequence[Path], against: Against, limits: Limits) -> lis
         _FolderTask(folder, tuple(names), against, limits.seconds)
         for folder, names in folders.items()
     ]
-    results: dict[int, Sequence[_Checked]] = {}
+    results: dict[int, Sequence[Rebuilt]] = {}
     for place, result in map_unordered(_rebuild_folder, tasks, limits.processes):
         match result:
             case NoResult(reason):
-                lost = _Checked(tasks[place].folder, "", "", (), (reason,))
+                lost = Rebuilt(tasks[place].folder, "", "", (), (reason,))
                 results[place] = [replace(lost, claim=name) for name in tasks[place].names]
             case _:
                 results[place] = result
     return [checked for place in sorted(results) for checked in results[place]]
 
 
-def _rebuild_folder(task: _FolderTask) -> list[_Checked]:
+def _rebuild_folder(task: _FolderTask) -> list[Rebuilt]:
     """Runs in another process."""
     folder = Folder(task.folder)
     return [_rebuild(folder, name, task.against, task.seconds) for name in task.names]
 
 
-def _rebuild(folder: Folder, name: str, against: Against, seconds: float) -> _Checked:
+def _rebuild(folder: Folder, name: str, against: Against, seconds: float) -> Rebuilt:
     try:
         manifest = folder.manifest(name)
     except EvidenceError as error:
-        return _Checked(folder.path, "", name, (), (str(error),))
+        return Rebuilt(folder.path, "", name, (), (str(error),))
     if SEARCH in manifest.claim:
         return _repeated(folder, name, manifest, against, seconds)
     statement, unfit = manifest.statement, folder.objections(manifest)
@@ -385,16 +240,17 @@ def _rebuild(folder: Folder, name: str, against: Against, seconds: float) -> _Ch
         else:
             match = Match(compare(manifest, stored))
     wrong = tuple(dict.fromkeys([*unfit, *match.comparison.objections]))
-    names = (name, manifest.system, *(entry.file for entry in manifest.owed))
-    return _Checked(
+    remarks = () if wrong else match.comparison.remarks
+    names = (name, manifest.system, *(entry.file for entry in manifest.obligations))
+    return Rebuilt(
         folder.path,
         statement.name,
         statement.claim,
-        manifest.owed,
+        manifest.obligations,
         wrong,
         statement.also,
         frozenset(folder.path / name for name in names),
-        (*statement.qualifications, *(() if wrong else match.comparison.remarks)),
+        (*statement.qualifications, *remarks),
         statement.never_happens,
         match.covered,
         is_rebuilt=not unfit,
@@ -406,11 +262,11 @@ def _rebuild(folder: Folder, name: str, against: Against, seconds: float) -> _Ch
 
 def _repeated(
     folder: Folder, name: str, manifest: Manifest, against: Against, seconds: float
-) -> _Checked:
+) -> Rebuilt:
     """An explicit search is confirmed by another one, of the spec as it is today."""
     statement = manifest.statement
     files = frozenset((folder.path / name, folder.path / manifest.system))
-    about = _Checked(folder.path, statement.name, statement.claim, (), (), files=files, search={})
+    about = Rebuilt(folder.path, statement.name, statement.claim, (), (), files=files, search={})
     about = replace(about, version=manifest.version, differences="", is_of_this_build=True)
     if not against.files:
         why = f"{UNKNOWN}, since an explicit search is repeated; name its spec with --against"
@@ -437,12 +293,12 @@ def _plain_search(python: PythonModel) -> PlainSearch:
     return PlainSearch(python.instance, keeps_order=not python.is_compiled)
 
 
-def _of_first_format(path: Path, against: Against) -> _Checked:
+def _of_first_format(path: Path, against: Against) -> Rebuilt:
     try:
         statement, obligations = first_format.read(path)
     except EvidenceError as error:
-        return _Checked(path.parent, "", path.name, (), (str(error),), has_system=False)
-    return _Checked(
+        return Rebuilt(path.parent, "", path.name, (), (str(error),), has_system=False)
+    return Rebuilt(
         path.parent,
         statement.name,
         statement.claim,
@@ -469,24 +325,19 @@ class _Query:
     seconds: float
 
 
-_Answers = dict[tuple[str, str], str]
-"""What a solver says about a text, by the digest of the text and the name of the solver."""
-
-
-def _answers(checked: Sequence[_Checked], limits: Limits) -> _Answers:
+def _answers(checked: Sequence[Rebuilt], limits: Limits) -> Answers:
     """Asks each solver about each text once. Long texts come first, so that no core waits for the
-    others at the end. Solvers execute the commands in a file, so they get only texts that were
-    rebuilt or inspected."""
+    others at the end."""
     paths: dict[str, Path] = {}
     for certificate in checked:
-        for listed in certificate.obligations if certificate.is_rebuilt else ():
+        for listed in certificate.to_ask:
             path = certificate.folder / listed.file
             if listed.sha256 not in paths and _has_digest(path, listed.sha256):
                 paths[listed.sha256] = path
     keys = [(digest, solver) for digest in paths for solver in solvers()]
     keys.sort(key=lambda key: (-paths[key[0]].stat().st_size, key))
     queries = [_Query(paths[digest], solver, limits.seconds) for digest, solver in keys]
-    answers: _Answers = {}
+    answers: Answers = {}
     for place, answer in map_unordered(_solve, queries, limits.processes, limits.seconds):
         answers[keys[place]] = (
             f"{UNKNOWN}, {answer.reason}" if isinstance(answer, NoResult) else answer
@@ -504,39 +355,3 @@ def _solve(query: _Query) -> str:
         return ask_solver(query.path, query.solver, query.seconds)
     except EvidenceError as error:
         return str(error)
-
-
-def _result(checked: _Checked, solver: str, answers: _Answers) -> Confirmation:
-    bad = dict(checked.search or {})
-    for listed in checked.obligations if checked.is_rebuilt else ():
-        answer = answers.get((listed.sha256, solver), "not asked")
-        if answer != listed.expected:
-            what = f"{answer}, not {listed.expected}" if answer in (SAT, UNSAT) else answer
-            bad[listed.file] = what
-    return Confirmation(
-        checked.folder,
-        checked.cluster,
-        checked.claim,
-        solver,
-        len(checked.obligations),
-        bad,
-        checked.objections,
-        checked.also,
-        (*_about_rules(checked, is_valid=checked.is_rebuilt and not bad), *checked.qualifications),
-        checked.never_happens,
-        version=checked.version,
-        rules_differ=None if checked.differences is None else bool(checked.differences),
-        has_system=checked.has_system,
-    )
-
-
-def _about_rules(certificate: _Checked, *, is_valid: bool) -> Iterator[str]:
-    if certificate.differences:
-        yield f"today's rules differ from its own in {certificate.differences}"
-        if is_valid:
-            yield (
-                "it is confirmed for the system and the formula that it contains, but nothing "
-                f"shows that they describe {certificate.cluster!r}; today's rules need a new proof"
-            )
-    elif certificate.differences is not None and not certificate.is_of_this_build:
-        yield "today's rules are the same as its own"

@@ -13,7 +13,7 @@ from quorate.checker.inferred import LemmaFinder, Safety
 from quorate.engines.inference.search import ENGINE as INFERENCE
 from quorate.errors import EvidenceError
 from quorate.evidence.first_order import AnySizeChecker, AnySizeProof, invariant_goals
-from quorate.evidence.first_order_data import FirstOrderBound
+from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from quorate.spec.compiler import CompiledSpec
 from quorate.system import Unknown
 from quorate.system.first_order.solver import Solver, Unsatisfiable
@@ -52,8 +52,8 @@ class AnySizeModel:
         return self.properties[name]
 
     @cached_property
-    def bound(self) -> FirstOrderBound:
-        return FirstOrderBound(self.first_order, self.fixed)
+    def stored(self) -> StoredFirstOrderSystem:
+        return StoredFirstOrderSystem(self.first_order, self.fixed)
 
 
 @dataclass
@@ -67,26 +67,26 @@ class AnySizeProver:
     def prove(self, claim: Safety) -> tuple[AnySizeProof, str] | Unknown:
         """A checked proof, and the name of the engine that found its lemmas."""
         own = [claim] if isinstance(claim, Invariant) else []
-        objections: dict[tuple[Term, ...], EvidenceError] = {}
+        errors: dict[tuple[Term, ...], EvidenceError] = {}
         try:
             for lemmas, engine, seconds in self._proposals(claim):
                 # z3 shows far sooner that a claim follows than that each step keeps it.
                 follows = engine == INFERENCE and all(self._imply(lemmas, x) for x in own)
                 invariant = _distinct(lemmas if follows else (*lemmas, *own))
                 key = tuple(lemma.formula for lemma in invariant)
-                if key in objections:
+                if key in errors:
                     continue
                 try:
                     proof = self._checker.check(claim, invariant, seconds)
                 except EvidenceError as error:
-                    objections[key] = error
+                    errors[key] = error
                 else:
                     if engine == INFERENCE:
                         self._known = proof.invariant
                     return proof, engine
         except UntranslatableError as error:
             return Unknown(f"this cannot be said of any size: {error}", INDUCTION)
-        first = next(iter(objections.values()))
+        first = next(iter(errors.values()))
         return Unknown(
             f"no inductive invariant was found for any size; as written, {first}",
             INDUCTION,

@@ -1,13 +1,13 @@
 """Asks all queries about one system, one after the other, in this process."""
 
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from typing import assert_never
 
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
-from quorate.checker.certify import Certifier, any_size_files, manifest_path, statement
+from quorate.checker.certify import manifest_path, statement
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
 from quorate.checker.failures import what_and_where
@@ -21,7 +21,7 @@ from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines import random_walks
 from quorate.errors import EvidenceError, TruthValueError
-from quorate.evidence.binding import Bound
+from quorate.evidence.certificates.making import any_size_certificate, certificate
 from quorate.evidence.obligation import Discharged
 from quorate.evidence.replay import replay_refutation
 from quorate.spec.compiler import NotCompiled
@@ -53,14 +53,14 @@ def decide_batch(
     *,
     certify: bool,
     engines: Engines | None = None,
-    met: Discharged | None = None,
+    discharged: Discharged | None = None,
     built: Callable[[], object] = lambda: None,
 ) -> Iterator[Result]:
     """The results, in order.
 
     All queries must have the same scenario and the same broken rule, if any. Each may take
     `seconds`. With `certify`, proofs come with their certificates. `built` is called when the
-    system is complete, and again whenever the time begins anew. Obligations in `met` are not
+    system is complete, and again whenever the time begins anew. Obligations in `discharged` are not
     checked again, and new ones are added to it.
 
     Exceptions do not end the work. If building the model or making a claim fails, the answer is
@@ -76,7 +76,7 @@ def decide_batch(
         if isinstance(model, AnySizeModel):
             checker = AnySizeProver(model, clock.remaining)
         elif not isinstance(model, PythonModel):
-            checker = Checker(model.system, clock.remaining, engines, met or Discharged())
+            checker = Checker(model.system, clock.remaining, engines, discharged or Discharged())
     except (Exception, SystemExit) as error:
         refused = _unknown("there is no such system", error)
         yield from (Result(query, refused, clock.elapsed(), {}) for query in queries)
@@ -107,7 +107,7 @@ def _within(
 def _symbolic(
     checker: Checker, model: Model, query: Query, clock: Clock, *, certify: bool
 ) -> Result:
-    files: dict[str, str] = {}
+    files: Mapping[str, str] = {}
     asked: Property | Sometimes | None = None
     try:
         asked = _asked(model, query)
@@ -120,7 +120,9 @@ def _symbolic(
     is_certified = certify and query.kind is not QueryKind.MUTANT
     if is_certified and isinstance(verdict, Proved) and asked is not None:
         try:
-            files = _certificate(checker.bound, query, asked, verdict)
+            claim = asked.never if isinstance(asked, Sometimes) else asked
+            about, path = statement(query), manifest_path(query)
+            files = certificate(checker.stored, about, claim, verdict, path)
         except (Exception, SystemExit) as error:
             verdict = _unknown("proved, but its certificate cannot be written", error)
     is_settled = isinstance(verdict, Proved | Refuted)
@@ -141,8 +143,10 @@ def _for_any_size(prover: AnySizeProver, query: Query, clock: Clock, *, certify:
         if isinstance(verdict, Unknown):
             return Result(query, verdict, clock.elapsed(), {})
         proof, engine = verdict
-        is_certified = certify and query.kind is QueryKind.CLAIM
-        files = any_size_files(prover.model.bound, query, claim, proof) if is_certified else {}
+        files: Mapping[str, str] = {}
+        if certify and query.kind is QueryKind.CLAIM:
+            about, path = statement(query), manifest_path(query)
+            files = any_size_certificate(prover.model.stored, about, claim, proof, path)
     except (Exception, SystemExit) as error:
         return Result(query, _unknown("this cannot be asked", error), clock.elapsed(), {})
     names = tuple(lemma.name for lemma in proof.invariant)
@@ -204,10 +208,3 @@ def _spec_verdict(checker: Checker, model: SpecModel, query: Query, asked: Prope
         except EvidenceError as error:
             return Unknown(str(error), MODEL)
     return verdict
-
-
-def _certificate(
-    bound: Bound, query: Query, asked: Property | Sometimes, proof: Proved
-) -> dict[str, str]:
-    claim = asked.never if isinstance(asked, Sometimes) else asked
-    return Certifier(bound).files(statement(query), claim, proof, manifest_path(query))

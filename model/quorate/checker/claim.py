@@ -7,8 +7,8 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from quorate.checker.model import Causes, Context, Mutant, Scenario, Subject
-from quorate.checker.naming import slug
 from quorate.errors import Place
+from quorate.naming import slug
 from quorate.system import Property, Sometimes, Trace
 
 

@@ -18,7 +18,6 @@ from quorate.checker.claim import Claim
 from quorate.checker.failures import is_own, what_and_where
 from quorate.checker.family import Family, Loaded
 from quorate.checker.model import Mutant
-from quorate.checker.naming import digest
 from quorate.checker.query import Query, queries_about
 from quorate.checker.specs.files import (
     Settings,
@@ -29,6 +28,7 @@ from quorate.checker.specs.files import (
 )
 from quorate.checker.vmt_files import VMT, vmt_claims
 from quorate.errors import Ended, InputError, Place, QuorateError
+from quorate.naming import digest
 from quorate.spec.language import Spec
 from quorate.text import escaped
 

@@ -11,7 +11,7 @@ from quorate.engines import bmc
 from quorate.engines.contract import Searcher
 from quorate.engines.explicit import Paths
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import Bound
+from quorate.evidence.certificates.systems import StoredSystem
 from quorate.evidence.obligation import Discharged, Obligation
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.evidence.replay import Replayer
@@ -56,11 +56,11 @@ class Checker:
     system: System
     remaining_seconds: Callable[[], float]
     engines: Engines = field(default_factory=Engines)
-    met: Discharged = field(default_factory=Discharged)
+    discharged: Discharged = field(default_factory=Discharged)
     """Obligations that were already discharged, for this system or another."""
     _stages: dict[tuple[Lemma, ...], EvidenceError | None] = field(default_factory=dict)
     _known: tuple[Lemma, ...] | None = None
-    _system_objection: tuple[EvidenceError | None, ...] = ()
+    _system_error: tuple[EvidenceError | None, ...] = ()
 
     @property
     def known(self) -> tuple[Lemma, ...]:
@@ -70,7 +70,7 @@ class Checker:
             lemmas = tuple(self.system.offered)
             if lemmas not in self._stages or self._stages[lemmas] is not None:
                 lemmas = self.engines.invariants(self.system, lemmas, self.remaining_seconds)
-            if self._objection_to_lemmas(lemmas) is not None:
+            if self._error_in_lemmas(lemmas) is not None:
                 lemmas = ()
             if self.remaining_seconds() <= 0:
                 return ()
@@ -158,10 +158,10 @@ class Checker:
         """What is wrong with the system or with the claim itself, None if nothing. This is checked
         first: without an initial state, a search would find no run and a proof would have no case
         to consider."""
-        if self._objection_to_system is not None:
-            return Unknown(str(self._objection_to_system), PROOF_CHECKER)
+        if self._error_in_system is not None:
+            return Unknown(str(self._error_in_system), PROOF_CHECKER)
         try:
-            self.bound.well_formed.check_claim(claim)
+            self.stored.well_formed.check_claim(claim)
         except EvidenceError as error:
             return Unknown(str(error), PROOF_CHECKER)
         return None
@@ -209,10 +209,10 @@ class Checker:
     ) -> Verdict:
         """What provers and searchers say if the offered lemmas are no proof; `offered` is what is
         wrong with them."""
-        settled = self._settled(claim)
-        if settled is not None:
-            shortest = self._searched_briefly(claim, min(depth_bound, len(settled.trace)))
-            return shortest if isinstance(shortest, Refuted) else settled
+        at_rest = self._run_at_rest(claim)
+        if at_rest is not None:
+            shortest = self._searched_briefly(claim, min(depth_bound, len(at_rest.trace)))
+            return shortest if isinstance(shortest, Refuted) else at_rest
         proof = self._asked_for_proof(claim)
         if isinstance(proof, Proved):
             return self._checked(claim, proof)
@@ -271,7 +271,7 @@ class Checker:
                 lemmas = self.engines.invariants(
                     self.system, (*known, *guessed), self._share_of_time(1 / 2)
                 )
-                if len(lemmas) > len(known) and self._objection_to_lemmas(lemmas) is None:
+                if len(lemmas) > len(known) and self._error_in_lemmas(lemmas) is None:
                     known = lemmas
                     yield known, False
         yield known, True
@@ -292,12 +292,12 @@ class Checker:
             case _:
                 return refuted
 
-    def _settled(self, claim: Property) -> Refuted | None:
+    def _run_at_rest(self, claim: Property) -> Refuted | None:
         """A run that stands still before the goal of the claim, if one is found soon."""
         if isinstance(claim, LeadsTo):
-            for settle in self.engines.settlers:
+            for search in self.engines.liveness_searchers:
                 verdict = self._checked(
-                    claim, settle(self.system, claim, self._share_of_time(1 / 4))
+                    claim, search(self.system, claim, self._share_of_time(1 / 4))
                 )
                 if isinstance(verdict, Refuted):
                     return verdict
@@ -305,13 +305,13 @@ class Checker:
 
     def _offered_proof(self, claim: Property) -> Proved | EvidenceError | None:
         """A proof made only of what the author of the model offers, lemmas and perhaps a ranking
-        function. If the proof checker objects to it, the objection to the largest set of lemmas."""
-        objection: EvidenceError | None = None
+        function. If the proof checker rejects it, the error with the largest set of lemmas."""
+        error: EvidenceError | None = None
         for lemmas in self._candidate_invariants(claim):
-            objection = self._objection_to(claim, lemmas)
-            if objection is None:
+            error = self._error_in_proof(claim, lemmas)
+            if error is None:
                 return Proved(lemmas, _offered(claim))
-        return objection
+        return error
 
     def _candidate_invariants(self, claim: Property) -> Iterator[tuple[Lemma, ...]]:
         """The sets of lemmas to try in a proof, smallest first. For an invariant, it is the fewest
@@ -380,73 +380,79 @@ class Checker:
         match verdict:
             case Proved(reduced=True):
                 checker, asked = self._reduced(claim)
-                objection = checker._objection_to(asked, verdict.invariant)
+                failure = checker._error_in_proof(asked, verdict.invariant)
             case Proved():
-                objection = self._objection_to(claim, verdict.invariant)
+                failure = self._error_in_proof(claim, verdict.invariant)
             case Refuted(trace=trace):
-                objection = None
+                failure = None
                 try:
                     self._replayer.replay_refutation(trace, claim)
                 except EvidenceError as error:
-                    objection = error
+                    failure = error
             case HoldsTo() | Unknown():
                 return verdict
-        if objection is None:
+        if failure is None:
             return verdict
         return Unknown(
-            f"the answer of {verdict.engine} failed its check: {objection}", verdict.engine
+            f"the answer of {verdict.engine} failed its check: {failure}", verdict.engine
         )
 
     def _reduced(self, claim: Property) -> tuple["Checker", Always]:
         """The same query about the reduced system, which is built again, independently of the
         engine."""
         transform = reduced(self.system, claim)
-        checker = Checker(transform.system, self.remaining_seconds, self.engines, self.met)
+        checker = Checker(transform.system, self.remaining_seconds, self.engines, self.discharged)
         return checker, transform.claim
 
-    def _objection_to(self, claim: Property, invariant: tuple[Lemma, ...]) -> EvidenceError | None:
-        """What the proof checker objects to in a proof, None if nothing."""
-        objection = self._objection_to_system or self._objection_to_lemmas(invariant)
-        if objection is not None:
-            return objection
-        return self._objection(self.bound.owed.claim(claim, invariant), invariant)
+    def _error_in_proof(
+        self, claim: Property, invariant: tuple[Lemma, ...]
+    ) -> EvidenceError | None:
+        """What is wrong with a proof, None if nothing."""
+        failure = self._error_in_system or self._error_in_lemmas(invariant)
+        if failure is not None:
+            return failure
+        return self._error_in_obligations(
+            self.stored.obligations.claim(claim, invariant), invariant
+        )
 
     @property
-    def _objection_to_system(self) -> EvidenceError | None:
-        """What the proof checker objects to in the system itself, None if nothing. It is checked
+    def _error_in_system(self) -> EvidenceError | None:
+        """What is wrong with the system itself, None if nothing. It is checked
         once; what could not be checked in time is tried again by the next query."""
-        if not self._system_objection:
-            objection: EvidenceError | None
+        if not self._system_error:
+            failure: EvidenceError | None
             try:
-                self.bound.well_formed.check_system()
+                self.stored.well_formed.check_system()
             except EvidenceError as error:
-                objection = error
+                failure = error
             else:
-                objection = self._objection([self.bound.owed.start])
-            if objection is not None and self.remaining_seconds() <= 0:
-                return objection
-            self._system_objection = (objection,)
-        return self._system_objection[0]
+                failure = self._error_in_obligations([self.stored.obligations.start])
+            if failure is not None and self.remaining_seconds() <= 0:
+                return failure
+            self._system_error = (failure,)
+        return self._system_error[0]
 
-    def _objection_to_lemmas(self, invariant: tuple[Lemma, ...]) -> EvidenceError | None:
-        """What the proof checker objects to in an invariant, None if nothing. Stages that several
+    def _error_in_lemmas(self, invariant: tuple[Lemma, ...]) -> EvidenceError | None:
+        """What is wrong with an invariant, None if nothing. Stages that several
         queries use are checked once."""
         try:
-            self.bound.well_formed.check_lemmas(invariant)
+            self.stored.well_formed.check_lemmas(invariant)
         except EvidenceError as error:
             return error
         for stage in sorted({lemma.stage for lemma in invariant}):
             assumed = tuple(lemma for lemma in invariant if lemma.stage <= stage)
             if assumed not in self._stages:
-                objection = self._objection(self.bound.owed.stage(assumed), assumed)
-                if objection is not None and self.remaining_seconds() <= 0:
-                    return objection
-                self._stages[assumed] = objection
+                failure = self._error_in_obligations(
+                    self.stored.obligations.stage(assumed), assumed
+                )
+                if failure is not None and self.remaining_seconds() <= 0:
+                    return failure
+                self._stages[assumed] = failure
             if self._stages[assumed] is not None:
                 return self._stages[assumed]
         return None
 
-    def _objection(
+    def _error_in_obligations(
         self, obligations: Iterable[Obligation], lemmas: Sequence[Lemma] = ()
     ) -> EvidenceError | None:
         if self.remaining_seconds() <= 0:
@@ -467,13 +473,13 @@ class Checker:
         return Replayer(self.system)
 
     @cached_property
-    def bound(self) -> Bound:
+    def stored(self) -> StoredSystem:
         """The system, with the obligations of proofs about it."""
-        return Bound(self.system, self.met)
+        return StoredSystem(self.system, self.discharged)
 
     @cached_property
     def _proof_checker(self) -> ProofChecker:
-        return ProofChecker(self.system.definitions, self.met)
+        return ProofChecker(self.system.definitions, self.discharged)
 
 
 def _by_stages(offered: Sequence[Lemma]) -> Iterator[tuple[Lemma, ...]]:

@@ -134,7 +134,7 @@ class Relaxable(Protocol):
 
 
 @runtime_checkable
-class Laborious(Protocol):
+class HasEffort(Protocol):
     """A scenario that can estimate how long queries about its system take. The longest are
     asked first, so that nobody waits for them at the end. Other scenarios have an effort of
     0."""

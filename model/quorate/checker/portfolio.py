@@ -11,10 +11,10 @@ from quorate.engines import abc, bmc, explicit, ic3, induction, integers, settli
 from quorate.engines.contract import (
     Guesser,
     Houdini,
+    LivenessSearcher,
     Prover,
     Remaining,
     Searcher,
-    Settler,
     Sufficiency,
 )
 from quorate.engines.inference import sets
@@ -74,7 +74,7 @@ def _all_states(
     )
 
 
-def _settled(system: System, claim: LeadsTo, remaining_seconds: Remaining) -> Refuted | Unknown:
+def _run_at_rest(system: System, claim: LeadsTo, remaining_seconds: Remaining) -> Refuted | Unknown:
     if not system.is_enumerable:
         return Unknown("there are infinitely many states or steps", settling.ENGINE)
     if claim.fairness:
@@ -179,7 +179,7 @@ class Unbounded:
 @dataclass(frozen=True)
 class Engines:
     """The engines to ask: each prover, and then each searcher, until one has an answer. They answer
-    only always-queries; other queries are reduced to these first. Only `settlers` are
+    only always-queries; other queries are reduced to these first. Only `liveness_searchers` are
     asked about the goal of a claim as it is. Where the `unbounded` engines apply, they take the
     place of the searchers after a brief search."""
 
@@ -187,7 +187,7 @@ class Engines:
     invariants: Houdini = induction.inductive
     provers: tuple[Prover, ...] = (induction.prove,)
     searchers: tuple[Searcher, ...] = (bmc.search, _all_states)
-    settlers: tuple[Settler, ...] = (_settled,)
+    liveness_searchers: tuple[LivenessSearcher, ...] = (_run_at_rest,)
     unbounded: Unbounded | None = Unbounded()
 
 

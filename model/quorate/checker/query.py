@@ -10,6 +10,7 @@ from quorate.checker.claim import Claim, Expectation
 from quorate.checker.failures import attempted
 from quorate.checker.inferred import sources
 from quorate.checker.model import Model, Mutant, Scenario
+from quorate.evidence.certificates.manifest import COVER
 from quorate.system import HoldsTo, Property, Proved, Refuted, Sometimes, Unknown, Verdict
 
 FAIR = "what can go on is not put off for ever: no step that stays possible is ignored (fairness)"
@@ -18,8 +19,6 @@ FAIR = "what can go on is not put off for ever: no step that stays possible is i
 SHOWN_COVER = ", cover"
 """What the title of a cover adds to that of its claim."""
 
-COVER = ", premise"
-"""The same in certificates and JSON, whose spelling is fixed."""
 
 MOST_KEPT = 64
 """How many models are cached. Many claims share their scenario, and the run that refutes one

@@ -15,9 +15,10 @@ from quorate.checker.family import Family, Loaded
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.parallel.executor import ChosenQueries, JoinedQueries
 from quorate.checker.parallel.run import Limits, run
-from quorate.checker.query import COVER, SHOWN_COVER, ProofFound, Query, QueryKind, queries_about
+from quorate.checker.query import SHOWN_COVER, ProofFound, Query, QueryKind, queries_about
 from quorate.checker.results import IMPORTER, Result
 from quorate.errors import InputError
+from quorate.evidence.certificates.manifest import COVER
 from quorate.system import Refuted, Unknown
 from quorate.text import escaped, written
 

@@ -55,7 +55,7 @@ class Guesser(Protocol):
         """Candidates with new names, in stages after those of `known`. Wrong ones are dropped."""
 
 
-class Settler(Protocol):
+class LivenessSearcher(Protocol):
     """Looks for a run of any length that stands still before the goal of the claim."""
 
     def __call__(

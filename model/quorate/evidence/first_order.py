@@ -218,6 +218,6 @@ def check_well_formed(
         _require(is_closed and formula.symbols <= allowed, f"{name} is no formula about the state")
 
 
-def _require(condition: bool, objection: str) -> None:
+def _require(condition: bool, message: str) -> None:
     if not condition:
-        raise EvidenceError(objection)
+        raise EvidenceError(message)

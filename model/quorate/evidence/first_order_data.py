@@ -27,7 +27,7 @@ _VARIABLE = re.compile(r"[_$][0-9a-z.]+")
 
 
 @dataclass(frozen=True, eq=False)
-class FirstOrderBound:
+class StoredFirstOrderSystem:
     """A system, the sizes that are `fixed`, and their text. It has no lemmas."""
 
     system: fo.FirstOrderSystem
@@ -63,7 +63,7 @@ class FirstOrderBound:
         )
 
     @classmethod
-    def of(cls, data: Mapping[str, Any]) -> "FirstOrderBound":
+    def of(cls, data: Mapping[str, Any]) -> "StoredFirstOrderSystem":
         read = _Reader(
             tuple(fo.Members(n, ordered is True) for n, ordered in data["sorts"].items())
         )
@@ -241,6 +241,6 @@ def _exactly(kind: type, value: Any) -> Any:
     return value
 
 
-def _require(condition: bool, objection: str) -> None:
+def _require(condition: bool, message: str) -> None:
     if not condition:
-        raise ValueError(objection)
+        raise ValueError(message)

@@ -66,7 +66,7 @@ class ProofChecker:
     """Decides obligations about one system with these `definitions`."""
 
     definitions: Sequence[Definition]
-    met: Discharged = field(default_factory=Discharged, compare=False, repr=False)
+    discharged: Discharged = field(default_factory=Discharged, compare=False, repr=False)
     """Obligations that were already discharged; several proof checkers may share them."""
     _same: dict[tuple[Application, Application], Formula] = field(
         default_factory=dict, compare=False, repr=False
@@ -85,13 +85,13 @@ class ProofChecker:
         due = [
             obligation
             for obligation in obligations
-            if not self.met.has(obligation, self.definitions)
+            if not self.discharged.has(obligation, self.definitions)
         ]
         self._try_together(due, remaining_seconds)
         for obligation in due:
-            if self.met.has(obligation, self.definitions):
+            if self.discharged.has(obligation, self.definitions):
                 continue
-            if by_laws and self.met.laws(obligation, self.definitions) is not None:
+            if by_laws and self.discharged.laws(obligation, self.definitions) is not None:
                 continue
             try:
                 if not self._has_unsatisfiable_core(obligation, remaining_seconds):
@@ -101,7 +101,7 @@ class ProofChecker:
                     raise
                 self._check_by_laws(obligation, remaining_seconds)
             else:
-                self.met.add(obligation, self.definitions)
+                self.discharged.add(obligation, self.definitions)
 
     def _check_by_laws(
         self, obligation: Obligation, remaining_seconds: Callable[[], float]
@@ -115,7 +115,7 @@ class ProofChecker:
             raise EvidenceError(f"the obligation {obligation.name!r} was {answer}, not unsat")
         *theorems, _ = with_laws(self.definitions, obligation, uses)
         self.check(theorems, remaining_seconds)
-        self.met.add_laws(obligation, self.definitions, uses)
+        self.discharged.add_laws(obligation, self.definitions, uses)
 
     def _try_together(
         self, due: Sequence[Obligation], remaining_seconds: Callable[[], float]
@@ -127,7 +127,9 @@ class ProofChecker:
             _core(obligation) or obligation for obligation in due if not obligation.satisfiable
         )
         small = [
-            core for core in cores if _is_small(core) and not self.met.has(core, self.definitions)
+            core
+            for core in cores
+            if _is_small(core) and not self.discharged.has(core, self.definitions)
         ]
         if len(small) < _SEVERAL:
             return
@@ -136,7 +138,7 @@ class ProofChecker:
         either = Or(*(And(*obligation.formulas) for obligation in small))
         if _ask(solver, [either], _SHARE * remaining_seconds()) == z3.unsat:
             for obligation in small:
-                self.met.add(obligation, self.definitions)
+                self.discharged.add(obligation, self.definitions)
 
     def _has_unsatisfiable_core(
         self, obligation: Obligation, remaining_seconds: Callable[[], float]
@@ -145,10 +147,10 @@ class ProofChecker:
         core = _core(obligation)
         if core is None:
             return False
-        if not self.met.has(core, self.definitions):
+        if not self.discharged.has(core, self.definitions):
             if self._answer_in_bits(core, remaining_seconds) != z3.unsat:
                 return False
-            self.met.add(core, self.definitions)
+            self.discharged.add(core, self.definitions)
         return True
 
     def _check_one(self, obligation: Obligation, remaining_seconds: Callable[[], float]) -> None:

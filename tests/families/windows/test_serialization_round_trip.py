@@ -10,7 +10,7 @@ import pytest
 
 from quorate.checker.claim import Claim
 from quorate.checker.model import Scenario
-from quorate.evidence.binding import Bound, bound
+from quorate.evidence.certificates.systems import StoredSystem, system_of_text
 from quorate.evidence.obligation import Obligation
 from quorate.families.windows.catalogue import claims_about
 from quorate.families.windows.importers import read_cluster
@@ -30,7 +30,7 @@ def texts(obligations: Iterable[Obligation]) -> list[str]:
     return [one.to_smt2() for one in obligations]
 
 
-def of_lemmas(asked: Bound) -> list[str]:
+def of_lemmas(asked: StoredSystem) -> list[str]:
     """The obligations of the lemmas that every claim may use, stage by stage."""
     offered = asked.system.offered
     stages = sorted({lemma.stage for lemma in offered})
@@ -38,15 +38,15 @@ def of_lemmas(asked: Bound) -> list[str]:
     return texts([asked.owed.start, *chain(*map(asked.owed.stage, leaned_on))])
 
 
-def of_claim(asked: Bound, claim: Property) -> list[str]:
+def of_claim(asked: StoredSystem, claim: Property) -> list[str]:
     return texts(asked.owed.claim(claim, asked.system.offered))
 
 
 def assert_same(system: System, claims: list[Property]) -> None:
-    asked = Bound(system)
-    again = bound(asked.text)
+    asked = StoredSystem(system)
+    again = system_of_text(asked.text)
     # What a certificate leans on it brings itself.
-    leaned_on = Bound(replace(again.system, lemmas=system.lemmas))
+    leaned_on = StoredSystem(replace(again.system, lemmas=system.lemmas))
     assert of_lemmas(leaned_on) == of_lemmas(asked)
     for claim in claims:
         data = property_data(claim)

@@ -7,7 +7,7 @@ import z3
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from quorate.evidence.certificates.recheck import CVC5, recheck
+from quorate.evidence.certificates.solvers import CVC5, recheck
 from quorate.evidence.invariants import claim_obligations, theorem_obligations
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.system import Always, Definition, Instance, System, Theorem, expanded

@@ -45,9 +45,9 @@ def decided(system: System, claim, engines: Engines = SEES_ALL):
 
 def confirmed(checker: Checker, claim, proof: Proved) -> int:
     """The number of obligations that a separate judge confirms."""
-    shown = Proof.of(checker.bound, claim, proof)
+    shown = Proof.of(checker.stored, claim, proof)
     shown.check()
-    obligations = list(shown.owed())
+    obligations = list(shown.obligations())
     ProofChecker(checker.system.definitions).check(obligations, hour)
     return len(obligations)
 

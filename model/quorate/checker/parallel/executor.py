@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol, TypeAlias
 
-from quorate.checker.model import Laborious
+from quorate.checker.model import HasEffort
 from quorate.checker.query import Answer, Query, QueryKind
 from quorate.checker.results import Result
 from quorate.errors import InputError
@@ -94,7 +94,7 @@ class Reply:
 
     @classmethod
     def of(cls, result: Result) -> "Reply":
-        return cls(result.answer, result.seconds, dict(result.certificate), result.situation)
+        return cls(result.answer, result.seconds, result.certificate, result.situation)
 
     def about(self, query: Query) -> Result:
         """The result again."""
@@ -148,7 +148,7 @@ def _system(query: Query) -> object:
 
 def _effort(query: Query) -> int:
     scenario = query.claim.scenario
-    return scenario.effort if isinstance(scenario, Laborious) else 0
+    return scenario.effort if isinstance(scenario, HasEffort) else 0
 
 
 def _group_by(places: Sequence[int], key: Callable[[int], object]) -> list[list[int]]:

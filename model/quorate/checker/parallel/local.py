@@ -139,7 +139,7 @@ def _handler(source: Source, seconds: float, certify: bool) -> Handler[Batch, _M
             return
         RUNNING.set(lambda engines: send(_Running(engines)))
         for result in decide_batch(
-            queries, seconds, certify=certify, met=discharged, built=lambda: send(_Built())
+            queries, seconds, certify=certify, discharged=discharged, built=lambda: send(_Built())
         ):
             send(Reply.of(result))
 

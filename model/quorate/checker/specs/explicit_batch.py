@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
-from quorate.checker.certify import search_files
+from quorate.checker.certify import manifest_path, statement
 from quorate.checker.claim import Expectation
 from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind
@@ -19,6 +19,7 @@ from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_model import Exhausted, PythonChecker, PythonModel
 from quorate.engines.python.search import ENGINE
+from quorate.evidence.certificates.making import search_certificate
 from quorate.spec.debugger import NO_DEADLOCK
 from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
@@ -132,10 +133,10 @@ class ExplicitBatch:
             return Result(query, verdict, 0.0, {})
         tried = tuple(self.python.model.tried)
         proof = ProofFound((), ENGINE, (), verdict.states, verdict.symmetry, tried)
-        is_certified = self.certify and query.expectation is not Expectation.OPEN
-        return Result(
-            query, proof, 0.0, search_files(query, verdict.states) if is_certified else {}
-        )
+        if not self.certify or query.expectation is Expectation.OPEN:
+            return Result(query, proof, 0.0, {})
+        files = search_certificate(statement(query), verdict.states, manifest_path(query))
+        return Result(query, proof, 0.0, files)
 
 
 def with_small_sizes(

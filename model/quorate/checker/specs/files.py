@@ -12,13 +12,13 @@ import z3
 
 from quorate.checker.claim import Claim, Expectation, SideCondition
 from quorate.checker.model import Model
-from quorate.checker.naming import digest
 from quorate.checker.specs.claims import PROPERTIES, claim_name, spec_claim
 from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.model import SpecModel, compiled
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_model import PythonModel
 from quorate.errors import InputError, Place
+from quorate.naming import digest
 from quorate.spec.compiler import NotCompiled, Requirement
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
 from quorate.spec.instance import MISSING, SpecInstance, place_of

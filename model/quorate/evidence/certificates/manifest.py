@@ -23,6 +23,9 @@ FORMAT = "quorate certificate 3"
 SEARCH = "states of an explicit search"
 """The key of such a proof in `Manifest.claim`."""
 
+COVER = ", premise"
+"""What the title of a cover adds to that of its claim in certificates and JSON."""
+
 
 @cache
 def build_digest() -> str:
@@ -90,7 +93,7 @@ class Manifest:
     claim: Mapping[str, Any]
     invariant: tuple[Mapping[str, Any], ...]
     reduced: bool
-    owed: tuple[Listed, ...]
+    obligations: tuple[Listed, ...]
     exempt: tuple[Exemption, ...]
     version: str = __version__
     build: str = field(default_factory=build_digest)
@@ -114,7 +117,7 @@ class Manifest:
             "reduced": self.reduced,
             "invariant": list(self.invariant),
             **({"hints": self.hints} if self.hints else {}),
-            "obligations": {role.value: list(_of_role(self.owed, role)) for role in Role},
+            "obligations": {role.value: list(_of_role(self.obligations, role)) for role in Role},
             "nothing owed": {exemption.name: exemption.because for exemption in self.exempt},
         }
         return json_text(data)
@@ -142,17 +145,12 @@ def manifest_of(text: str) -> Manifest:
         raise EvidenceError(f"it lacks {error}; prove the claim again") from error
     except (TypeError, ValueError, AttributeError) as error:
         raise EvidenceError("one of its entries is damaged; prove the claim again") from error
-    names = [manifest.system, *(entry.file for entry in manifest.owed)]
+    names = [manifest.system, *(entry.file for entry in manifest.obligations)]
     if not all(PurePath(name).name == name for name in names):
         raise EvidenceError("it names files of another folder")
     if manifest.text() != text or not re.fullmatch(r"[\w.+!-]{1,40}", manifest.version):
         raise EvidenceError("it says more or other than a manifest does")
     return manifest
-
-
-def unchecked_manifest(text: str) -> Manifest:
-    """As `manifest_of`, for a text that `Manifest.text` has just written."""
-    return _manifest(json_object(text))
 
 
 def _manifest(data: dict[str, Any]) -> Manifest:
@@ -166,7 +164,7 @@ def _manifest(data: dict[str, Any]) -> Manifest:
         tuple(map(_string, data.get("qualifications", ()))),
         data.get("never happens") is True,
     )
-    owed = (
+    obligations = (
         Listed(role, *(_string(entry[key]) for key in ("name", "file", "sha256", "expected")))
         for role in Role
         for entry in data["obligations"][role.value]
@@ -178,7 +176,7 @@ def _manifest(data: dict[str, Any]) -> Manifest:
         dict(data["property"]),
         tuple(map(dict, data["invariant"])),
         bool(data["reduced"]),
-        tuple(owed),
+        tuple(obligations),
         tuple(Exemption(name, _string(why)) for name, why in data["nothing owed"].items()),
         _string(data["quorate"]),
         _string(data.get("build", "")),

@@ -7,11 +7,11 @@ from pathlib import Path
 from typing import Any
 
 from quorate.errors import EvidenceError
-from quorate.evidence.binding import UNREADABLE, Bound, any_bound
 from quorate.evidence.certificates.manifest import Listed, Manifest, manifest_of
+from quorate.evidence.certificates.systems import UNREADABLE, StoredSystem, any_system_of_text
 from quorate.evidence.certificates.texts import file_text, sha256
 from quorate.evidence.first_order import Question
-from quorate.evidence.first_order_data import FirstOrderBound
+from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from quorate.evidence.invariants import with_laws
 from quorate.evidence.obligation import Discharged, Exemption, Obligation
 from quorate.system import Lemma, Property, Proved
@@ -25,45 +25,47 @@ from quorate.system.transforms.reduction import reduced
 class Proof:
     """A claim, the invariant that proves it, and the system that both are about."""
 
-    bound: Bound
+    stored: StoredSystem
     claim: Property
     invariant: tuple[Lemma, ...]
 
     @classmethod
-    def of(cls, asked: Bound, claim: Property, verdict: Proved) -> "Proof":
+    def of(cls, asked: StoredSystem, claim: Property, verdict: Proved) -> "Proof":
         """What was found out about `claim`, which `asked` was asked about."""
         answered = reduction(asked, claim) if verdict.reduced else (asked, claim)
         return cls(*answered, verdict.invariant)
 
-    def owed(self, hints: Mapping[str, Any] | None = None) -> Iterator[Obligation]:
+    def obligations(self, hints: Mapping[str, Any] | None = None) -> Iterator[Obligation]:
         """`hints` has the laws of counting that obligations need, by their numbers."""
-        for number, obligation in enumerate(self.bound.owed.everything(self.claim, self.invariant)):
+        for number, obligation in enumerate(
+            self.stored.obligations.everything(self.claim, self.invariant)
+        ):
             laws = (hints or {}).get(str(number))
             if laws is None:
                 yield obligation
             else:
                 uses = (Use(index, Rule(rule), plus, minus) for index, rule, plus, minus in laws)
-                yield from with_laws(self.bound.system.definitions, obligation, uses)
+                yield from with_laws(self.stored.system.definitions, obligation, uses)
 
-    def hints(self, met: Discharged) -> dict[str, Any]:
+    def hints(self, discharged: Discharged) -> dict[str, Any]:
         """The laws with which its obligations were discharged."""
-        definitions = self.bound.system.definitions
+        definitions = self.stored.system.definitions
         return {
             str(number): [[u.definition, u.rule.value, u.added, u.subtracted] for u in uses]
-            for number, obligation in enumerate(self.owed() if met.has_laws else ())
-            if (uses := met.laws(obligation, definitions)) is not None
+            for number, obligation in enumerate(self.obligations() if discharged.has_laws else ())
+            if (uses := discharged.laws(obligation, definitions)) is not None
         }
 
     def exempt(self) -> Iterator[Exemption]:
-        return self.bound.owed.exemptions(self.claim, self.invariant)
+        return self.stored.obligations.exemptions(self.claim, self.invariant)
 
     def check(self) -> None:
         """Raises `EvidenceError` if the claim or the invariant makes no sense for the system."""
-        self.bound.well_formed.check_claim(self.claim)
-        self.bound.well_formed.check_lemmas(self.invariant)
+        self.stored.well_formed.check_claim(self.claim)
+        self.stored.well_formed.check_lemmas(self.invariant)
 
 
-def reduction(asked: Bound, claim: Property) -> tuple[Bound, Property]:
+def reduction(asked: StoredSystem, claim: Property) -> tuple[StoredSystem, Property]:
     """The query that a proof with `Proved.reduced` answers. Raises `EvidenceError` if such a
     proof is impossible: with infinitely many states, a run may go on for ever without returning to
     an earlier state."""
@@ -74,7 +76,7 @@ def reduction(asked: Bound, claim: Property) -> tuple[Bound, Property]:
     transform = reduced(asked.system, claim)
     if transform.invariant is not None:
         raise EvidenceError("its proof claims to answer a reduced query, but there is none")
-    return Bound(transform.system), transform.claim
+    return StoredSystem(transform.system), transform.claim
 
 
 @dataclass
@@ -82,7 +84,9 @@ class Folder:
     """The certificates in a folder, which share files."""
 
     path: Path
-    _systems: dict[str, Bound | FirstOrderBound | EvidenceError] = field(default_factory=dict)
+    _systems: dict[str, StoredSystem | StoredFirstOrderSystem | EvidenceError] = field(
+        default_factory=dict
+    )
     _digests: dict[str, str] = field(default_factory=dict)
 
     def manifest(self, name: str) -> Manifest:
@@ -97,16 +101,16 @@ class Folder:
         except EvidenceError as error:
             return (str(error),)
         return (
-            *_differences(manifest.owed, required),
+            *_differences(manifest.obligations, required),
             *_other_exemptions(manifest.exempt, exempt),
-            *self._other_files(manifest.owed),
+            *self._other_files(manifest.obligations),
         )
 
     def _made_again(self, manifest: Manifest) -> tuple[list[Listed], list[Exemption]]:
         """What is required, and what is not."""
         asked = self.system(manifest)
         try:
-            if isinstance(asked, FirstOrderBound):
+            if isinstance(asked, StoredFirstOrderSystem):
                 return _listed(
                     asked.questions(manifest.claim, manifest.invariant, manifest.hints)
                 ), []
@@ -116,11 +120,11 @@ class Folder:
             raise EvidenceError(f"its claim or its lemmas say nothing: {error}") from error
         proof.check()
         try:
-            return _listed(proof.owed(manifest.hints)), list(proof.exempt())
+            return _listed(proof.obligations(manifest.hints)), list(proof.exempt())
         except UNREADABLE as error:
             raise EvidenceError(f"its obligations cannot be made: {error}") from error
 
-    def _proof(self, manifest: Manifest, asked: Bound, claim: Property) -> Proof:
+    def _proof(self, manifest: Manifest, asked: StoredSystem, claim: Property) -> Proof:
         asked.well_formed.check_claim(claim)
         if property_data(claim) != manifest.claim:
             raise EvidenceError("its claim is not written as claims are")
@@ -130,7 +134,7 @@ class Folder:
             raise EvidenceError("its lemmas are not written as lemmas are")
         return proof
 
-    def system(self, manifest: Manifest) -> Bound | FirstOrderBound:
+    def system(self, manifest: Manifest) -> StoredSystem | StoredFirstOrderSystem:
         """The system that the manifest names, by the digest of its text. Raises
         `EvidenceError` if its file is missing, damaged or another one."""
         name = manifest.system
@@ -160,9 +164,9 @@ def _listed(obligations: Iterable[Obligation | Question]) -> list[Listed]:
     return list(dict.fromkeys(listed))
 
 
-def _system(path: Path) -> Bound | FirstOrderBound | EvidenceError:
+def _system(path: Path) -> StoredSystem | StoredFirstOrderSystem | EvidenceError:
     try:
-        return any_bound(_read(path))
+        return any_system_of_text(_read(path))
     except EvidenceError as error:
         return EvidenceError(f"{path.name}: {error}")
 

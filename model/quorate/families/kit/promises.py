@@ -7,7 +7,6 @@ from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
 from quorate.checker.claim import Acceptance, Claim, Expectation
-from quorate.checker.naming import slug
 from quorate.errors import Place
 from quorate.families.kit.cluster import (
     DEFAULT_PROMISES,
@@ -17,6 +16,7 @@ from quorate.families.kit.cluster import (
     Fault,
     Risk,
 )
+from quorate.naming import slug
 from quorate.text import enumerated, escaped, written
 
 _C = TypeVar("_C", bound=Cluster)

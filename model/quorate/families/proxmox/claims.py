@@ -7,7 +7,6 @@ from typing import Any, Literal, TypeAlias
 
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.model import Context, Explanation
-from quorate.checker.naming import slug
 from quorate.checker.portfolio import Engines
 from quorate.checker.specs.claims import SpecMutant, spec_claim
 from quorate.checker.specs.model import SpecModel
@@ -24,6 +23,7 @@ from quorate.families.proxmox import proof, spec
 from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
 from quorate.families.proxmox.explanation import explain
 from quorate.families.proxmox.model import Cut, Needs, Rules
+from quorate.naming import slug
 from quorate.spec.instance import SpecInstance
 from quorate.system import System, Trace
 from quorate.system.first_order.grounding import Grounding

@@ -14,7 +14,6 @@ from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.family import Chapter, ConfigFile, Example, Family, Loaded, Transient, Variant
 from quorate.checker.files import MOST_BYTES
 from quorate.checker.model import Mutant, Scenario
-from quorate.checker.naming import slug
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import TEXT, Result, object_schema
 from quorate.errors import InputError, Place
@@ -43,6 +42,7 @@ from quorate.families.windows.topics import not_checked, remedies, with_topics, 
 from quorate.families.windows.unmodelled import Lacking, applicable_claims, lacking, only_site
 from quorate.families.windows.unpromised import promising
 from quorate.families.windows.versions import votes_in_short
+from quorate.naming import slug
 from quorate.report.text.availability import Availability
 from quorate.report.text.results import FEW
 from quorate.report.text.what_if import WhatIf

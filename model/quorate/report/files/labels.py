@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable
 from typing import TypeAlias
 
 from quorate.checker.model import Subject
-from quorate.checker.naming import slug
+from quorate.naming import slug
 
 Called: TypeAlias = Callable[[Subject], str]
 """The name of a subject in file names. Everything about one cluster has the same name, even if a

@@ -6,9 +6,9 @@ from functools import partial
 from pathlib import Path
 
 from quorate.checker.failures import Failed, attempted
-from quorate.checker.naming import slug
 from quorate.checker.query import QueryKind
 from quorate.checker.results import Result
+from quorate.naming import slug
 from quorate.report.files.labels import Called
 from quorate.report.files.renderer import Render
 from quorate.report.files.writing import remove_sealed, write_sealed

@@ -90,13 +90,13 @@ class _Lassos:
     @cached_property
     def none(self) -> Always:
         back = [variable.term == copy.term for variable, copy in self._copies]
-        fair = [Or(taken.term, Not(owed.term)) for _, taken, owed in self._flags]
+        fair = [Or(taken.term, Not(pending.term)) for _, taken, pending in self._flags]
         closed = And(self._in(_LOOP), _SEEN.term, self._open, *back, *fair)
         return Always(self.claim.name, Not(closed))
 
     @cached_property
     def system(self) -> System:
-        flags = [flag for _, taken, owed in self._flags for flag in (taken, owed)]
+        flags = [flag for _, taken, pending in self._flags for flag in (taken, pending)]
         return replace(
             self.whole,
             variables=(
@@ -135,7 +135,7 @@ class _Lassos:
             before = _CALM
         updates = {copy.name: variable.term for variable, copy in self._copies}
         updates |= {_MODE.name: self._mode(_LOOP), _SEEN.name: self._ignores_nothing}
-        updates |= {owed.name: fairness.enabled for fairness, _, owed in self._flags}
+        updates |= {pending.name: fairness.enabled for fairness, _, pending in self._flags}
         begins.append(_mark(_LOOP_BEGINS, (self._in(before), self._open), updates))
         return begins
 
@@ -157,8 +157,8 @@ class _Lassos:
             seen = z3.BoolVal(True)
         in_loop = And(self._in(_LOOP), seen)
         updates = {**action.updates, _SEEN.name: Or(_SEEN.term, in_loop)}
-        for fairness, taken, owed in self._flags:
-            updates[owed.name] = (Or if fairness.strong else And)(owed.term, fairness.enabled)
+        for fairness, taken, pending in self._flags:
+            updates[pending.name] = (Or if fairness.strong else And)(pending.term, fairness.enabled)
             if action.name in fairness.steps:
                 takes = And(self._in(_LOOP), fairness.steps[action.name])
                 updates[taken.name] = Or(taken.term, takes)

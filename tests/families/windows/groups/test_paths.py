@@ -18,7 +18,7 @@ from quorate.families.windows.config import (
     ResourceKind,
 )
 
-NO_SEARCH = Engines(searchers=(), provers=(), settlers=(), unbounded=None)
+NO_SEARCH = Engines(searchers=(), provers=(), liveness_searchers=(), unbounded=None)
 
 
 def claim_about_chain(name, services=2):

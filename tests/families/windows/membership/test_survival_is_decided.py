@@ -7,10 +7,11 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.batch import decide_batch
-from quorate.checker.certify import Certifier, statement
+from quorate.checker.certify import statement
 from quorate.checker.decide import Checker
 from quorate.checker.query import ProofFound, Query, QueryKind
-from quorate.evidence.certificates.recheck import recheck
+from quorate.evidence.certificates.making import certificate
+from quorate.evidence.certificates.solvers import recheck
 from quorate.families.windows.config import (
     Cluster,
     Fault,
@@ -67,7 +68,7 @@ def test_survival_is_proved_and_the_certificate_confirmed(votes, cabled, promise
     proof = checker.find_out(asked, claim.depth_bound)
     assert isinstance(proof, Proved), proof
     about = statement(Query(claim, QueryKind.CLAIM))
-    for name, text in Certifier(checker.bound).files(about, asked, proof, "c/c.json").items():
+    for name, text in certificate(checker.stored, about, asked, proof, "c/c.json").items():
         if name.endswith(".smt2"):
             file = tmp_path / name.rpartition("/")[2]
             file.write_text(text, encoding="utf-8")

@@ -7,7 +7,6 @@ from functools import cached_property, partial
 
 from quorate.checker.claim import Claim
 from quorate.checker.model import Relaxation
-from quorate.checker.naming import slug_among
 from quorate.errors import QuorateError
 from quorate.families.windows.config import (
     Cluster,
@@ -29,11 +28,12 @@ from quorate.families.windows.groups.explain.violations import Violation
 from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.groups.positions import Places
 from quorate.families.windows.groups.symmetry import GroupClass, OwnNames
+from quorate.naming import slug_among
 
 
 @dataclass(frozen=True)
 class GroupsScenario:
-    """Satisfies `quorate.checker.model.Scenario`, and `Symmetric`, `Relaxable` and `Laborious`."""
+    """Satisfies `quorate.checker.model.Scenario`, and `Symmetric`, `Relaxable` and `HasEffort`."""
 
     family = "windows"
 

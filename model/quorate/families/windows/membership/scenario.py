@@ -15,7 +15,7 @@ from quorate.families.windows.versions import assumed_of_votes
 
 @dataclass(frozen=True)
 class MembershipScenario:
-    """Satisfies `quorate.checker.model.Scenario`, `Relaxable` and `Laborious`."""
+    """Satisfies `quorate.checker.model.Scenario`, `Relaxable` and `HasEffort`."""
 
     family = "windows"
 

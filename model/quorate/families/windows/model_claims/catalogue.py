@@ -9,7 +9,6 @@ from dataclasses import replace
 from typing import Any, NamedTuple
 
 from quorate.checker.claim import Claim, SideCondition
-from quorate.checker.naming import slug
 from quorate.families.windows import groups, membership
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.groups.assumptions import (
@@ -34,6 +33,7 @@ from quorate.families.windows.model_claims import (
     membership_steps,
     membership_votes,
 )
+from quorate.naming import slug
 from quorate.system import Property, Sometimes
 
 _SOURCE = (

@@ -10,7 +10,6 @@ from itertools import combinations
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation, Illustration
-from quorate.checker.naming import slug_among
 from quorate.families.windows.config import Cluster, Group, bundles
 from quorate.families.windows.groups.assumptions import Assumptions, read_strictly
 from quorate.families.windows.groups.claims import ownership, paths, templates
@@ -25,6 +24,7 @@ from quorate.families.windows.groups.scenario import GroupsScenario
 from quorate.families.windows.groups.state import group_keys
 from quorate.families.windows.groups.symmetry import OfGroup
 from quorate.families.windows.names import STRICT, YIELDING
+from quorate.naming import slug_among
 from quorate.system import Trace, action_name
 
 

@@ -10,11 +10,10 @@ from functools import cached_property
 import z3
 
 from quorate.errors import EvidenceError
-from quorate.evidence import invariants as certificate
-from quorate.evidence import liveness as progress
+from quorate.evidence import invariants, liveness
 from quorate.evidence.certificates.texts import json_object, json_text
 from quorate.evidence.first_order_data import FORMAT as FIRST_ORDER_FORMAT
-from quorate.evidence.first_order_data import FirstOrderBound
+from quorate.evidence.first_order_data import StoredFirstOrderSystem
 from quorate.evidence.obligation import Discharged, Exemption, Obligation
 from quorate.evidence.wellformed import WellFormed
 from quorate.system import Always, Ceases, EachStep, LeadsTo, Lemma, Property, System
@@ -38,7 +37,7 @@ class Obligations:
     @cached_property
     def start(self) -> Obligation:
         """An initial state exists."""
-        return certificate.start_obligation(self.system)
+        return invariants.start_obligation(self.system)
 
     def invariant(self, invariant: Sequence[Lemma]) -> Iterator[Obligation]:
         """The invariant holds initially, and every action preserves it, stage by stage."""
@@ -48,17 +47,17 @@ class Obligations:
     def stage(self, assumed: tuple[Lemma, ...]) -> Iterator[Obligation]:
         """The lemmas of the last stage hold initially and are preserved, if those of earlier stages
         hold."""
-        return self._once(assumed, certificate.stage_obligations(self.system, assumed))
+        return self._once(assumed, invariants.stage_obligations(self.system, assumed))
 
     def claim(self, claim: Property, invariant: Sequence[Lemma]) -> Iterator[Obligation]:
         """The invariant implies the claim."""
         match claim:
             case Always():
-                return certificate.claim_obligations(self.system, claim, invariant)
+                return invariants.claim_obligations(self.system, claim, invariant)
             case EachStep():
-                return certificate.step_obligations(self.system, claim, invariant)
+                return invariants.step_obligations(self.system, claim, invariant)
             case LeadsTo() | Ceases():
-                obligations = progress.progress_obligations(self.system, claim, invariant)
+                obligations = liveness.progress_obligations(self.system, claim, invariant)
                 return self._once((claim, *invariant), obligations)
 
     def _once(self, key: object, obligations: Iterator[Obligation]) -> Iterator[Obligation]:
@@ -76,10 +75,10 @@ class Obligations:
 
     def exemptions(self, claim: Property, invariant: Sequence[Lemma]) -> Iterator[Exemption]:
         """Obligations that a reader might expect but that are not needed, and why."""
-        yield from certificate.exemptions(self.system, invariant)
+        yield from invariants.exemptions(self.system, invariant)
         match claim:
             case LeadsTo() | Ceases():
-                yield from progress.exemptions(self.system, claim)
+                yield from liveness.exemptions(self.system, claim)
             case Always() | EachStep():
                 pass
 
@@ -99,12 +98,12 @@ UNREADABLE = (
 
 
 @dataclass(frozen=True)
-class Bound:
+class StoredSystem:
     """A system with its text. Lemmas are not part of the system: each certificate has the ones that
-    it needs. `met` knows the laws of counting that the proof checker has used."""
+    it needs. `discharged` knows the laws of counting that the proof checker has used."""
 
     system: System
-    met: Discharged = field(default_factory=Discharged, compare=False, repr=False)
+    discharged: Discharged = field(default_factory=Discharged, compare=False, repr=False)
 
     @cached_property
     def text(self) -> str:
@@ -113,7 +112,7 @@ class Bound:
         return json_text({"format": FORMAT, **data})
 
     @cached_property
-    def owed(self) -> Obligations:
+    def obligations(self) -> Obligations:
         return Obligations(self.system)
 
     @cached_property
@@ -121,13 +120,13 @@ class Bound:
         return WellFormed(self.system)
 
 
-def any_bound(text: str) -> Bound | FirstOrderBound:
-    """As `bound`, also for the text of a first-order system."""
+def any_system_of_text(text: str) -> StoredSystem | StoredFirstOrderSystem:
+    """As `system_of_text`, also for the text of a first-order system."""
     data = json_object(text)
     if data.get("format") != FIRST_ORDER_FORMAT:
-        return bound(text)
+        return system_of_text(text)
     try:
-        stored = FirstOrderBound.of(data)
+        stored = StoredFirstOrderSystem.of(data)
         if stored.text != text:
             raise EvidenceError("its system is not written as systems are")
     except UNREADABLE as error:
@@ -135,17 +134,17 @@ def any_bound(text: str) -> Bound | FirstOrderBound:
     return stored
 
 
-def bound(text: str) -> Bound:
+def system_of_text(text: str) -> StoredSystem:
     """The system that the file says. Raises `EvidenceError` for a text that no system is written
     as, and for a system that is not well-formed."""
     data = json_object(text)
     if data.pop("format", None) != FORMAT:
         raise EvidenceError("its system has another format; prove the claim again")
     try:
-        bound = Bound(system_of(data))
+        stored = StoredSystem(system_of(data))
     except UNREADABLE as error:
         raise EvidenceError(f"this is not the text of a system: {error}") from error
-    if bound.text != text:
+    if stored.text != text:
         raise EvidenceError("its system is not written as systems are")
-    bound.well_formed.check_system()
-    return bound
+    stored.well_formed.check_system()
+    return stored
