@@ -31,9 +31,10 @@ from quorate.errors import InputError
 from quorate.families.pacemaker.claims import claims_of, why_unknown
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.ordering import INVERSE, RISING
-from quorate.families.pacemaker.placement import Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.simulation import Task, first_too_early, waits_for, wrongly_placed
+from quorate.families.pacemaker.units import Key
 from quorate.spec.interpreter import Interpreter
 from quorate.system import Proved
 

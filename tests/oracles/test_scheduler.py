@@ -10,9 +10,9 @@ from xml.etree import ElementTree as ET
 import pytest
 
 from quorate.families.corosync.conf_file import conf_text
-from quorate.families.pacemaker.placement import Key
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.simulation import Task
+from quorate.families.pacemaker.units import Key
 from tests.oracles import scheduler
 
 pytestmark = pytest.mark.skipif(not scheduler.PROGRAM, reason="crm_simulate is not installed")

@@ -18,10 +18,10 @@ from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.fencing.config import Sbd
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.notes import notes_on
-from quorate.families.pacemaker.placement import Key
 from quorate.families.pacemaker.problem import instance_of
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.simulation import Task, first_too_early, wrongly_placed
+from quorate.families.pacemaker.units import Key
 from quorate.spec.debugger import NO_ERRORS
 from quorate.system import Proved, Refuted
 from tests.cli import running

@@ -46,12 +46,13 @@ def demand(resource: Resource) -> Counter[str]:
 
 def crowding(config: Config, hosts: Callable[[Resource], frozenset[str]]) -> dict[str, Crowding]:
     """For each resource that may lack room on one of its `hosts`."""
-    demanding = [resource for resource in config.resources if demand(resource)]
+    if not any(map(demand, config.resources)):
+        return {}
     primaries = defaultdict[str, list[str]](list)
-    for c in config.colocations if demanding else ():
+    for c in config.colocations:
         primaries[config.resource[c.resource].name].append(config.resource[c.primary].name)
     by_priority = defaultdict[int, list[Resource]](list)
-    for resource in config.resources if demanding else ():
+    for resource in config.resources:
         by_priority[resource.priority].append(resource)
     loads, counted, result = defaultdict[str, _Load](_Load), set[str](), {}
     for priority in sorted(by_priority, reverse=True):

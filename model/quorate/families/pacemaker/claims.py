@@ -2,6 +2,7 @@
 order add or change."""
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
@@ -21,10 +22,10 @@ from quorate.families.pacemaker.fencing.claims import (
     with_doubt,
     with_fencing,
 )
-from quorate.families.pacemaker.notes import sets_pingd
 from quorate.families.pacemaker.ordering import ordering_of
-from quorate.families.pacemaker.placement import Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
+from quorate.families.pacemaker.units import Key
 from quorate.text import enumerated, written
 
 _BACK = "Do resources come back if a node crashes?"
@@ -43,7 +44,8 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
         for resource in config.resources
         if scheduler.goal(resource) and not any(m.is_fence_device for m in resource.members)
     ]
-    single = [r for r in services if len(config.nodes) > 1 and _has_one_owner(config, r)]
+    single = [r for r in services if _has_one_owner(config, r)]
+    unique = [r for r in services if _is_unique(config, r) and not _has_one_owner(config, r)]
     recovering = [
         resource
         for resource in services
@@ -53,7 +55,7 @@ def claims_of(config: Config) -> tuple[Claim, ...]:
     claims = (
         *(_comes_back(config, resource) for resource in recovering),
         *(no_dual_activity(config, resource) for resource in single),
-        *(_runs_once(config, r) for r in services if r not in single and _is_unique(config, r)),
+        *(_runs_once(config, resource) for resource in unique),
         *(with_fencing(config, claim) for claim in quorum.quorum_claims(config.corosync)),
         *(_leaves(config, resource) for resource in single if is_asked(config, resource)),
         *_acyclic(config),
@@ -90,7 +92,8 @@ def _runs_once(config: Config, resource: Resource) -> Claim:
 def _has_one_owner(config: Config, resource: Resource) -> bool:
     scheduler = scheduler_of(config)
     goal = scheduler.goal(resource)
-    return bool(goal and scheduler.units[goal].instances == 1 and _moves(config, resource))
+    is_single = goal is not None and scheduler.units[goal].instances == 1
+    return is_single and len(config.nodes) > 1
 
 
 def _claim(scenario: PacemakerScenario, method: str, topic: str, **parts: Any) -> Claim:
@@ -117,13 +120,12 @@ def _assumed(config: Config, cone: Sequence[Key]) -> str:
 def _conditions(config: Config, cone: Sequence[Key]) -> Iterator[str]:
     """The assumptions that the files do not bear out, although they may come true in time."""
     units = scheduler_of(config).units
-    has_ping = any(map(sets_pingd, config.primitive.values()))
     for key in cone:
         for rule in (location for location in units[key].locations if location.score < 0):
             if rule.now == "holds until a takeover":
                 what = f"the rule of {written(rule.id)} ceases to hold on {written(rule.node)}"
                 yield f"{what} in a takeover"
-            elif "not_defined pingd" in rule.condition and not has_ping and not rule.now:
+            elif "not_defined pingd" in rule.condition and not config.sets_pingd and not rule.now:
                 yield "something other than a ping resource sets pingd"
             elif rule.condition and not rule.now and rule.node not in units[key].bans:
                 yield from _lacking_ping(config, rule)
@@ -188,7 +190,7 @@ def _leaves(config: Config, resource: Resource) -> Claim:
     scenario, name = PacemakerScenario(config, "failure", resource.name), written(resource.name)
     cone, constants = scheduler_of(config).cone(scenario.goals), scenario.cut.constants
     moving = (
-        f"{'the promoted ' * key.is_promoted}{written(config.resource[key.primitive].name)} "
+        f"{'the promoted ' if key.is_promoted else ''}{written(config.resource[key.primitive].name)} "
         "leaves the node too, as its scores decide"
         for key in scenario.failures.assumed_to_move
     )
@@ -342,10 +344,22 @@ def _touching(scenario: PacemakerScenario) -> Iterator[Unmodelled]:
         reaches.add("failure")
     if _involves_fencing(scenario) and config.stonith_enabled:
         primitives += (device.name for device in config.devices)
-    names = _resources(config, primitives)
-    for setting in (setting for setting in config.unmodelled if setting.reach in reaches):
-        if not setting.resources or names & _resources(config, setting.resources):
-            yield setting
+    by_resource = _settings_by_resource(config)
+    numbers = {n for name in (None, *_resources(config, primitives)) for n in by_resource[name]}
+    settings = (config.unmodelled[number] for number in sorted(numbers))
+    yield from (setting for setting in settings if setting.reach in reaches)
+
+
+@lru_cache(maxsize=4)
+def _settings_by_resource(config: Config) -> Mapping[str | None, list[int]]:
+    """Their positions in `config.unmodelled`. None has those that affect all resources."""
+    numbers = defaultdict[str | None, list[int]](list)
+    for number, setting in enumerate(config.unmodelled):
+        if not setting.resources:
+            numbers[None].append(number)
+        for name in _resources(config, setting.resources):
+            numbers[name].append(number)
+    return numbers
 
 
 def _resources(config: Config, names: Sequence[str]) -> set[str]:

@@ -315,6 +315,12 @@ class Config:
     def primitive(self) -> Mapping[str, Primitive]:
         return {member.name: member for resource in self.resources for member in resource.members}
 
+    @cached_property
+    def sets_pingd(self) -> bool:
+        """A ping resource that is not disabled sets the attribute pingd."""
+        enabled = (member for member in self.primitive.values() if member.target_role != "Stopped")
+        return any(member.ping_attribute == "pingd" for member in enabled)
+
     def option_name(self, option: str) -> str:
         """The name that counts in this CIB, for an option under its name before Pacemaker 3.0.2."""
         return dict(self.spellings).get(option, option)
@@ -325,6 +331,8 @@ class Config:
 
 
 def _names(resource: Resource) -> Iterator[str]:
-    yield from [resource.clone.name] if resource.clone else ()
-    yield from [resource.group] if resource.group else ()
+    if resource.clone:
+        yield resource.clone.name
+    if resource.group:
+        yield resource.group
     yield from (member.name for member in resource.members)

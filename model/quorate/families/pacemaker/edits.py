@@ -11,7 +11,8 @@ from quorate.families.pacemaker.commands import constraints, edit, free_id, swap
 from quorate.families.pacemaker.config import Colocation, Config, Order, Primitive, Resource, Role
 from quorate.families.pacemaker.fencing import edits as fencing
 from quorate.families.pacemaker.ordering import Need, Operation, closure, ordering_of
-from quorate.families.pacemaker.placement import Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.units import Key
 from quorate.text import written
 
 _MOST_IN_ONE = 20
@@ -33,7 +34,9 @@ def edits_of(config: Config) -> Iterator[Edit[Config]]:
         yield edit(chain[-1].config, decision, *(part.commands for part in typed))
     yield from fencing.shorter_delays(config)
     yield from _loosened(config)
-    for change in quorum_edits(config.corosync) if config.has_corosync_conf else ():
+    if not config.has_corosync_conf:
+        return
+    for change in quorum_edits(config.corosync):
         if change.config.names == config.names:
             yield Edit(replace(config, corosync=change.config), change.decision, change.commands)
 

@@ -13,9 +13,10 @@ from quorate.families.pacemaker.fencing.explanation import Told, partitions
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.listing import score_text
 from quorate.families.pacemaker.ordering import RISING, Operation, closure, ordering_of
-from quorate.families.pacemaker.placement import Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.simulation import Placed, running
 from quorate.families.pacemaker.subsystems import Subsystem
+from quorate.families.pacemaker.units import Key, key_of
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState
 from quorate.text import capital, enumerated, written
@@ -69,7 +70,7 @@ def _shown(scenario: Subsystem, placed: Placed) -> dict[str, frozenset[str]]:
     config, shown = scenario.subject, dict[str, frozenset[str]]()
     for key, nodes in placed.items():
         resource = config.resource[key.primitive]
-        name = written(resource.name) + " (promoted)" * key.is_promoted
+        name = f"{written(resource.name)} (promoted)" if key.is_promoted else written(resource.name)
         shown[name] = shown.get(name, nodes) & nodes
     return shown
 
@@ -97,13 +98,9 @@ def _failure(scenario: Subsystem, run: SpecRun) -> Told:
         rows.append(Row(event, [*cells.values()]))
     name, phase = written(scenario.about), run.steps[-1].state["phase"]
     if phase == "stopped":
-        return (
-            config.names,
-            rows,
-            iter([f"{name} is not moved from {written(node)}: {after.reason}."]),
-        )
+        return config.names, rows, [f"{name} is not moved from {written(node)}: {after.reason}."]
     why = _why_down(scenario, _placed(scenario, run.steps[-1].state), node, phase)
-    return config.names, rows, iter([*why, f"It must leave {written(node)}, since {after.reason}."])
+    return config.names, rows, [*why, f"It must leave {written(node)}, since {after.reason}."]
 
 
 def _scheduled(scenario: Subsystem, placed: Placed) -> tuple[str, dict[str, frozenset[str]]]:
@@ -129,12 +126,13 @@ def _placements(scenario: Subsystem, run: SpecRun) -> Told:
     config = scenario.subject
     idle = [Cell(("online",), Look.IDLE)] * len(config.nodes)
     rows, lost = [Row("All nodes are online.", idle)], ""
+    fenced = "is fenced" if config.stonith_enabled else "is assumed to be off"
+    if config.maintenance_mode:
+        fenced = "is not fenced in maintenance-mode"
     for step in run.steps:
         placed, phase = _placed(scenario, step.state), step.state["phase"]
         lost = next((scenario.cut.nodes[host.name] for host in step.state["lost"]), "")
         scheduled, shown = _scheduled(scenario, {} if phase == "stopped" else placed)
-        fenced = "is fenced" if config.stonith_enabled else "is assumed to be off"
-        fenced = "is not fenced in maintenance-mode" if config.maintenance_mode else fenced
         events = {"crash": f"{written(lost)} crashes.", "fence": f"{written(lost)} {fenced}."}
         cells = _cells(config, shown)
         if lost and phase in {"clean", "recovered"} and not config.maintenance_mode:
@@ -155,10 +153,10 @@ def _why_apart(scenario: Subsystem, placed: Placed) -> Iterator[str]:
     yield f"{_unit_name(config, user)} is placed on {there}, without {_unit_name(config, used)}."
     need = next(
         need
-        for need in ordering_of(config).needs
-        if (Key(need.user), scheduler_of(config).key_of(need.provider)) == (user, used)
+        for need in ordering_of(config).needs_of(scenario.resource)
+        if (Key(need.user), key_of(config, need.provider)) == (user, used)
     )
-    role = "the Promoted role of " * used.is_promoted
+    role = "the Promoted role of " if used.is_promoted else ""
     yield (
         f"{written(need.user)} {need.reason}. Colocate {written(scenario.about)} with {role}"
         f"{written(config.resource[used.primitive].name)}, with the score INFINITY."
@@ -183,7 +181,7 @@ def _why_down(scenario: Subsystem, placed: Placed, lost: str, phase: str) -> Ite
     elif phase in {"running", "recovered"}:
         causes = [*causes_of(config, scenario.goals, placed, {lost} - {""})] or ["no node is used"]
         when = f"{after}, {name} {down}" if lost else f"{name} cannot run at all"
-        more = "; and more" * (len(causes) > _MOST_CAUSES)
+        more = "; and more" if len(causes) > _MOST_CAUSES else ""
         yield f"{when}: {'; '.join(causes[:_MOST_CAUSES])}{more}."
         yield from [*dict.fromkeys(_remedies(config, placed, lost))][:_MOST_CAUSES]
         if any(scheduler.crowding(key) and not nodes for key, nodes in placed.items()):
@@ -216,36 +214,44 @@ def causes_of(
     """Why something that the goals require has no node, although all that it follows have one."""
     scheduler = scheduler_of(config)
     for key in scheduler.required(goals):
-        unit, name = scheduler.units[key], _unit_name(config, key)
+        unit = scheduler.units[key]
         if placed[key] or not all(placed[primary] for primary in unit.follows):
             continue
-        reasons = [unit.unmanaged] if unit.unmanaged and lost else []
-        reasons += ["its clone-max or promoted-max is 0"] * (not unit.instances)
-        hosts = [node for node in config.names if node not in lost]
-        is_banned = all(node in unit.bans for node in hosts)
-        for node in () if reasons else hosts:
-            apart = [primary for primary in unit.follows if node not in placed[primary]]
-            near = [primary for primary in unit.avoids if node in placed[primary]]
-            if apart and not (is_banned and node in unit.bans):
-                primary, by = apart[0], unit.follows[apart[0]]
-                where = listed(config.corosync, placed[primary])
-                by = f" ({written(by)})" if by else ""
-                reasons.append(f"{name} must be with {_unit_name(config, primary)}{by}, on {where}")
-            elif node in unit.bans or node in unit.doubts:
-                reasons.append(unit.bans.get(node) or unit.doubts[node])
-            elif near:
-                other, by = _unit_name(config, near[0]), written(unit.avoids[near[0]])
-                reasons.append(f"{by} keeps {name} away from {other}, on {written(node)}")
-            elif crowding := scheduler.crowding(key):
-                kinds = enumerated([*map(written, crowding.names)], "or")
-                reasons.append(
-                    f"other resources can leave it too little {kinds} on {written(node)}"
-                )
-        resource, reasons = config.resource[key.primitive], [*dict.fromkeys(reasons)]
+        reasons = []
+        if unit.unmanaged and lost:
+            reasons.append(unit.unmanaged)
+        if not unit.instances:
+            reasons.append("its clone-max or promoted-max is 0")
+        reasons = reasons or [*dict.fromkeys(_why_closed(config, key, placed, lost))]
+        resource = config.resource[key.primitive]
         if reasons and resource is not config.resource[goals[0].primitive]:
             reasons[0] = f"it needs {written(resource.name)}, and {reasons[0]}"
         yield from reasons
         return
+
+
+def _why_closed(config: Config, key: Key, placed: Placed, lost: set[str]) -> Iterator[str]:
+    """A reason for each node that is left."""
+    scheduler = scheduler_of(config)
+    unit, name = scheduler.units[key], _unit_name(config, key)
+    hosts = [node for node in config.names if node not in lost]
+    is_banned = all(node in unit.bans for node in hosts)
+    for node in hosts:
+        apart = [primary for primary in unit.follows if node not in placed[primary]]
+        near = [primary for primary in unit.avoids if node in placed[primary]]
+        if apart and not is_banned:
+            primary, by = apart[0], unit.follows[apart[0]]
+            where = listed(config.corosync, placed[primary])
+            by = f" ({written(by)})" if by else ""
+            yield f"{name} must be with {_unit_name(config, primary)}{by}, on {where}"
+        elif node in unit.bans or node in unit.doubts:
+            yield unit.bans.get(node) or unit.doubts[node]
+        elif near:
+            other, by = _unit_name(config, near[0]), written(unit.avoids[near[0]])
+            yield f"{by} keeps {name} away from {other}, on {written(node)}"
+        elif crowding := scheduler.crowding(key):
+            kinds = enumerated([*map(written, crowding.names)], "or")
+            yield f"other resources can leave it too little {kinds} on {written(node)}"
 
 
 def _remedies(config: Config, placed: Placed, lost: str) -> Iterator[str]:
@@ -306,8 +312,9 @@ def _transition(scenario: Subsystem, run: SpecRun) -> Told:
     primitives = [*dict.fromkeys(operation.primitive for operation in scenario.tasks)]
     states = dict.fromkeys(primitives, "Started" if scenario.kind == "stop" else "Stopped")
     for primitive, action in scenario.tasks:
-        states |= {primitive: "Promoted"} if action == "demote" else {}
-        if action == "promote" and Operation(primitive, "start") not in scenario.tasks:
+        if action == "demote":
+            states[primitive] = "Promoted"
+        elif action == "promote" and Operation(primitive, "start") not in scenario.tasks:
             states[primitive] = "Unpromoted"
 
     def row(event: str) -> Row:
@@ -329,7 +336,7 @@ def _transition(scenario: Subsystem, run: SpecRun) -> Told:
 def _why_stuck(scenario: Subsystem, done: Sequence[Operation]) -> Iterator[str]:
     ordering = ordering_of(scenario.subject)
     waiting = [operation for operation in scenario.tasks if operation not in done]
-    first = next(o for o in waiting if o in closure(ordering.before(o), ordering.before))
+    first = next(filter(ordering.is_in_loop, waiting))
     loop = [o for o in closure([first], ordering.before) if first in closure([o], ordering.before)]
     waits = (wait for o in loop for wait in ordering.waits[o] if wait.first in loop)
     ids = sorted({written(wait.order.id) for wait in waits if wait.order})
@@ -342,7 +349,7 @@ def _why_too_early(scenario: Subsystem, done: Sequence[Operation]) -> Iterator[s
     first, then = next((a, b) for a, b in scenario.demands if b in done and a not in done)
     yield f"Nothing makes {then} wait for {first}."
     provider, user = (first, then) if then.action in RISING else (then.inverse, first.inverse)
-    for need in ordering_of(config).needs:
+    for need in ordering_of(config).needs_of(config.resource[user.primitive]):
         if (need.user, need.provider) == (user.primitive, provider):
             yield f"{written(need.user)} {need.reason}."
     ends = config.resource[provider.primitive], config.resource[user.primitive]
@@ -358,5 +365,6 @@ def _why_too_early(scenario: Subsystem, done: Sequence[Operation]) -> Iterator[s
         yield f"Add an order of {names[0]}, then {names[1]}, with {wanted}."
     else:
         meaning = f"{orders[0].first_action}, then {orders[0].then_action}"
-        meaning += ", and is not symmetrical" * (not orders[0].symmetrical)
+        if not orders[0].symmetrical:
+            meaning += ", and is not symmetrical"
         yield f"The order {written(orders[0].id)} means {meaning}; it needs {wanted}, symmetrical."

@@ -6,8 +6,10 @@ from functools import cached_property
 from typing import Any, Literal, NamedTuple, TypeAlias, get_args
 
 from quorate.families.pacemaker.config import INFINITY, Config, Primitive, Resource
+from quorate.families.pacemaker.cut import Cut, cut_for
 from quorate.families.pacemaker.ordering import closure
-from quorate.families.pacemaker.placement import Cut, Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.units import Key
 from quorate.text import written
 
 Effect: TypeAlias = Literal["moves", "stays", "empties_node", "fences_node"]
@@ -97,7 +99,7 @@ class Failures:
         """The primaries that only scores take away from the node."""
         top = self.config.resource
         own = top[self.goal.primitive]
-        has_dependents = any(top[c.primary] is own for c in self.config.colocations)
+        has_dependents = scheduler_of(self.config).has_dependents(own)
         if self._is_pulled:
             return []
         return [
@@ -106,7 +108,7 @@ class Failures:
 
     @cached_property
     def cut(self) -> Cut:
-        return scheduler_of(self.config).cut([self.goal], apart=[*map(self.key, self.failing)])
+        return cut_for(scheduler_of(self.config), [self.goal], apart=[*map(self.key, self.failing)])
 
     @cached_property
     def constants(self) -> dict[str, Any]:

@@ -25,14 +25,17 @@ def constraint_line(constraint: Location | Colocation | Order) -> list[str]:
 
     match constraint:
         case Location(name, resource, node, score, role, condition):
-            words = [*[f"role={role}"] * (role != "Started"), f"{score_text(score)}:", node]
-            return ["location", name, resource, *words, *["if", condition] * bool(condition)]
+            words = ["location", name, resource]
+            if role != "Started":
+                words.append(f"role={role}")
+            words += [f"{score_text(score)}:", node]
+            return [*words, "if", condition] if condition else words
         case Colocation(name, resource, primary, score, role, primary_role):
             sides = with_role(resource, role), with_role(primary, primary_role)
             return ["colocation", name, f"{score_text(score)}:", *sides]
         case Order(name, first, then, first_action, then_action, kind, symmetrical):
-            words = [f"{first}:{first_action}", f"{then}:{then_action}"]
-            return ["order", name, f"{kind}:", *words, *["symmetrical=false"] * (not symmetrical)]
+            words = ["order", name, f"{kind}:", f"{first}:{first_action}", f"{then}:{then_action}"]
+            return words if symmetrical else [*words, "symmetrical=false"]
         case _:
             assert_never(constraint)
 
@@ -63,7 +66,8 @@ def listing(config: Config) -> str:
         for member in resource.members:
             parameters = (f"{name}={value}" for name, value in member.parameters)
             settings = [*_settings(member, "agent", "parameters")]
-            settings += _settings(devices[member.name]) if member.name in devices else ()
+            if member.name in devices:
+                settings += _settings(devices[member.name])
             lines.append(["primitive", member.name, member.agent, *parameters, *settings])
         if resource.group:
             lines.append(["group", resource.group, *(member.name for member in resource.members)])
@@ -76,6 +80,7 @@ def listing(config: Config) -> str:
     lines += (["fencing-level", *_settings(level)] for level in config.levels)
     parts = [f.name for f in fields(config) if isinstance(getattr(config, f.name), tuple)]
     lines += (["property", option] for option in _settings(config, *parts, "corosync", "sbd"))
-    lines += [["sbd", *_settings(config.sbd)]] if config.sbd else []
+    if config.sbd:
+        lines.append(["sbd", *_settings(config.sbd)])
     text = [*map(shlex.join, lines), *(f"# not modelled: {u.reason}" for u in config.unmodelled)]
     return "".join(f"{escaped(line)}\n" for line in text) + "\n" + dump(config.corosync)

@@ -6,9 +6,10 @@ from collections.abc import Iterator
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
-from quorate.families.pacemaker.config import Config, Primitive
+from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.notes import Remark, on_fencing, on_sbd, on_votes, some_of
-from quorate.families.pacemaker.placement import Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.units import Key
 from quorate.text import written
 
 _LOCAL = {"ext2", "ext3", "ext4", "xfs", "btrfs"}
@@ -19,10 +20,6 @@ def notes_on(config: Config, source: str) -> Iterator[Note]:
     for remarks in (on_fencing, on_sbd, _resources) if config.is_whole else (on_votes,):
         for kind, place, text in remarks(config):
             yield Note(kind, place or Place(source), text, is_reason=kind is NoteKind.UNSUPPORTED)
-
-
-def sets_pingd(member: Primitive) -> bool:
-    return member.ping_attribute == "pingd" and member.target_role != "Stopped"
 
 
 def _resources(config: Config) -> Iterator[Remark]:
@@ -38,9 +35,8 @@ def _resources(config: Config) -> Iterator[Remark]:
     for ticket in {ticket.name: ticket for ticket in config.tickets}.values():
         text = f"that no other site has the ticket {written(ticket.name)} at the same time"
         yield NoteKind.ASSUMED, ticket.place, f"the claims are about this site, and assume {text}"
-    has_ping = any(map(sets_pingd, config.primitive.values()))
-    for rule in {c.id: c for c in config.locations if c.score < 0 and not has_ping}.values():
-        if "not_defined pingd" in rule.condition:
+    for rule in {c.id: c for c in config.locations if c.score < 0}.values():
+        if "not_defined pingd" in rule.condition and not config.sets_pingd:
             text = (
                 f"no ping resource runs to set pingd, so the rule of {written(rule.id)} bans "
                 f"{written(rule.resource)} from every node, unless something else sets it"
@@ -57,6 +53,7 @@ def _resources(config: Config) -> Iterator[Remark]:
             )
             yield NoteKind.DOUBTFUL, colocation.place, text
     members = [member for member in config.primitive.values() if not member.is_fence_device]
+    followed = {config.resource[c.primary].name for c in config.colocations if c.score > 0}
     for member in members:
         name, on_fail = written(member.name), dict(member.on_fail)
         if on_fail.get("monitor") in {"block", "stop", "ignore"}:
@@ -77,8 +74,7 @@ def _resources(config: Config) -> Iterator[Remark]:
             yield NoteKind.WARNING, member.place, text
         registers = member.parameter("AUTOMATED_REGISTER").lower() in {"true", "yes", "1"}
         is_hana = member.type in {"SAPHana", "SAPHanaController"}
-        primaries = (c.primary for c in config.colocations if c.score > 0)
-        if is_hana and config.resource[member.name] not in map(config.resource.get, primaries):
+        if is_hana and config.resource[member.name].name not in followed:
             text = f"no address is colocated with the promoted {name}, so none follows a takeover"
             yield NoteKind.DOUBTFUL, member.place, text
         if is_hana and not registers:

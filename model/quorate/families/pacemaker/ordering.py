@@ -1,14 +1,15 @@
 """Which action waits for which (rules O), and what resources need of each other by their nature."""
 
+import re
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
-from itertools import pairwise
+from itertools import pairwise, product
 from pathlib import PurePosixPath
 from typing import NamedTuple, TypeVar
 
-from quorate.families.pacemaker.config import INFINITY, Action, Config, Order, Primitive
+from quorate.families.pacemaker.config import INFINITY, Action, Config, Order, Primitive, Resource
 from quorate.text import written
 
 _T = TypeVar("_T", bound=Hashable)
@@ -19,7 +20,7 @@ INVERSE: Mapping[Action, Action] = {
     "promote": "demote",
     "demote": "promote",
 }
-RISING = ("start", "promote")
+RISING: tuple[Action, ...] = ("start", "promote")
 
 _VOLUME_GROUPS = {"LVM", "LVM-activate"}
 _PATHS = ("datadir", "pgdata", "nfs_shared_infodir", "directory")
@@ -96,19 +97,23 @@ class Ordering:
         return [wait.first for wait in self.waits.get(operation, ())]
 
     @cached_property
-    def stuck(self) -> Sequence[Operation]:
+    def stuck(self) -> Collection[Operation]:
         """Those in a loop, and those that wait for one."""
         left = dict.fromkeys(self.waits)
         while ready := [o for o in left if left.keys().isdisjoint(self.before(o))]:
             for operation in ready:
                 del left[operation]
-        return [*left]
+        return left.keys()
+
+    def is_in_loop(self, operation: Operation) -> bool:
+        return operation in closure(self.before(operation), self.before)
 
     def _within_resources(self) -> Iterator[Wait]:
         for resource in self.config.resources:
             names = [member.name for member in resource.members]
             chain = [Operation(name, "start") for name in names]
-            chain += [Operation(name, "promote") for name in names] * resource.is_promotable
+            if resource.is_promotable:
+                chain += [Operation(name, "promote") for name in names]
             for first, then in pairwise(chain):
                 yield from (Wait(first, then), Wait(then.inverse, first.inverse))
 
@@ -129,109 +134,122 @@ class Ordering:
                 # Of the two clones, the one that depends on the other says whether they interleave.
                 clone = config.resource[later if next_action in RISING else earlier].clone
                 yield Wait(
-                    Operation(config.members(earlier)[-(action in RISING)].name, action),
-                    Operation(
-                        config.members(later)[-(next_action not in RISING)].name, next_action
-                    ),
+                    self._end_of(earlier, action),
+                    self._beginning_of(later, next_action),
                     order,
                     bool(first.clone and then.clone and clone and clone.interleave),
                 )
 
-    @cached_property
-    def needs(self) -> Sequence[Need]:
-        """As the agents' parameters show them."""
-        members = [p for p in self.config.primitive.values() if p.target_role != "Stopped"]
-        by_type = defaultdict(list)
-        for member in members:
-            by_type[member.type].append(member)
-        finders = (self._device_of, self._volume_group_of, self._mount_of)
-        return [need for user in members for find in finders for need in find(user, by_type)]
+    def _beginning_of(self, name: str, action: Action) -> Operation:
+        """A group starts with its first member, and stops with its last."""
+        return Operation(self.config.members(name)[0 if action in RISING else -1].name, action)
 
-    def _only(self, user: Primitive, candidates: Sequence[Primitive]) -> Sequence[Primitive]:
+    def _end_of(self, name: str, action: Action) -> Operation:
+        return Operation(self.config.members(name)[-1 if action in RISING else 0].name, action)
+
+    def needs_of(self, resource: Resource) -> list[Need]:
+        """Those of its members, as the agents' parameters show them."""
+        users = (member for member in resource.members if member.target_role != "Stopped")
+        finders = (self._device_of, self._volume_group_of, self._mount_of)
+        return [need for user in users for find in finders for need in find(user)]
+
+    @cached_property
+    def _providers(self) -> Mapping[tuple[str, ...], set[str]]:
+        """The primitives that others may need, by their kind and what they provide."""
+        providers = defaultdict[tuple[str, ...], set[str]](set)
+        for name, member in self.config.primitive.items():
+            if member.target_role == "Stopped":
+                continue
+            if member.type == "drbd" and self.config.resource[name].is_promotable:
+                providers["drbd",].add(name)
+                providers["drbd", member.parameter("drbd_resource")].add(name)
+            elif member.type in _VOLUME_GROUPS:
+                group = member.parameter("vgname") or member.parameter("volgrpname")
+                providers["volumes", f"/dev/{group}/"].add(name)
+                providers["volumes", f"/dev/mapper/{group.replace('-', '--')}-"].add(name)
+            elif member.type == "Filesystem":
+                providers["mount", member.parameter("directory").rstrip("/")].add(name)
+        return providers
+
+    def _providing(self, *what: str) -> set[str]:
+        return self._providers.get(what, set())
+
+    def _only(self, user: Primitive, candidates: set[str]) -> set[str]:
         """The only one, or the only one that a group or constraint links to the user."""
         if len(candidates) > 1:
-            candidates = [other for other in candidates if self._are_linked(user, other)]
-        return candidates if len(candidates) == 1 else ()
+            own = self.config.resource[user.name].name
+            linked = (self.config.resource[name] for name in (own, *self._links.get(own, ())))
+            candidates = candidates & {m.name for resource in linked for m in resource.members}
+        return candidates if len(candidates) == 1 else set()
 
     @cached_property
-    def _links(self) -> set[frozenset[str]]:
-        config = self.config
+    def _links(self) -> Mapping[str, set[str]]:
+        config, links = self.config, defaultdict[str, set[str]](set)
         pairs = [(order.first, order.then) for order in config.orders]
         pairs += [(c.resource, c.primary) for c in config.colocations if c.score > 0]
-        return {frozenset(config.resource[name].name for name in pair) for pair in pairs}
+        for pair in pairs:
+            one, other = (config.resource[name].name for name in pair)
+            links[one].add(other)
+            links[other].add(one)
+        return links
 
-    def _are_linked(self, user: Primitive, other: Primitive) -> bool:
-        names = frozenset(self.config.resource[member.name].name for member in (user, other))
-        return len(names) == 1 or names in self._links
+    @cached_property
+    def _colocated(self) -> Mapping[str, set[str]]:
+        """For each primitive, those of the resources that a constraint of its own ties it to."""
+        config, colocated = self.config, defaultdict[str, set[str]](set)
+        for c in config.colocations:
+            if c.score >= INFINITY:
+                for member in config.members(c.resource):
+                    colocated[member.name] |= {m.name for m in config.resource[c.primary].members}
+        return colocated
 
-    def _device_of(self, user: Primitive, by_type: Mapping[str, list[Primitive]]) -> Iterator[Need]:
-        config, device = self.config, user.parameter("device")
-        mirrors = [p for p in by_type.get("drbd", ()) if config.resource[p.name].is_promotable]
+    def _device_of(self, user: Primitive) -> Iterator[Need]:
+        device, mirrors = user.parameter("device"), self._providing("drbd")
         if user.type == "Filesystem" and device.startswith("/dev/drbd"):
             if device.startswith("/dev/drbd/by-res/"):
-                name = device.split("/")[4]
-                mirrors = [p for p in mirrors if p.parameter("drbd_resource") == name]
+                mirrors = self._providing("drbd", device.split("/")[4])
             reason = f"mounts {written(device)}, which opens only where DRBD is promoted"
         elif user.type in _VOLUME_GROUPS:
-            primaries = {
-                config.resource[c.primary]
-                for c in config.colocations
-                if user in config.members(c.resource) and c.score >= INFINITY
-            }
-            mirrors = [p for p in mirrors if config.resource[p.name] in primaries]
+            mirrors = mirrors & self._colocated.get(user.name, set())
             reason = "activates a volume group on DRBD, which opens only where it is promoted"
         else:
             return
         for mirror in self._only(user, mirrors):
-            yield Need(user.name, Operation(mirror.name, "promote"), reason)
+            yield Need(user.name, Operation(mirror, "promote"), reason)
 
-    def _volume_group_of(
-        self, user: Primitive, by_type: Mapping[str, list[Primitive]]
-    ) -> Iterator[Need]:
-        device = user.parameter("device") if user.type == "Filesystem" else ""
-
-        def holds_device(group: Primitive) -> bool:
-            name = group.parameter("vgname") or group.parameter("volgrpname")
-            mapped = f"/dev/mapper/{name.replace('-', '--')}-"
-            return device.startswith((f"/dev/{name}/", mapped)) and f"{mapped}-" not in device
-
-        groups = [p for kind in sorted(_VOLUME_GROUPS) for p in by_type.get(kind, ())]
-        for group in self._only(user, [*filter(holds_device, groups)]):
+    def _volume_group_of(self, user: Primitive) -> Iterator[Need]:
+        if user.type != "Filesystem":
+            return
+        device, groups = user.parameter("device"), set[str]()
+        # The device mapper doubles each hyphen of a name, so a single one ends that of the group.
+        for end in re.finditer(r"/|-(?!-)", device):
+            groups |= self._providing("volumes", device[: end.end()])
+        for group in self._only(user, groups):
             reason = f"mounts {written(device)}, a volume of that group"
-            yield Need(user.name, Operation(group.name, "start"), reason)
+            yield Need(user.name, Operation(group, "start"), reason)
 
-    def _mount_of(self, user: Primitive, by_type: Mapping[str, list[Primitive]]) -> Iterator[Need]:
+    def _mount_of(self, user: Primitive) -> Iterator[Need]:
         for path in filter(None, map(user.parameter, _PATHS)):
             own = PurePosixPath(path)
             for folder in own.parents if user.type == "Filesystem" else (own, *own.parents):
-                mounts = self._mounts.get(str(folder), ()) if "Filesystem" in by_type else ()
+                mounts = self._providing("mount", str(folder))
                 for mount in self._only(user, mounts):
                     reason = f"uses {written(path)}, which is on that file system"
-                    yield Need(user.name, Operation(mount.name, "start"), reason)
+                    yield Need(user.name, Operation(mount, "start"), reason)
                 if mounts:
                     break
-
-    @cached_property
-    def _mounts(self) -> Mapping[str, Sequence[Primitive]]:
-        mounts = defaultdict(list)
-        for member in self.config.primitive.values():
-            if member.type == "Filesystem" and member.target_role != "Stopped":
-                mounts[member.parameter("directory").rstrip("/")].append(member)
-        return mounts
 
     def demands(self, name: str, *, rising: bool) -> list[tuple[Operation, Operation]]:
         """What must come first and what then, when a resource starts or stops: by its needs, and by
         the mandatory orders and the group that say so."""
-        names = [member.name for member in self.config.resource[name].members]
-        pairs = [(n.provider, Operation(n.user, "start")) for n in self.needs if n.user in names]
-        pairs += [
-            (wait.first, wait.then)
-            for member in names
-            for action in RISING
-            for wait in self.waits.get(Operation(member, action), ())  # type: ignore[arg-type]
-            if wait.is_mandatory and wait.first.action in RISING and wait.first.primitive != member
-            if rising or wait.order is None or wait.order.symmetrical
-        ]
+        resource = self.config.resource[name]
+        pairs = [(n.provider, Operation(n.user, "start")) for n in self.needs_of(resource)]
+        for member, action in product(resource.members, RISING):
+            for wait in self.waits.get(Operation(member.name, action), ()):
+                is_for_another = wait.first.action in RISING and wait.first.primitive != member.name
+                is_one_way = wait.order is not None and not wait.order.symmetrical
+                if wait.is_mandatory and is_for_another and (rising or not is_one_way):
+                    pairs.append((wait.first, wait.then))
         pairs = [*dict.fromkeys(pairs)]
         return pairs if rising else [(then.inverse, first.inverse) for first, then in pairs]
 

@@ -7,8 +7,10 @@ from typing import Any, NamedTuple, TypeVar
 
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.cut import cut_for
 from quorate.families.pacemaker.ordering import RISING, Operation, ordering_of
-from quorate.families.pacemaker.placement import Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
+from quorate.families.pacemaker.units import Key
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Interpreter
 from quorate.spec.language import Role
@@ -40,7 +42,7 @@ def placements(
     the first. The goals must be modelled (`Scheduler.why_unknown`). Unmanaged resources are placed
     as others are."""
     scheduler = scheduler_of(config)
-    cut = scheduler.cut(goals, merge=False)
+    cut = cut_for(scheduler, goals, merge=False)
     whole = spec.LimitedPlacement if cut.is_limited else spec.Placement
     instance = SpecInstance(whole, cut.sizes, cut.constants)
     units = {key: instance.member(spec.Unit, name) for key, name in cut.unit.items()}
@@ -114,7 +116,8 @@ def waits_for(config: Config, tasks: Collection[Task]) -> dict[Task, set[Task]]:
         for other in tasks:
             if other.action == "fence":
                 is_waiting = scheduler.requires_fencing(member) and not member.is_fence_device
-                yield from [other] * (is_waiting and task.action in RISING)
+                if is_waiting and task.action in RISING:
+                    yield other
             elif other.node not in fenced:
                 first, is_near = (other.primitive, other.action), other.node == task.node
                 is_undone = first == operation.inverse and task.action in RISING

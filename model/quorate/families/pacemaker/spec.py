@@ -2,7 +2,20 @@
 
 `Scheduling` is its choice of nodes, which `Placement` follows through the crash of a node and
 `Failure` through that of a resource. `Failback` is its choice when a node returns, and `Transition`
-the order of its actions. The constants come from placement.py, failures.py and ordering.py.
+the order of its actions.
+
+The rules that read only the CIB, and no state, give the constants their values:
+
+    units.py            P2, P3, P8, O1, O4   closed nodes, and what a unit follows or avoids
+    placement.py        P4, P5, P7, P9       followers, scores, unique clones, shared disks
+                        N2 to N7, F3         what the crash of a node means for a resource
+    capacity.py         P6                   how many nodes other resources can fill
+    ordering.py         O1 to O4             which action waits for which
+    failures.py         R1, R2               the effect of on-fail and migration-threshold
+    fencing/rules.py    F2, F7 to F10, B     who can fence whom, when, and the times of SBD
+
+They are not in the spec, because it gets neither names nor scores: resources that differ only in
+those have the same constants, and are decided once.
 """
 
 from functools import cache

@@ -7,11 +7,13 @@ from typing import Literal, TypeAlias, assert_never
 
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, add_scores
+from quorate.families.pacemaker.cut import Cut, cut_for
 from quorate.families.pacemaker.failures import Failures
 from quorate.families.pacemaker.fencing import problems
 from quorate.families.pacemaker.ordering import Operation, closure, ordering_of
-from quorate.families.pacemaker.placement import Cut, Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.problem import Problem
+from quorate.families.pacemaker.units import Key, key_of
 
 Kind: TypeAlias = Literal[
     "takeover", "race", "crash", "failure", "beside", "failback", "start", "stop", "all"
@@ -39,12 +41,11 @@ class Subsystem:
     @cached_property
     def uses(self) -> list[tuple[Key, Key]]:
         """The primitives of the resource, with what they need in other resources."""
-        config, scheduler = self.subject, scheduler_of(self.subject)
+        config = self.subject
         return [
-            (Key(need.user), scheduler.key_of(need.provider))
-            for need in ordering_of(config).needs
-            if config.resource[need.user] is self.resource
-            and config.resource[need.provider.primitive] is not self.resource
+            (Key(need.user), key_of(config, need.provider))
+            for need in ordering_of(config).needs_of(self.resource)
+            if config.resource[need.provider.primitive] is not self.resource
         ]
 
     @cached_property
@@ -62,9 +63,9 @@ class Subsystem:
     def cut(self) -> Cut:
         if self.kind == "failure":
             return self.failures.cut
-        return scheduler_of(self.subject).cut(
-            self.goals, self.uses if self.kind == "beside" else ()
-        )
+        if self.kind == "beside":
+            return cut_for(scheduler_of(self.subject), self.goals, self.uses)
+        return cut_for(scheduler_of(self.subject), self.goals)
 
     @cached_property
     def demands(self) -> list[tuple[Operation, Operation]]:
@@ -79,10 +80,7 @@ class Subsystem:
         ordering = ordering_of(self.subject)
         if self.kind == "all":
             ordered = [o for o, waits in ordering.waits.items() if any(w.order for w in waits)]
-            looping = (
-                o for o in ordering.stuck if o in closure(ordering.before(o), ordering.before)
-            )
-            first = next(looping, None)
+            first = next(filter(ordering.is_in_loop, ordering.stuck), None)
             operations = closure([first] if first else ordered, ordering.before)
         else:
             operations = ordering.between(self.demands)
@@ -127,14 +125,14 @@ class Subsystem:
 
     def _transition(self) -> Problem:
         tasks, ordering = self.tasks, ordering_of(self.subject)
+        needs: dict[str, set[str]] = {task: set() for task in tasks.values()}
+        for first, then in self.demands:
+            needs[tasks[then]].add(tasks[first])
         constants = {
             "waits_for": {
                 task: {tasks[first] for first in ordering.before(then) if first in tasks}
                 for then, task in tasks.items()
             },
-            "needs": {
-                task: {tasks[first] for first, then in self.demands if then == operation}
-                for operation, task in tasks.items()
-            },
+            "needs": needs,
         }
         return Problem((spec.Transition,), {"Task": [*tasks.values()]}, constants)

@@ -22,8 +22,9 @@ from quorate.families.pacemaker.fencing.simulation import (
     RaceTooLarge,
     endings,
 )
-from quorate.families.pacemaker.placement import Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.simulation import TooManyPlacements, placements, running
+from quorate.families.pacemaker.units import Key
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.text import agreeing, written
 
@@ -126,8 +127,10 @@ def _fate(
         ends = [running(config, placed)[goal] for placed in outcomes]
         nodes = frozenset[str]().union(*ends)
         verb = "promoted" if goal.is_promoted else "runs"
-        options = [f"{verb} on {listed(cluster, nodes, 'or' if len({*ends}) > 1 else 'and')}"]
-        options *= bool(nodes)
+        options = []
+        if nodes:
+            last = "or" if len({*ends}) > 1 else "and"
+            options.append(f"{verb} on {listed(cluster, nodes, last)}")
         if not all(ends):
             causes = causes_of(config, [goal], outcomes[ends.index(frozenset())], lost)
             options.append(
@@ -136,7 +139,7 @@ def _fate(
         texts.append(", or ".join(options))
         everywhere |= nodes
     outside = up.difference(*ending.rings) & scheduler.ever_possible(goal)
-    if (outside and not resource.clone) or (outside and goal.is_promoted):
+    if outside and (goal.is_promoted or not resource.clone):
         until = "" if config.no_quorum_policy == "freeze" else " until it has stopped"
         texts.append(f"if it ran on {listed(cluster, outside, 'or')}, also there{until}")
     return "; and at the same time ".join(texts), everywhere
@@ -163,21 +166,13 @@ def _outcome(
         if nodes
     ]
     sides = " | ".join(listed(cluster, ring) for ring in ending.rings)
-    parts.append(
-        f"{'split brain: ' * (len(ending.rings) > 1)}{sides or 'no node'} may run resources"
-    )
+    acting = f"{sides or 'no node'} may run resources"
+    parts.append(f"split brain: {acting}" if len(ending.rings) > 1 else acting)
     summary = "; ".join(parts)
 
     def cell(node: str) -> Cell:
         if node not in up:
-            word = (
-                "fenced" if node in ending.fenced else "reset" if node in ending.reset else "down"
-            )
-            return (
-                Cell(("UNCLEAN",), Look.WAITING)
-                if node in ending.unclean
-                else Cell((word,), Look.DOWN)
-            )
+            return _cell_of_lost(node, ending)
         names = tuple(written(name) for name, (_, nodes) in fates.items() if node in nodes)
         return Cell(("may run:",), Look.ACTIVE, names) if names else Cell(("up",), Look.IDLE)
 
@@ -206,3 +201,11 @@ def _outcome(
         },
         partial(RunTable(config.names, rows).picture, f"{written(config.name)}: {summary}"),
     )
+
+
+def _cell_of_lost(node: str, ending: Ending) -> Cell:
+    if node in ending.unclean:
+        return Cell(("UNCLEAN",), Look.WAITING)
+    if node in ending.fenced:
+        return Cell(("fenced",), Look.DOWN)
+    return Cell(("reset" if node in ending.reset else "down",), Look.DOWN)

@@ -76,13 +76,14 @@ def _fencing_event(scenario: Subsystem, step: SpecStep) -> str:
     devices = [written(device.name) for way in fencing.ways[target][:1] for device in way]
     is_promoted = scenario.kind == "takeover" and scenario.resource.is_promotable
     start, stop = ("promotes", "demotes") if is_promoted else ("starts", "stops")
-    runs_on = f", which reports success although {written(target)} still runs"
+    runs_on = ""
+    if _has(step.state, "running", target):
+        runs_on = f", which reports success although {written(target)} still runs"
     waited = f" ({seconds(fencing.wait)})" if fencing.wait else ""
     return {
         "activate": f"{node} {start} {name}.",
         "deactivate": f"{node} {stop} {name}.",
-        "fence": f"{node} fences {written(target)} with {enumerated(devices or [''])}"
-        f"{runs_on * _has(step.state, 'running', target)}.",
+        "fence": f"{node} fences {written(target)} with {enumerated(devices or [''])}{runs_on}.",
         "wait_for_watchdog": f"{node} waits for stonith-watchdog-timeout{waited}, and then takes "
         f"{written(target)} for fenced.",
         "order_fencing": f"{node} tells {enumerated(devices or [''])} to fence {written(target)}.",

@@ -7,8 +7,9 @@ from quorate.families.kit.steps import Situation
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
-from quorate.families.pacemaker.placement import Key, scheduler_of
+from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.problem import Problem
+from quorate.families.pacemaker.units import Key
 from quorate.spec.instance import SpecInstance
 
 

@@ -208,7 +208,7 @@ class Cib:
     def resolved(self, element: Element) -> Element:
         reference = element.get("id-ref")
         target = self.find(element.tag, reference, element) if reference else element
-        self.spend(1 + len(target.children) + 10 * bool(reference))
+        self.spend(len(target.children) + (11 if reference else 1))
         return target
 
     def children(self, parent: Element, tag: str) -> list[Element]:
@@ -271,7 +271,9 @@ class Cib:
             case "rule":
                 parts = [self.holds(self.resolved(c), context, depth + 1) for c in rule.children]
                 decisive = rule.get("boolean-op").lower() == "or"
-                return decisive if decisive in parts else None if None in parts else not decisive
+                if decisive in parts:
+                    return decisive
+                return None if None in parts else not decisive
             case "expression" if rule.get("attribute") in (context.attributes or ()):
                 actual = (context.attributes or {})[rule.get("attribute")]
                 return compare(actual, rule, self.version)

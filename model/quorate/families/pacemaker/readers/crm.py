@@ -205,7 +205,8 @@ class _Statement:
                 self.blocks(element)
             case "bundle":
                 element, words = add("resources", "bundle"), list(self.words)
-                self.members.append((element, words[-1:] * (words[-2:-1] == ["primitive"])))
+                has_primitive = words[-2:-1] == ["primitive"]
+                self.members.append((element, words[-1:] if has_primitive else []))
                 self.words.clear()
             case "location":
                 self.location(add("constraints", "rsc_location"))
@@ -254,8 +255,10 @@ class _Statement:
             element.attributes |= {"class": "ocf", "provider": "heartbeat", "type": agent}
         else:
             kind, _, rest = agent.partition(":")
-            provider, _, rest = rest.rpartition(":") if kind == "ocf" else ("", "", rest)
-            provider = provider or "heartbeat" * (kind == "ocf")
+            provider = ""
+            if kind == "ocf":
+                provider, _, rest = rest.rpartition(":")
+                provider = provider or "heartbeat"
             element.attributes |= {"class": kind, "provider": provider, "type": rest}
         self.take_if("description=.*")
         operations = element.add("operations", {})

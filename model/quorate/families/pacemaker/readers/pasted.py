@@ -141,7 +141,8 @@ class Parts:
         for output in outputs:
             if not output.command and not re.search(r"(?m)^\s*+[^#\s]", output.text):
                 # A file for SBD may have only comments, and then means the defaults.
-                self.sbd += [Part("sbd", output, source)] if form == "sbd" else []
+                if form == "sbd":
+                    self.sbd.append(Part("sbd", output, source))
                 continue
             self._add(output, source, None if outputs[1:] else form)
 

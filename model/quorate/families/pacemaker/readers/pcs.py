@@ -361,7 +361,8 @@ class _Reader:
             match = self.match(rf"(?:(\w+) )?resource( pattern)? '(.+?)'{choice}", line, text)
             values = {"role": match[1], "rsc-pattern" if match[2] else "rsc": match[3]}
             if match[4]:
-                values |= {"node": match[5], "score": "-" * (match[4] == "avoids") + match[6]}
+                sign = "-" if match[4] == "avoids" else ""
+                values |= {"node": match[5], "score": sign + match[6]}
         else:
             pattern, keys = {
                 "rsc_order": (f"{name} then {name}", "first-action first then-action then"),

@@ -175,7 +175,8 @@ class ResourceReader:
             self.derived.setdefault(template, []).append(name)
         kind = (cib.name(own[-1], "class"), own[-1].get("provider"), cib.name(own[-1], "type"))
         context = Context(agent=kind)
-        agent = ":".join(filter(None, (kind[0].lower(), kind[1] * (kind[0] == "ocf"), kind[2])))
+        provider = kind[1] if kind[0] == "ocf" else ""
+        agent = ":".join(filter(None, (kind[0].lower(), provider, kind[2])))
         meta = self._meta([*own, *parents], context)
         owners = [*own, *parents, *cib.configuration.all("rsc_defaults")]
         settings = cib.settings(owners, "instance_attributes", context)
@@ -268,7 +269,7 @@ class ResourceReader:
             overriding: dict[tuple[str, str], list[Element]] = {}
             for op in (op for ops in cib.children(owner, "operations") for op in ops.all("op")):
                 if TRUTH.get(op.get("enabled").lower(), True):
-                    role = "Promoted" * (op.get("role").lower() in {"master", "promoted"})
+                    role = "Promoted" if op.get("role").lower() in {"master", "promoted"} else ""
                     overriding.setdefault((op.get("name"), role), []).append(op)
             operations |= overriding
         written_ops = [op for ops in operations.values() for op in ops]
@@ -309,7 +310,9 @@ class ResourceReader:
             return is_touching or "on-fail" in names or any(e.get("id-ref") for e in owner.walk())
 
         operations = {e for e in configuration.walk() if e.tag == "op" and decides(e)}
-        return {*operations, *[None] * any(map(decides, configuration.all("op_defaults")))}
+        if any(map(decides, configuration.all("op_defaults"))):
+            return {*operations, None}
+        return {*operations}
 
     def _on_fail_of(self, op: Element, name: str, context: Context) -> OnFail | None:
         cib, context = self.cib, Context(agent=context.agent, operation=op)
