@@ -18,7 +18,6 @@ from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.fencing.config import Sbd
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.notes import notes_on
-from quorate.families.pacemaker.problem import instance_of
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.simulation import Task, first_too_early, wrongly_placed
 from quorate.families.pacemaker.units import Key
@@ -394,7 +393,7 @@ def test_resources_that_differ_only_in_names_share_one_system():
     ("config", "title"), [(RACE, TWICE), (RACE, SPLIT), (EARLY, BACK), (EARLY, STARTS)]
 )
 def test_no_spec_raises_an_error(config, title):
-    model = SpecModel(instance_of(claim_of(config, title).scenario.problem), errors=True)
+    model = SpecModel(claim_of(config, title).scenario.instance, errors=True)
     verdict = Checker(model.system, lambda: 300).decide(model.property_of(NO_ERRORS), 8)
     assert isinstance(verdict, Proved)
 

@@ -9,7 +9,14 @@ from quorate.checker.decide import Checker
 from quorate.families.corosync.cluster import Device
 from quorate.families.kit.cluster import Promises, Site
 from quorate.families.proxmox.claims import claims_on_request, guest_claims
-from quorate.families.proxmox.config import Ceph, Pool, Replication, Storage, Unmodelled, Zone
+from quorate.families.proxmox.config import (
+    Ceph,
+    Pool,
+    Replication,
+    Storage,
+    UnmodelledForGuests,
+    Zone,
+)
 from quorate.families.proxmox.family import Proxmox
 from quorate.families.proxmox.model import Rules
 from quorate.spec.debugger import NO_ERRORS
@@ -202,7 +209,7 @@ def test_only_zfs_is_replicated():
 
 
 def test_an_unmodelled_setting_touches_only_its_guests_and_claims():
-    setting = Unmodelled("its disk is unknown", ("vm:1",), only_recovery=True)
+    setting = UnmodelledForGuests("its disk is unknown", ("vm:1",), only_recovery=True)
     whole = config(3, vm(1, "a"), vm(2, "b"), unmodelled=(setting,))
     assert [c.title for c in guest_claims(whole) if Proxmox().why_unknown(whole, c)] == [BACK]
 

@@ -13,7 +13,7 @@ from quorate.errors import Place
 from quorate.evidence.replay import first_state
 from quorate.families.corosync import model, proof, spec
 from quorate.families.corosync.cluster import Cluster
-from quorate.families.corosync.explanation import QuorumExplanation
+from quorate.families.corosync.explanation import explain
 from quorate.families.corosync.model import QuorumProblem
 from quorate.families.corosync.steps import Event, read_steps, why_open, why_rings_are_open
 from quorate.families.kit import promises
@@ -181,7 +181,7 @@ class QuorumScenario(SpecScenario):
         """One problem serves claims about different faults."""
 
     def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Explanation:
-        return QuorumExplanation(self.subject, instance, run, context)
+        return explain(self.subject, instance, run, context)
 
     def validate(self) -> None:
         if len(self.faults) > MOST_FAULTS:

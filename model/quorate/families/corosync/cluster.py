@@ -227,7 +227,11 @@ class Cluster(kit.Cluster):
 
     @property
     def summary(self) -> str:
-        """The nodes, the options that are in effect, and the quorum."""
+        return f"{self.node_summary}; {self.vote_summary}"
+
+    @property
+    def node_summary(self) -> str:
+        """The nodes, the QDevice, and the options that are in effect."""
         options = {
             "two_node": self.is_two_node,
             "wait_for_all": self.waits_for_all,
@@ -239,11 +243,15 @@ class Cluster(kit.Cluster):
             votes = number_of(self.device_votes, "vote")
             parts.append(f"a QDevice ({written(self.device.algorithm)}, {votes})")
         parts += (option for option, is_on in options.items() if is_on)
+        return ", ".join(parts)
+
+    @property
+    def vote_summary(self) -> str:
         if not self.has_provider:
-            return f"{', '.join(parts)}; no quorum provider"
+            return "no quorum provider"
         if any(not setting.only_with_repairs for setting in self.unmodelled):
-            return f"{', '.join(parts)}; votes are not checked"
-        return f"{', '.join(parts)}; quorum is {self.quorum} of {number_of(self.all_votes, 'vote')}"
+            return "votes are not checked"
+        return f"quorum is {self.quorum} of {number_of(self.all_votes, 'vote')}"
 
     def to_json(self) -> dict[str, Any]:
         return dict(to_json(self))

@@ -1,23 +1,17 @@
 """Tells and draws a run of votequorum, with the counts that corosync-quorumtool would show."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, replace
-from functools import cached_property
-from itertools import groupby
+from dataclasses import asdict, dataclass
 from typing import Any, TypeAlias
 
-from quorate.checker.explanation import Outline, OutlineStep, heading
 from quorate.checker.model import Context
-from quorate.drawing.captions import box_meaning, captioned, fitted, titled
-from quorate.drawing.metrics import LEADING, text_width
-from quorate.drawing.rows import Rows
-from quorate.drawing.shapes import WRONG, Block, Box, Shape, Words
 from quorate.families.corosync.cluster import Cluster
 from quorate.families.corosync.model import Standing, standings
 from quorate.families.corosync.proof import likely_split
+from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style, named
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
-from quorate.text import LISTED, agreeing, capital, enumerated, number_of, quoted, written
+from quorate.text import agreeing, capital, number_of, written
 
 Standings: TypeAlias = Mapping[str, Standing]
 
@@ -25,10 +19,7 @@ Standings: TypeAlias = Mapping[str, Standing]
 def listed(cluster: Cluster, nodes: Iterable[Any], last: str = "and") -> str:
     """Nodes, by their names or as members of the spec's sort, in the order of their ids."""
     wanted = {getattr(node, "name", node) for node in nodes}
-    names = [quoted(written(name)) for name in cluster.names if name in wanted]
-    if len(names) > LISTED:
-        names = [*names[: LISTED - 2], f"{len(names) - LISTED + 2} others"]
-    return enumerated(names, last)
+    return named([name for name in cluster.names if name in wanted], last)
 
 
 def alike(now: Standings, nodes: Iterable[str] | None = None) -> dict[Standing, list[str]]:
@@ -81,6 +72,7 @@ class Moment:
     event: str
     counts: str
     now: Standings
+    action: str | None = None
 
 
 def moments(cluster: Cluster, instance: SpecInstance, run: SpecRun) -> list[Moment]:
@@ -92,7 +84,7 @@ def moments(cluster: Cluster, instance: SpecInstance, run: SpecRun) -> list[Mome
         before, now = now, standings(instance, step.state)
         changed = [name for name in now if now[name] != before.get(name)]
         event = _event(cluster, step, state, before, now)
-        result.append(Moment(event, counted(cluster, now, changed), now))
+        result.append(Moment(event, counted(cluster, now, changed), now, step.action))
         state = step.state
     return result
 
@@ -150,25 +142,28 @@ def _event(
             return "The QDevice fails."
         case "site" | "risk":
             down, name = before.keys() - now.keys(), written(given["outage"].name)
-            text = f"{'The site ' * (given['kind'] == 'site')}{name} fails"
+            text = f"The site {name} fails" if given["kind"] == "site" else f"{name} fails"
             return f"{text}, with {listed(cluster, down)}." if down else f"{text}."
     return f"{capital(step.action.replace('_', ' '))}."
 
 
+def explain(
+    cluster: Cluster, instance: SpecInstance, run: SpecRun, context: Context
+) -> Counterexample:
+    course = moments(cluster, instance, run)
+    conclusion = _Ending(cluster, course, run, context).conclusion()
+    return Counterexample(table_of(cluster, course), cluster.name, conclusion, context)
+
+
 @dataclass(frozen=True)
-class QuorumExplanation:
+class _Ending:
     """`context.shown` is not needed: the last state says what went wrong."""
 
     cluster: Cluster
-    instance: SpecInstance
+    moments: Sequence[Moment]
     run: SpecRun
     context: Context
 
-    @cached_property
-    def moments(self) -> list[Moment]:
-        return moments(self.cluster, self.instance, self.run)
-
-    @cached_property
     def conclusion(self) -> tuple[str, ...]:
         cluster, now = self.cluster, self.moments[-1].now
         last = self.run.steps[-1].state if self.run.steps else self.run.initial
@@ -224,131 +219,54 @@ class QuorumExplanation:
                 "second divides its ring while the nodes that had left are back (rule V8)."
             )
         elif cluster.tie_breaker:
-            twice = "It takes two splits in a row, in which a node changes sides. " * is_likely
-            yield f"{twice}Each node breaks a tie by the rings that it was in itself (rule V9)."
+            why = "Each node breaks a tie by the rings that it was in itself (rule V9)."
+            twice = "It takes two splits in a row, in which a node changes sides."
+            yield f"{twice} {why}" if is_likely else why
         elif cluster.device and cluster.device.algorithm == "lms":
-            three = "It takes three rings that all reach the QDevice, of which two then join. "
-            yield (
-                f"{three * is_likely}The algorithm lms takes no vote back from a ring that does "
-                "not ask (rule D4)."
-            )
+            why = "The algorithm lms takes no vote back from a ring that does not ask (rule D4)."
+            three = "It takes three rings that all reach the QDevice, of which two then join."
+            yield f"{three} {why}" if is_likely else why
         elif cluster.starting_votes < cluster.all_votes:
             yield f"A node that starts expects only {cluster.starting_votes} votes (rule V3)."
-
-    def outline(self) -> Outline:
-        steps = tuple(OutlineStep(f"{m.event} {m.counts}".strip()) for m in self.moments)
-        steps = (steps[0], *map(self._with_actors, steps[1:], self.moments, self.moments[1:]))
-        title = heading(self.context, self.cluster.name, len(self.run.steps), None)
-        return Outline(title, steps, self.conclusion, actors=self.cluster.names)
-
-    def _with_actors(self, step: OutlineStep, before: Moment, after: Moment) -> OutlineStep:
-        changed = (n for n in self.cluster.names if before.now.get(n) != after.now.get(n))
-        return replace(step, actors=tuple(changed))
-
-    def text(self) -> str:
-        return self.outline().text().removesuffix("\n")
-
-    def data(self) -> dict[str, Any]:
-        actions = [None, *(step.action for step in self.run.steps)]
-        rows = zip(actions, self.outline().steps, self.moments, strict=True)
-        return {
-            "title": self.context.title,
-            "loop_start": None,
-            "steps": [
-                {"number": n, "action": action, "sentences": [step.text], "nodes": as_json(m.now)}
-                for n, (action, step, m) in enumerate(rows)
-            ],
-            "conclusion": {"sentences": list(self.conclusion)},
-        }
-
-    def picture(self) -> str:
-        outline = self.outline()
-        return captioned(
-            _table(self.cluster, self.moments, is_refutation=True),
-            outline.heading,
-            self.conclusion[0],
-            steps=[step.text for step in outline.steps],
-            reasons=self.conclusion[1:],
-        ).source()
 
 
 def as_json(now: Standings) -> dict[str, Any]:
     return {name: {**asdict(s), "ring": sorted(s.ring)} for name, s in now.items()}
 
 
-def picture_of(cluster: Cluster, course: Sequence[Moment], texts: Sequence[str]) -> str:
-    """Of a run that refutes nothing. The first of the `texts` is its title."""
-    body = _table(cluster, course, is_refutation=False)
-    return titled(body, texts, [moment.event for moment in course]).source()
+_LEGEND = {
+    Look.ACTIVE: "quorate; nodes in one box are one ring",
+    Look.WAITING: "activity blocked",
+    Look.IDLE: "has not decided yet",
+}
+_STYLE = Style(_LEGEND, width=88, partition_word="ring")
 
 
-_SIZE, _LANE, _GAP = 9.5, 88.0, 3.0
-_QUORATE = box_meaning("quorate; nodes in one box are one ring", 1, "#CFE8CF", "#2E7D32")
-_BLOCKED = box_meaning("activity blocked", 2, "#FBE9C6", "#9A6700")
-_WAITING = box_meaning("has not decided yet", 3, "white", "#8A8A8A")
-_WRONG = box_meaning("refutes the claim", 90, "transparent", WRONG, 2.4)
+def table_of(cluster: Cluster, course: Sequence[Moment]) -> RunTable:
+    rows = [
+        Row(
+            moment.event,
+            [_cell(cluster, moment.now.get(name)) for name in cluster.names],
+            moment.counts,
+            moment.action,
+            {"nodes": as_json(moment.now)},
+        )
+        for moment in course
+    ]
+    return RunTable(cluster.names, rows, _STYLE)
 
 
-def _table(cluster: Cluster, course: Sequence[Moment], *, is_refutation: bool) -> Block:
-    """A row for each moment and a column for each node. In a large cluster, nodes that fare alike
-    share one. Columns are ordered so that the latest rings are not torn apart."""
-
-    def history(name: str) -> tuple[Standing | None, ...]:
-        return tuple(moment.now.get(name) for moment in course)
-
-    def position(name: str) -> list[int]:
-        rings = (standing.ring if standing else {name} for standing in reversed(history(name)))
-        return [min(map(cluster.names.index, ring)) for ring in rings]
-
-    lanes: dict[object, list[str]] = {}
-    for name in sorted(cluster.names, key=position):
-        lanes.setdefault(history(name) if len(cluster.nodes) > LISTED else name, []).append(name)
-    labels = [fitted([listed(cluster, names)], _LANE - 4, _SIZE, True) for names in lanes.values()]
-    top = max(map(len, labels)) * _SIZE * LEADING + 6
-    rows = Rows.of((moment.event for moment in course), top, wide=190)
-    rows = replace(rows, needed=(3 * _SIZE * LEADING + 12,) * len(course))
-    left = rows.right + 8
-    width = left + _LANE * len(lanes)
-    shapes: list[Shape] = [*rows.shapes(width)]
-    for number, label in enumerate(labels):
-        shapes.append(Words(f"node {number}", left + number * _LANE, 0, _LANE, label, _SIZE, True))
-    for row, moment in enumerate(course):
-        x, y, height = left, rows.tops[row] + _GAP, rows.tops[row + 1] - rows.tops[row] - 2 * _GAP
-        cells = (moment.now.get(names[0]) for names in lanes.values())
-        boxes = [(standing, len([*same])) for standing, same in groupby(cells)]
-        for standing, span in boxes:
-            key, room = f"cell {row} {x:.0f}", span * _LANE - 2 * _GAP
-            is_torn = sum(bool(s and standing and s.ring == standing.ring) for s, _ in boxes) > 1
-            lines = _cell_lines(cluster, standing, room, is_torn=is_torn)
-            if standing:
-                meaning = _QUORATE if standing.is_quorate else _BLOCKED
-                meaning = meaning if standing.is_decided else _WAITING
-                sample: Any = meaning.sample[0]
-                box = replace(sample, key=key, x=x + _GAP, y=y, width=room, height=height)
-                shapes.append(replace(box, meaning=meaning))
-            middle = y + (height - len(lines) * _SIZE * LEADING) / 2
-            shapes.append(Words(f"{key} words", x + _GAP, middle, room, lines, _SIZE))
-            x += span * _LANE
-    if is_refutation:
-        y = rows.tops[-2]
-        frame = Box("violated", 0, y, width, rows.bottom - y, "transparent", WRONG, 2.4)
-        shapes.append(replace(frame, meaning=_WRONG))
-    return Block(width, rows.bottom, tuple(shapes))
-
-
-def _cell_lines(
-    cluster: Cluster, standing: Standing | None, room: float, *, is_torn: bool
-) -> tuple[str, ...]:
+def _cell(cluster: Cluster, standing: Standing | None) -> Cell:
     if standing is None:
-        return ("down",)
+        return Cell(("down",), Look.DOWN)
     if not standing.is_decided:
-        return ("undecided",)
-    verdict = "quorate" if standing.is_quorate else "blocked"
+        return Cell(("undecided",), Look.IDLE, partition=standing.ring)
+    lines = ["quorate" if standing.is_quorate else "blocked"]
     if standing.is_quorate and standing.total < standing.quorum and cluster.tie_breaker:
-        verdict = "wins the tie"
-    votes = f"{standing.total} of {standing.expected}, needs {standing.quorum}"
-    notes = ["with QDevice"] if standing.device_votes else []
-    if is_torn:
-        ring = f"ring of {listed(cluster, standing.ring)}"
-        notes = [ring if text_width(ring, _SIZE) < room else f"in a ring of {len(standing.ring)}"]
-    return (verdict, *([votes] if cluster.has_provider else []), *notes)
+        lines = ["wins the tie"]
+    if cluster.has_provider:
+        lines.append(f"{standing.total} of {standing.expected}, needs {standing.quorum}")
+    if standing.device_votes:
+        lines.append("with QDevice")
+    look = Look.ACTIVE if standing.is_quorate else Look.WAITING
+    return Cell(tuple(lines), look, partition=standing.ring)

@@ -14,8 +14,8 @@ from quorate.families.corosync.explanation import (
     as_json,
     counted,
     listed,
-    picture_of,
     quorate_rings,
+    table_of,
 )
 from quorate.families.corosync.model import Simulation, TooManyStates, standings
 from quorate.families.corosync.steps import QuorumStep, events_between, read_steps, why_open
@@ -80,7 +80,7 @@ def _answer(
             summary,
             [("votes", counted(cluster, views[-1]))] if views[-1] else [],
             {"nodes": as_json(views[-1])},
-            partial(picture_of, cluster, moments, [f"{written(cluster.name)}: {summary}"]),
+            partial(table_of(cluster, moments).picture, f"{written(cluster.name)}: {summary}"),
         )
         outcomes.setdefault(repr(rings), outcome)
     assumptions = [*QuorumScenario(cluster, steps=("",)).sentences()]

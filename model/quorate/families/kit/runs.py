@@ -16,7 +16,7 @@ from quorate.drawing.captions import box_meaning, captioned, fitted, titled
 from quorate.drawing.metrics import LEADING, text_width
 from quorate.drawing.rows import Rows
 from quorate.drawing.shapes import Block, Box, Shape, Words
-from quorate.text import LISTED, enumerated, quoted, written
+from quorate.text import LISTED, abridged, enumerated, quoted, written
 
 
 class Look(enum.Enum):
@@ -154,7 +154,7 @@ class _Span:
 def _drawn(table: RunTable, *, is_refutation: bool) -> Block:
     lanes, style = _lanes(table), table.style
     labels = [
-        fitted([_listed([table.columns[index] for index in lane])], style.width - 4, _SIZE, True)
+        fitted([named([table.columns[index] for index in lane])], style.width - 4, _SIZE, True)
         for lane in lanes
     ]
     spans = [[*_spans(table, [row.cells[lane[0]] for lane in lanes])] for row in table.rows]
@@ -211,9 +211,9 @@ def _spans(table: RunTable, cells: Sequence[Cell]) -> Iterator[_Span]:
         is_torn = bool(cell.partition) and boxes_of[cell.partition] > 1
         if word and is_torn and cell.look is not Look.IDLE:
             members = [name for name in table.columns if name in cell.partition]
-            named = f"{word} of {_listed(members)}"
-            fits = text_width(named, _SIZE) < width
-            texts.append(named if fits else f"in a {word} of {len(members)}")
+            whole = f"{word} of {named(members)}"
+            fits = text_width(whole, _SIZE) < width
+            texts.append(whole if fits else f"in a {word} of {len(members)}")
         yield _Span(x, width, tuple(_wrapped(texts, width)), cell.look)
         x += count * table.style.width
 
@@ -243,8 +243,9 @@ def _shortened(roles: Sequence[str]) -> Sequence[str]:
     return [*shown, f"and {len(roles) - len(shown)} more"]
 
 
-def _listed(names: Sequence[str]) -> str:
+def named(names: Sequence[str], last: str = "and") -> str:
+    """Such as "a, b and c", or "a, b, c, d and 5 others"."""
     forms = [quoted(written(name)) for name in names]
     if len(forms) > LISTED:
-        forms[LISTED - 2 :] = [f"{len(forms) - LISTED + 2} others"]
-    return enumerated(forms)
+        forms = abridged(forms, LISTED - 2, "others")
+    return enumerated(forms, last)

@@ -14,7 +14,7 @@ from quorate.checker.specs.claims import SpecMutant
 from quorate.errors import Place
 from quorate.families.corosync import claims as quorum
 from quorate.families.pacemaker import spec
-from quorate.families.pacemaker.config import Config, Location, Resource, Unmodelled
+from quorate.families.pacemaker.config import Config, Location, Resource, UnmodelledForResources
 from quorate.families.pacemaker.failures import is_asked
 from quorate.families.pacemaker.fencing.claims import (
     no_dual_activity,
@@ -182,16 +182,19 @@ def _comes_back(config: Config, resource: Resource) -> Claim:
 
 
 def _leaves_stopped(scenario: PacemakerScenario) -> SpecMutant:
-    broken = spec.may_leave_stopped(scenario.problem.specs[0])
-    return SpecMutant("LEAVES_STOPPED", "the scheduler may use no node", broken)
+    return scenario.mutant("LEAVES_STOPPED", "the scheduler may use no node", spec.MayLeaveStopped)
+
+
+def _resource_name(config: Config, key: Key) -> str:
+    name = written(config.resource[key.primitive].name)
+    return f"the promoted {name}" if key.is_promoted else name
 
 
 def _leaves(config: Config, resource: Resource) -> Claim:
     scenario, name = PacemakerScenario(config, "failure", resource.name), written(resource.name)
     cone, constants = scheduler_of(config).cone(scenario.goals), scenario.cut.constants
     moving = (
-        f"{'the promoted ' if key.is_promoted else ''}{written(config.resource[key.primitive].name)} "
-        "leaves the node too, as its scores decide"
+        f"{_resource_name(config, key)} leaves the node too, as its scores decide"
         for key in scenario.failures.assumed_to_move
     )
     can_fail = constants["can_start"] and not constants["has_rivals"]
@@ -325,7 +328,7 @@ def _involves_fencing(scenario: PacemakerScenario) -> bool:
     return scenario.kind in {"takeover", "race", "crash"}
 
 
-def _touching(scenario: PacemakerScenario) -> Iterator[Unmodelled]:
+def _touching(scenario: PacemakerScenario) -> Iterator[UnmodelledForResources]:
     """The settings that are not modelled, and can affect the claim."""
     config = scenario.subject
     primitives: list[str] = []

@@ -12,6 +12,7 @@ from typing import Literal, TypeAlias
 
 from quorate.errors import Place
 from quorate.families.corosync.cluster import Cluster, Refused
+from quorate.families.kit.settings import Unmodelled
 from quorate.families.kit.stored import unstored_place
 from quorate.families.pacemaker.fencing.config import FenceDevice, FenceLevel, Sbd
 from quorate.text import written
@@ -216,17 +217,15 @@ class Order:
 
 
 @dataclass(frozen=True)
-class Unmodelled:
-    """`reason` is a sentence without its full stop that names the setting. It makes the claims
-    about the `resources` UNKNOWN, and about all that depend on them; without any, all claims of
-    Pacemaker. A bundle or a remote connection is kept as a primitive that is named here. One that
-    `repairs_nothing` withholds proofs, but does not hide what other settings break."""
+class UnmodelledForResources(Unmodelled):
+    """It makes the claims about the `resources` UNKNOWN, and about all that depend on them; without
+    any, all claims of Pacemaker. A bundle or a remote connection is kept as a primitive that is
+    named here. One that `repairs_nothing` withholds proofs, but does not hide what other settings
+    break."""
 
-    reason: str
     resources: tuple[str, ...] = ()
     reach: Reach = "all"
     repairs_nothing: bool = False
-    place: Place | None = unstored_place()
 
 
 @dataclass(frozen=True)
@@ -264,7 +263,7 @@ class Config:
     maintenance_mode: bool = False
     stop_all_resources: bool = False
     start_failure_is_fatal: bool = True
-    unmodelled: tuple[Unmodelled, ...] = ()
+    unmodelled: tuple[UnmodelledForResources, ...] = ()
     version: tuple[int, ...] = ()
     """dc-version; empty if the CIB does not say."""
     spellings: tuple[tuple[str, str], ...] = ()

@@ -12,7 +12,7 @@ from quorate.families.pacemaker.config import Colocation, Config, Order, Primiti
 from quorate.families.pacemaker.fencing import edits as fencing
 from quorate.families.pacemaker.ordering import Need, Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.units import Key
+from quorate.families.pacemaker.units import Key, key_of
 from quorate.text import written
 
 _MOST_IN_ONE = 20
@@ -106,9 +106,9 @@ def _is_pair(config: Config, name: str) -> bool:
 
 def _missing_constraints(config: Config) -> Iterator[Edit[Config]]:
     ordering, scheduler = ordering_of(config), scheduler_of(config)
-    for need in ordering.needs:
+    for need in (need for resource in config.resources for need in ordering.needs_of(resource)):
         user, provider = config.resource[need.user], config.resource[need.provider.primitive]
-        start, used = Operation(need.user, "start"), scheduler.key_of(need.provider)
+        start, used = Operation(need.user, "start"), key_of(config, need.provider)
         if user is provider:
             continue
         starts_after = need.provider in closure([start], ordering.before)

@@ -19,7 +19,7 @@ from quorate.families.pacemaker.subsystems import Subsystem
 from quorate.families.pacemaker.units import Key, key_of
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState
-from quorate.text import capital, enumerated, written
+from quorate.text import abridged, capital, enumerated, written
 
 _MOST_CAUSES = 3
 _EFFECTS: Mapping[str, Effect] = {
@@ -109,8 +109,7 @@ def _scheduled(scenario: Subsystem, placed: Placed) -> tuple[str, dict[str, froz
     shown = _shown(scenario, running(config, placed))
     rest = {name: nodes - shown.get(f"{name} (promoted)", set()) for name, nodes in shown.items()}
     where = [f"{name} on {listed(config.corosync, nodes)}" for name, nodes in rest.items() if nodes]
-    if len(where) > 4:
-        where[4:] = [f"{len(where) - 4} more"]
+    where = abridged(where, 4)
     return f"Pacemaker runs {enumerated(where)}." if where else "Pacemaker starts nothing.", rest
 
 

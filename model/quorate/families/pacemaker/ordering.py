@@ -23,6 +23,8 @@ INVERSE: Mapping[Action, Action] = {
 RISING: tuple[Action, ...] = ("start", "promote")
 
 _VOLUME_GROUPS = {"LVM", "LVM-activate"}
+_LONGEST_PREFIX = 300
+"""Of the device of a volume, since the name of a volume group has at most 127 characters."""
 _PATHS = ("datadir", "pgdata", "nfs_shared_infodir", "directory")
 
 
@@ -222,7 +224,7 @@ class Ordering:
             return
         device, groups = user.parameter("device"), set[str]()
         # The device mapper doubles each hyphen of a name, so a single one ends that of the group.
-        for end in re.finditer(r"/|-(?!-)", device):
+        for end in re.finditer(r"/|-(?!-)", device[:_LONGEST_PREFIX]):
             groups |= self._providing("volumes", device[: end.end()])
         for group in self._only(user, groups):
             reason = f"mounts {written(device)}, a volume of that group"

@@ -8,7 +8,7 @@ from typing import Literal, TypeAlias
 
 from quorate.checker.family import HEAD, ConfigFile, Recogniser, head_of
 from quorate.checker.files import beginning
-from quorate.families.corosync.recognition import is_conf, is_status, with_rest
+from quorate.families.corosync.recognition import is_conf, is_status, with_rest, with_supplements
 
 Form: TypeAlias = Literal["xml", "crm", "pcs", "sbd", "status", "commands", "corosync", "votes"]
 CIB_FORMS: tuple[Form, ...] = ("xml", "crm", "pcs")
@@ -116,7 +116,5 @@ class PacemakerFiles(Recogniser):
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
         return [group for group in _groups(paths, "status") if group[1:]]
 
-    def find(self, folder: Path, files: Sequence[Path]) -> Iterator[ConfigFile]:
-        for first, *others in _groups(files):
-            supplement = first.with_name(f"{first.stem}.with.toml")
-            yield ConfigFile(first, supplement if supplement in files else None, tuple(others))
+    def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
+        return with_supplements(_groups(files), files)

@@ -24,12 +24,13 @@ from quorate.families.corosync.reproduction import (
 from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.machines import same_machine
 from quorate.families.kit.runs import Counterexample
+from quorate.families.kit.scenario import ScenarioModel
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.daemons import Order, Pacemakers, pacemakers, why_unavailable
 from quorate.families.pacemaker.fencing.config import FenceDevice
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.scenarios import PacemakerModel, PacemakerScenario
+from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.families.pacemaker.stand_ins import ATTEMPTS, Device, Level, StandIns
 from quorate.report.text.reproduction import Comparison, PlayedStep, Reproduction
 from quorate.spec.interpreter import SpecRun, SpecState
@@ -82,7 +83,7 @@ def prepared(replayed: Replayed) -> Callable[[Callable[[str], None]], Reproducti
     several can run in threads."""
     scenario, model = replayed.scenario, replayed.model
     assert isinstance(scenario, PacemakerScenario)
-    assert isinstance(model, PacemakerModel)
+    assert isinstance(model, ScenarioModel)
     config, run = scenario.subject, model.run(replayed.trace)
     if scenario.kind not in {"takeover", "race", "crash"}:
         raise InputError(

@@ -1,45 +1,23 @@
-"""What each kind of claim assumes, its model, and how it is stored."""
+"""What each kind of claim assumes, and its model."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, assert_never
 
 from quorate.checker.claim import Claim
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import spec_claim
-from quorate.checker.specs.model import SpecModel
-from quorate.families.kit import stored
+from quorate.families.kit.scenario import SpecScenario
 from quorate.families.pacemaker.explanation import explain
 from quorate.families.pacemaker.fencing import spec
-from quorate.families.pacemaker.problem import Problem, instance_of
 from quorate.families.pacemaker.subsystems import Subsystem
 from quorate.spec.instance import SpecInstance
-from quorate.system import Trace
+from quorate.spec.interpreter import SpecRun
 
 
 @dataclass(frozen=True)
-class _SymmetryClass:
-    problem: Problem
-    parts: tuple[object, ...]
-
-    def renamed(self, trace: Trace, of: object) -> Trace:
-        if of != self:
-            raise ValueError("the runs are of different systems")
-        return trace
-
-
-@dataclass(frozen=True, eq=False)
-class PacemakerModel(SpecModel):
-    scenario: Any = None
-
-    def explanation(self, trace: Trace, context: Context) -> Explanation:
-        return explain(self.scenario, self.instance, self.run(trace), context)
-
-
-@dataclass(frozen=True)
-class PacemakerScenario(Subsystem):
+class PacemakerScenario(Subsystem, SpecScenario):
     family = "pacemaker"
-    label = ""
 
     def sentences(self) -> Iterator[str]:
         match self.kind:
@@ -69,27 +47,15 @@ class PacemakerScenario(Subsystem):
             case _:
                 assert_never(self.kind)
 
-    @property
-    def instance(self) -> SpecInstance:
-        return instance_of(self.problem)
-
     def claim(self, method: str, topic: str, **parts: Any) -> Claim:
         """About the property `method` of the spec."""
         parts |= {"about": "" if self.kind == "race" else self.about, "topic": topic}
         shown = f"pacemaker: {self.kind}"
         return spec_claim(self, method, sources=("docs/linux/pacemaker.md",), shown=shown, **parts)
 
-    def model(self) -> PacemakerModel:
-        counts_by_laws = spec.MajorityTakeover in self.problem.specs
-        return PacemakerModel(self.instance, adders=not counts_by_laws, scenario=self)
+    @property
+    def adders(self) -> bool:
+        return spec.MajorityTakeover not in self.problem.specs
 
-    def symmetry_class(self, claim: Claim) -> _SymmetryClass:
-        parts = (claim.make_property, claim.make_cover, claim.depth_bound)
-        return _SymmetryClass(self.problem, parts)
-
-    def to_json(self) -> dict[str, Any]:
-        return stored.stored("pacemaker", self)
-
-    @classmethod
-    def from_json(cls, data: Mapping[str, Any]) -> "PacemakerScenario":
-        return stored.read("pacemaker", cls, data)
+    def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Explanation:
+        return explain(self, instance, run, context)

@@ -2,8 +2,7 @@
 
 A setting in no table makes claims UNKNOWN: all for one of the cluster, and otherwise those that
 depend on its resource. Parameters of resource agents are harmless; those of fence agents and SBD
-have tables of their own. The rules are those of docs/linux/pacemaker.md and
-docs/linux/pacemaker-fencing.md.
+have tables of their own. The rules are those of docs/sources/pacemaker.md.
 """
 
 from collections.abc import Iterator

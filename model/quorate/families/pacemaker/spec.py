@@ -1,4 +1,4 @@
-"""The scheduler of Pacemaker 2.1. The rules P, R and O are listed in docs/linux/pacemaker.md.
+"""The scheduler of Pacemaker 2.1. The rules P, R and O are listed in docs/sources/pacemaker.md.
 
 `Scheduling` is its choice of nodes, which `Placement` follows through the crash of a node and
 `Failure` through that of a resource. `Failback` is its choice when a node returns, and `Transition`
@@ -18,7 +18,6 @@ They are not in the spec, because it gets neither names nor scores: resources th
 those have the same constants, and are decided once.
 """
 
-from functools import cache
 from typing import Literal
 
 import quorate as q
@@ -337,11 +336,6 @@ class Transition(q.Spec):
 class MayLeaveStopped(Scheduling):
     def fits(self, unit: Unit, plan: dict[Unit, set[Host]]) -> bool:
         return not plan[unit] or super().fits(unit, plan)
-
-
-@cache
-def may_leave_stopped(whole: type[Scheduling]) -> type[Scheduling]:
-    return type("MayLeaveStopped", (MayLeaveStopped, whole), {"__module__": __name__})
 
 
 class SkipsOrders(Transition):

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Literal, TypeAlias, assert_never
 
+from quorate.families.kit.scenario import SpecProblem
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, add_scores
 from quorate.families.pacemaker.cut import Cut, cut_for
@@ -12,7 +13,6 @@ from quorate.families.pacemaker.failures import Failures
 from quorate.families.pacemaker.fencing import problems
 from quorate.families.pacemaker.ordering import Operation, closure, ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.problem import Problem
 from quorate.families.pacemaker.units import Key, key_of
 
 Kind: TypeAlias = Literal[
@@ -87,7 +87,7 @@ class Subsystem:
         return {operation: f"t{number}" for number, operation in enumerate(operations)}
 
     @cached_property
-    def problem(self) -> Problem:
+    def problem(self) -> SpecProblem:
         match self.kind:
             case "takeover":
                 return problems.takeover(self.subject, self.resource)
@@ -95,10 +95,10 @@ class Subsystem:
                 return problems.race(self.subject, self.about)
             case "crash" | "beside":
                 placement = spec.LimitedPlacement if self.cut.is_limited else spec.Placement
-                return Problem((placement,), self.cut.sizes, self.cut.constants)
+                return SpecProblem((placement,), self.cut.sizes, self.cut.constants)
             case "failure":
                 failure = spec.LimitedFailure if self.cut.is_limited else spec.Failure
-                return Problem((failure,), self.cut.sizes, self.failures.constants)
+                return SpecProblem((failure,), self.cut.sizes, self.failures.constants)
             case "failback":
                 return self._failback()
             case "start" | "stop" | "all":
@@ -112,7 +112,7 @@ class Subsystem:
         scores, stickiness = scheduler_of(self.subject).preferences(self.resource) or ({}, 0)
         return dict(sorted(scores.items(), key=lambda pair: -pair[1])), stickiness
 
-    def _failback(self) -> Problem:
+    def _failback(self) -> SpecProblem:
         scores, stickiness = self.preferences
         plain = {f"h{number}": score for number, score in enumerate(scores.values())}
         sticky = {host: add_scores(score, stickiness) for host, score in plain.items()}
@@ -121,9 +121,9 @@ class Subsystem:
             "score": {host: ranks.index(score) for host, score in plain.items()},
             "with_stickiness": {host: ranks.index(score) for host, score in sticky.items()},
         }
-        return Problem((spec.Failback,), {"Host": [*plain]}, constants)
+        return SpecProblem((spec.Failback,), {"Host": [*plain]}, constants)
 
-    def _transition(self) -> Problem:
+    def _transition(self) -> SpecProblem:
         tasks, ordering = self.tasks, ordering_of(self.subject)
         needs: dict[str, set[str]] = {task: set() for task in tasks.values()}
         for first, then in self.demands:
@@ -135,4 +135,4 @@ class Subsystem:
             },
             "needs": needs,
         }
-        return Problem((spec.Transition,), {"Task": [*tasks.values()]}, constants)
+        return SpecProblem((spec.Transition,), {"Task": [*tasks.values()]}, constants)

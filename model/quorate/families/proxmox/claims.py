@@ -1,254 +1,25 @@
-"""The claims about guests and watchdogs, and the scenario that they are made under."""
+"""The claims about guests and watchdogs."""
 
-from collections.abc import Hashable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from functools import cached_property, lru_cache
-from typing import Any, Literal, TypeAlias
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Any
 
 from quorate.checker.claim import Claim, Expectation
-from quorate.checker.model import Context, Explanation
-from quorate.checker.portfolio import Engines
-from quorate.checker.specs.claims import SpecMutant, spec_claim
-from quorate.checker.specs.model import SpecModel
+from quorate.naming import slug
+from quorate.checker.specs.claims import spec_claim
 from quorate.errors import Place
 from quorate.families.corosync import claims as quorum
 from quorate.families.corosync import model as votes
 from quorate.families.corosync import proof as quorum_proof
-from quorate.families.corosync.cluster import Cluster, Node
-from quorate.families.corosync.spec import Membership, Operator
-from quorate.families.kit import promises, stored
-from quorate.families.kit.cluster import MOST_FAULTS
-from quorate.families.kit.scenario import combined
-from quorate.families.proxmox import proof, spec
-from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
-from quorate.families.proxmox.explanation import explain
-from quorate.families.proxmox.model import Cut, Needs, Rules
-from quorate.naming import slug
-from quorate.spec.instance import SpecInstance
-from quorate.system import System, Trace
-from quorate.system.first_order.grounding import Grounding
-from quorate.text import enumerated, written
-
-Setting: TypeAlias = Literal["faults", "anything", "forced", "placement"]
+from quorate.families.proxmox import proof
+from quorate.families.proxmox.config import Config, ResourceRule
+from quorate.families.proxmox.model import Rules
+from quorate.families.proxmox.scenarios import GuestScenario
 
 _SOURCES = ("docs/linux/proxmox.md",)
 _RECOVERY = ("fail", "fence", "recover", "start_guest")
-_MOST_FOR_ADDERS = 10
 _RESETS = "Which nodes reset themselves: only those that are cut off from a quorate side?"
-
-
-@dataclass(frozen=True)
-class _System:
-    """A scenario without its names. Claims about equal ones are decided once."""
-
-    cut: Cut
-    own: tuple[Any, ...]
-    faults: tuple[tuple[str, ...], ...]
-    risk: str
-
-    def build(self) -> SpecInstance:
-        if not self.faults:
-            return self.cut.instance(*self.own)
-        sizes, constants = votes.survival_constants(self.cut.cluster, self.faults, self.risk)
-        return self.cut.instance(*self.own, sizes=sizes, constants=constants)
-
-
-_instance = lru_cache(maxsize=256)(_System.build)
-
-
-@lru_cache(maxsize=16)
-def _grounding(instance: SpecInstance, *, adders: bool) -> Grounding:
-    return SpecModel(instance, adders=adders).grounding
-
-
-@dataclass(frozen=True)
-class _Class:
-    system: _System
-    claim: Hashable
-
-    def renamed(self, trace: Trace, of: Any) -> Trace:
-        """Traces have no names."""
-        if of != self:
-            raise ValueError("the claims are not alike")
-        return trace
-
-
-@dataclass(frozen=True, eq=False)
-class GuestModel(SpecModel):
-    scenario: "GuestScenario | None" = None
-
-    @cached_property
-    def grounding(self) -> Grounding:
-        if self.errors:
-            return SpecModel(self.instance, errors=True, adders=self.adders).grounding
-        return _grounding(self.instance, adders=self.adders)
-
-    @cached_property
-    def system(self) -> System:
-        system = self.grounding.system
-        if self.scenario and issubclass(self.instance.spec, proof.AfterFaults):
-            return quorum_proof.with_faults(system, self.scenario.faults)
-        return system
-
-    def engines(self, default: Engines) -> Engines:
-        """No lemmas are inferred from a smaller cluster, since the constants name these nodes."""
-        return default
-
-    def explanation(self, trace: Trace, context: Context) -> Explanation:
-        assert self.scenario is not None
-        named = self.scenario.named
-        instance = replace(named.build(), spec=self.instance.spec)
-        return explain(self.scenario.subject, instance, self.run(trace), context)
-
-
-@dataclass(frozen=True)
-class GuestScenario:
-    """What may happen to the `guests`: the given `faults`; anything, also with a `forced` quorum;
-    or anything that changes their placement, which is asked about a `rule`."""
-
-    subject: Config
-    setting: Setting
-    guests: tuple[str, ...] = ()
-    faults: tuple[tuple[str, ...], ...] = ()
-    risk: str = ""
-    rule: str = ""
-
-    family = "proxmox"
-    label = ""
-
-    def sentences(self) -> Iterator[str]:
-        cluster = self.subject.cluster
-        if self.setting in {"anything", "forced"}:
-            yield from quorum.QuorumScenario(
-                cluster, is_forced=self.setting == "forced"
-            ).sentences()
-            yield "an operator may migrate guests"
-        else:
-            yield "at first, all nodes run in one ring, and the guests are where their files are"
-        if self.setting == "placement":
-            yield "nodes crash, return, and enter and leave maintenance mode, in any order"
-        elif self.faults:
-            yield "a fault may come while the manager is at work; nothing else fails or is repaired"
-        yield "an armed node without quorum is reset before its lock expires"
-        if self.guests:
-            yield "the manager may choose any node that the rules leave"
-            yield "a guest starts wherever its disks are; storage outside the cluster never fails"
-        if self.named.cut.osd_hosts:
-            yield "Ceph's network divides as corosync's does, and Ceph makes no new copies in time"
-
-    @cached_property
-    def named(self) -> _System:
-        rules, cluster = Rules.of(self.subject), self.subject.cluster
-        cut, faults = rules.cut(self.guests), self.faults
-        own: tuple[type[Any], ...]
-        if self.setting == "faults":
-            recovery = proof.AfterCrashes if {*faults} == {("crash",)} else spec.Recovery
-            own = (recovery if self.guests else proof.AfterFaults,)
-            if not self.guests or _can_disagree(cluster):
-                cut = replace(cut, watched=rules.armed | rules.perhaps_armed | rules.armed_by_load)
-        elif self.setting == "placement":
-            own, faults, cut = (proof.OneRing,), (("crash",),), self._for_placement(cut)
-        elif self.setting == "forced":
-            own = (spec.AnyFaults, Operator)
-        elif (lemmas := quorum_proof.membership_with_lemmas(cluster)) == [Membership]:
-            own = (spec.AnyFaults,)
-        else:
-            # With one quorate ring at most, nothing about the guest matters.
-            every = frozenset(cluster.names)
-            anywhere = ((self.guests[0], Needs("", (every,), every, every)),)
-            own, cut = (proof.OneManager, *lemmas), Cut(cluster, anywhere, 1, starts_anywhere=True)
-        if not any({"site", "risk", "partition"} & {*kinds} for kinds in faults):
-            cut = replace(cut, cluster=_without_sites(cut.cluster))
-        return _System(cut.in_order(), own, faults, self.risk)
-
-    def _for_placement(self, cut: Cut) -> Cut:
-        """If the manager keeps the rule, it holds even if every node is quorate."""
-        rule, cluster = self.asked_rule, cut.cluster
-        if isinstance(rule, NodeRule):
-            cut = replace(cut, named=frozenset(dict(rule.nodes)) & frozenset(cluster.names))
-        if not rule.dropped:
-            nodes = tuple(Node(node.name, node.id) for node in cluster.nodes)
-            return replace(cut, cluster=Cluster(cluster.name, nodes, has_provider=False))
-        device = cluster.device and replace(cluster.device, on_node=None)
-        return replace(cut, cluster=replace(cluster, device=device))
-
-    @property
-    def asked_rule(self) -> NodeRule | ResourceRule:
-        return {_key(rule): rule for rule in self.subject.rules}[self.rule]
-
-    @cached_property
-    def _anonymous(self) -> _System:
-        return replace(self.named, cut=self.named.cut.anonymous())
-
-    @property
-    def instance(self) -> SpecInstance:
-        return _instance(self._anonymous)
-
-    @property
-    def effort(self) -> int:
-        cut = self.named.cut
-        return len(cut.cluster.nodes) * (len(self.faults) or 11) * max(1, len(cut.guests))
-
-    def model(self) -> GuestModel:
-        is_large = bool(self.faults) and len(self.subject.cluster.nodes) > _MOST_FOR_ADDERS
-        is_by_laws = is_large or proof.OneManager in self.named.own
-        return GuestModel(self.instance, adders=not is_by_laws, scenario=self)
-
-    def symmetry_class(self, claim: Claim) -> _Class:
-        parts = claim.make_property, claim.make_cover, claim.expectation, claim.shown_along
-        return _Class(self._anonymous, (claim.name, *parts))
-
-    def to_json(self) -> dict[str, Any]:
-        """Of a large cluster, only the guests that matter."""
-        smaller = replace(self, subject=_only(self.subject, self.guests))
-        scenario = smaller if self.guests and smaller.named == self.named else self
-        return stored.stored("proxmox", scenario)
-
-    @classmethod
-    def from_json(cls, data: Mapping[str, Any]) -> "GuestScenario":
-        scenario = stored.read("proxmox", cls, data)
-        if len(scenario.faults) > MOST_FAULTS or not (scenario.guests or scenario.faults):
-            raise ValueError("there are too many faults, or no guests")
-        _ = scenario.instance.attributes
-        return scenario
-
-
-def _key(rule: NodeRule | ResourceRule) -> str:
-    """As in `Config.places`."""
-    return f"{'group' if isinstance(rule, NodeRule) and rule.is_group else 'rule'}.{rule.name}"
-
-
-def _can_disagree(cluster: Cluster) -> bool:
-    """Whether some members of a ring may reset themselves while others are quorate."""
-    device = cluster.device
-    has_paths = device and (device.reached_by is not None or cluster.risks or cluster.links)
-    is_lms = device and device.algorithm != "ffsplit"
-    return bool(has_paths or is_lms or cluster.stands_last or cluster.tie_breaker)
-
-
-def _without_sites(cluster: Cluster) -> Cluster:
-    nodes = tuple(replace(node, site=None) for node in cluster.nodes)
-    device = cluster.device and replace(cluster.device, site=None)
-    return replace(cluster, nodes=nodes, device=device, sites=(), links=(), risks=())
-
-
-def _only(config: Config, guests: tuple[str, ...]) -> Config:
-    """These guests, with all that share a resource affinity rule with them."""
-    kept, size = set(guests), 0
-    while size < (size := len(kept)):
-        kept.update(*(r.guests for r in config.resource_rules if not kept.isdisjoint(r.guests)))
-    node_rules = (
-        replace(rule, guests=tuple(filter(kept.__contains__, rule.guests)))
-        for rule in config.node_rules
-    )
-    return replace(
-        config,
-        guests=tuple(guest for guest in config.guests if guest.id in kept),
-        node_rules=tuple(rule for rule in node_rules if rule.guests),
-        resource_rules=tuple(r for r in config.resource_rules if not kept.isdisjoint(r.guests)),
-        replications=tuple(job for job in config.replications if job.guest in kept),
-        unmodelled=tuple(s for s in config.unmodelled if not s.guests or kept & {*s.guests}),
-    )
 
 
 def _started(config: Config) -> list[str]:
@@ -265,8 +36,8 @@ def guest_claims(config: Config) -> Iterator[Claim]:
     has_sites = len({node.site for node in cluster.nodes}) > 1 and cluster.promised_sites
     if has_sites and cluster.promises.times("site"):
         yield from (_after_sites(config, guest) for guest in started)
-    for risk in cluster.risks if times else ():
-        if not risk.accepted:
+    for risk in cluster.risks:
+        if times and not risk.accepted:
             yield from (_after_risk(config, guest, risk.name) for guest in started)
     for rule in config.resource_rules:
         if not rule.together and len(rules.started.intersection(rule.guests)) > 1:
@@ -280,7 +51,9 @@ def guest_claims(config: Config) -> Iterator[Claim]:
 def claims_on_request(config: Config) -> Iterator[Claim]:
     cluster = config.cluster
     yield from _strict_rules(config, entangled=False)
-    for guest in _started(config) if len(cluster.nodes) > 1 else ():
+    if len(cluster.nodes) == 1:
+        return
+    for guest in _started(config):
         what = "a node is cut off"
         yield _comes_back(config, guest, "isolation", what, faults=(("isolation",),))
         if cluster.has_provider:
@@ -295,18 +68,13 @@ def _claim(scenario: GuestScenario, method: str, name: str, about: str, **parts:
     )
 
 
-def _mutant(scenario: GuestScenario, name: str, sentence: str, rule: type) -> SpecMutant:
-    whole: type = scenario.instance.spec
-    return SpecMutant(name, sentence, combined(rule, whole))
-
-
 def _no_dual_activity(config: Config, guest: str) -> Claim:
     scenario, cluster = GuestScenario(config, "anything", (guest,)), config.cluster
-    is_general = scenario.named.cut.starts_anywhere
+    is_general = scenario.problem.cut.starts_anywhere
     can_fail_over = cluster.all_votes - min(node.votes for node in cluster.nodes) >= cluster.quorum
     mutants = []
     if is_general and can_fail_over and votes.has_plain_votes(cluster):
-        mutants.append(_mutant(scenario, "NO_WATCHDOG", "no watchdog fires", proof.NoWatchdog))
+        mutants.append(scenario.mutant("NO_WATCHDOG", "no watchdog fires", proof.NoWatchdog))
     split = () if is_general else quorum_proof.likely_split(cluster)
     return _claim(
         scenario,
@@ -364,7 +132,7 @@ def _after_crashes(config: Config, guest: str, times: int) -> Claim:
     claim = _comes_back(config, guest, name, what, faults=faults)
     assert isinstance(claim.scenario, GuestScenario)
     sentence = "the manager recovers nothing"
-    return claim.with_mutants(_mutant(claim.scenario, "NO_RECOVERY", sentence, proof.NoRecovery))
+    return claim.with_mutants(claim.scenario.mutant("NO_RECOVERY", sentence, proof.NoRecovery))
 
 
 def _after_sites(config: Config, guest: str) -> Claim:
@@ -386,7 +154,7 @@ def _never_together(config: Config, rule: ResourceRule) -> Claim:
     started = [guest for guest in rule.guests if guest in Rules.of(config).started]
     guests = tuple(started[: len(config.cluster.nodes) + 1])
     return _claim(
-        GuestScenario(config, "placement", guests, rule=_key(rule)),
+        GuestScenario(config, "placement", guests, rule=rule.key),
         "never_together",
         "never-together",
         rule.name,
@@ -405,12 +173,13 @@ def _strict_rules(config: Config, *, entangled: bool) -> Iterator[Claim]:
     started = Rules.of(config).started
     in_others = {guest for rule in config.resource_rules for guest in rule.guests}
     strict = [rule for rule in config.node_rules if rule.strict]
+    count = Counter(guest for rule in strict for guest in set(rule.guests))
     for rule in strict:
         for guest in filter(started.__contains__, rule.guests):
             if entangled == bool(rule.dropped or guest in in_others):
-                is_only = not rule.dropped or sum(guest in other.guests for other in strict) == 1
+                is_only = not rule.dropped or count[guest] == 1
                 yield _claim(
-                    GuestScenario(config, "placement", (guest,), rule=_key(rule)),
+                    GuestScenario(config, "placement", (guest,), rule=rule.key),
                     "stays_on_its_nodes",
                     "stays-on-its-nodes" if is_only else f"stays-on-its-nodes({rule.name})",
                     guest,
@@ -474,7 +243,7 @@ def _doubts(config: Config, claim: Claim) -> Iterator[tuple[str, bool]]:
     for setting in config.unmodelled:
         # Where a related guest fails to start, it still takes the same node.
         touched = scenario.guests if setting.only_recovery else guests
-        is_touched = not setting.guests or any(guest in setting.guests for guest in touched)
+        is_touched = not setting.guests or not setting.guest_set.isdisjoint(touched)
         is_spared = scenario.setting in setting.spared or (
             setting.only_recovery and not is_recovery
         )
@@ -484,9 +253,9 @@ def _doubts(config: Config, claim: Claim) -> Iterator[tuple[str, bool]]:
         if setting.may_help == "placement" and is_recovery:
             guest = scenario.guests[0]
             may_help = not (_is_pinned(config, guest) or _is_free(config, guest))
-        yield setting.told(*scenario.guests[:1]), may_help
+        yield setting.told_for(*scenario.guests[:1]), may_help
     cuts_links = any(risk.links for risk in cluster.risks if risk.name == scenario.risk)
-    if is_recovery and cuts_links and scenario.named.cut.other_monitors:
+    if is_recovery and cuts_links and scenario.problem.cut.other_monitors:
         yield "a Ceph monitor outside the cluster may side with either part of a network", False
 
 
@@ -503,27 +272,11 @@ def _is_free(config: Config, name: str) -> bool:
     return config.guest[name].has_file and is_anywhere and not (needs.apart or needs.together)
 
 
-def promising(config: Config, name: str) -> Config | None:
-    """The configuration with the promise that a claim of this name checks."""
-    name = name.partition(" of ")[0].replace("comes-back-after-", "survives-")
-    cluster = promises.promising(config.cluster, name) or promises.promising(
-        config.cluster, f"{name}(1)"
-    )
-    return replace(config, cluster=cluster) if cluster else None
-
-
 def place_of(config: Config, claim: Claim) -> Place | None:
     scenario = claim.scenario
     if isinstance(scenario, GuestScenario) and (scenario.rule or scenario.guests):
         return config.places.get(scenario.rule or scenario.guests[0])
     return quorum.place_of(config.cluster, claim)
-
-
-def not_checked(config: Config) -> Iterator[str]:
-    yield from promises.not_checked(config.cluster)
-    if outside := [written(g.id) for g in config.guests if g.state in {None, "ignored"}]:
-        names = outside if len(outside) <= 3 else [*outside[:2], f"{len(outside) - 2} others"]
-        yield f"{enumerated(names)}, since nothing outside HA is recovered"
 
 
 def remedies(config: Config, claims: Sequence[Claim]) -> Iterator[str]:

@@ -1,15 +1,15 @@
 """A Proxmox VE cluster as immutable values. The rules that comments cite are listed in
-docs/linux/proxmox.md."""
+docs/sources/proxmox.md."""
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
 from functools import cached_property
-from pathlib import PurePath
-from typing import Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
 from quorate.errors import Place
 from quorate.families.corosync.cluster import Cluster, Refused
-from quorate.text import escaped
+from quorate.families.kit.settings import Unmodelled
 
 MOST_GUESTS = 5000
 UNLISTED = "any guest"
@@ -61,6 +61,11 @@ class NodeRule:
     absent: tuple[str, ...] = ()
     avoided: tuple[tuple[str, int], ...] = ()
 
+    @property
+    def key(self) -> str:
+        """As in `Config.places`."""
+        return f"group.{self.name}" if self.is_group else f"rule.{self.name}"
+
 
 @dataclass(frozen=True)
 class ResourceRule:
@@ -72,6 +77,10 @@ class ResourceRule:
     together: bool = False
     dropped: str = ""
     absent: tuple[str, ...] = ()
+
+    @property
+    def key(self) -> str:
+        return f"rule.{self.name}"
 
 
 @dataclass(frozen=True)
@@ -129,28 +138,29 @@ class Ceph:
 
 
 @dataclass(frozen=True)
-class Unmodelled:
-    """`reason` is a sentence without its full stop. The setting affects the claims about these
-    `guests`, or about all guests and watchdogs if it names none. With `only_recovery`, it affects
-    only whether they come back. Settings that affect quorum are in `Cluster.unmodelled`.
+class UnmodelledForGuests(Unmodelled):
+    """It affects the claims about these `guests`, or about all guests and watchdogs if it names
+    none. With `only_recovery`, it affects only whether they come back. Settings that affect quorum
+    are in `Cluster.unmodelled`.
 
     `spared` are the settings of scenarios that it does not affect. `may_help` says whether it could
     undo a failure of the model: not at all, by changing where guests go, or in any way. `places`
     are by guest, or by "" for all."""
 
-    reason: str
     guests: tuple[str, ...] = ()
     only_recovery: bool = False
     spared: tuple[str, ...] = ()
     may_help: Help = field(default="yes", compare=False)
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
 
-    def told(self, guest: str = "") -> str:
-        """The reason, with the line that has the setting."""
+    @cached_property
+    def guest_set(self) -> frozenset[str]:
+        return frozenset(self.guests)
+
+    def told_for(self, guest: str = "") -> str:
+        """The reason, with the line that has the setting for this guest, or else for the first."""
         place = self.places.get(guest) or next(iter(self.places.values()), None)
-        if place is None or place.line is None:
-            return self.reason
-        return f"{self.reason} ({escaped(PurePath(place.source).name)}, line {place.line})"
+        return Unmodelled(self.reason, place=place).told()
 
 
 @dataclass(frozen=True)
@@ -172,7 +182,7 @@ class Config:
     shutdown_policy: ShutdownPolicy = "conditional"
     maintenance: tuple[str, ...] = ()
     disarmed: bool = False
-    unmodelled: tuple[Unmodelled, ...] = ()
+    unmodelled: tuple[UnmodelledForGuests, ...] = ()
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
 
     def __post_init__(self) -> None:
@@ -224,3 +234,47 @@ class Config:
     @cached_property
     def storage(self) -> Mapping[str, Storage]:
         return {storage.name: storage for storage in self.storages}
+
+    @cached_property
+    def rule(self) -> Mapping[str, NodeRule | ResourceRule]:
+        """By its key."""
+        return {rule.key: rule for rule in self.rules}
+
+    def only(self, guests: Iterable[str]) -> "Config":
+        """With these guests, and all that resource affinity rules connect to them."""
+        kept, new = set[str](), set(guests)
+        while new:
+            kept |= new
+            new = {g for rule in self._naming("resource_rules", new) for g in rule.guests} - kept
+        node_rules = (
+            replace(rule, guests=tuple(filter(kept.__contains__, rule.guests)))
+            for rule in self._naming("node_rules", kept)
+        )
+        return replace(
+            self,
+            guests=self._naming("guests", kept),
+            node_rules=tuple(node_rules),
+            resource_rules=self._naming("resource_rules", kept),
+            replications=self._naming("replications", kept),
+            unmodelled=tuple(s for s in self.unmodelled if not s.guests or kept & s.guest_set),
+        )
+
+    def _naming(self, part: str, guests: Iterable[str]) -> tuple[Any, ...]:
+        """The items of this field that name one of the guests, in their order."""
+        positions = {n for guest in guests for n in self._positions.get((part, guest), ())}
+        return tuple(getattr(self, part)[position] for position in sorted(positions))
+
+    @cached_property
+    def _positions(self) -> Mapping[tuple[str, str], list[int]]:
+        named: dict[str, list[tuple[str, ...]]] = {
+            "guests": [(guest.id,) for guest in self.guests],
+            "node_rules": [rule.guests for rule in self.node_rules],
+            "resource_rules": [rule.guests for rule in self.resource_rules],
+            "replications": [(job.guest,) for job in self.replications],
+        }
+        positions = defaultdict(list)
+        for part, items in named.items():
+            for position, guests in enumerate(items):
+                for guest in guests:
+                    positions[part, guest].append(position)
+        return positions

@@ -249,6 +249,7 @@ def _third_ceph_node(config: Config) -> Iterator[_Change]:
         return
     remove, setup = _run("pvecm", "qdevice", "remove"), Command("pvecm qdevice setup <address>")
     before, after = ([remove], [setup]) if cluster.device else ([], [])
+    instead = ", in place of the QDevice" if cluster.device else ""
     install = [_run("pveceph", "install"), _run("pveceph", "mon", "create")]
     leave = ByHand("Take its OSDs out, wait for Ceph, and destroy them and its monitor")
     for edit in quorum_edits(replace(cluster, device=None), "pvecm"):
@@ -256,8 +257,7 @@ def _third_ceph_node(config: Config) -> Iterator[_Change]:
             hosts = (*(ceph.osd_hosts or cluster.names), node)
             larger = replace(ceph, monitors=(*ceph.monitors, node), osd_hosts=hosts)
             yield (
-                f"{edit.decision} with a Ceph monitor and OSDs"
-                + ", in place of the QDevice" * bool(cluster.device),
+                f"{edit.decision} with a Ceph monitor and OSDs{instead}",
                 {"cluster": edit.config, "ceph": larger},
                 [*before, *edit.commands.make, *install, Command("pveceph osd create <device>")],
                 [leave, *edit.commands.undo, *after],

@@ -14,7 +14,7 @@ from quorate.families.proxmox.model import Rules, ask
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.spec.language import Sort
-from quorate.text import agreeing, enumerated, number_of, written
+from quorate.text import abridged, agreeing, enumerated, number_of, written
 
 _FEW = 4
 _LEGEND = {
@@ -30,17 +30,17 @@ def called(config: Config, guests: Iterable[Any]) -> str:
     """Such as "vm:100 (mail) and ct:101"."""
     every = [config.guest[getattr(guest, "name", guest)] for guest in guests]
     if len(every) > _FEW:
-        first = [written(guest.id) for guest in every[: _FEW - 1]]
-        return enumerated([*first, f"{len(every) - len(first)} others"])
+        return enumerated(abridged([written(guest.id) for guest in every], _FEW - 1, "others"))
     return enumerated([written(f"{g.id} ({g.name})" if g.name else g.id) for g in every])
 
 
 def rule_name(rule: NodeRule | ResourceRule) -> str:
+    kind = "rule"
     if isinstance(rule, NodeRule) and rule.is_group:
-        return f"the {'restricted ' * rule.strict}group {written(rule.name)}"
-    return (
-        f"the {'strict ' * (isinstance(rule, NodeRule) and rule.strict)}rule {written(rule.name)}"
-    )
+        kind = "restricted group" if rule.strict else "group"
+    elif isinstance(rule, NodeRule) and rule.strict:
+        kind = "strict rule"
+    return f"the {kind} {written(rule.name)}"
 
 
 def why_down(
@@ -86,7 +86,7 @@ def _without_disks(config: Config, rules: Any, guest: Any, name: str, node: Any)
     if not rules.has_monitors(node):
         left = len(rules.monitors & rules.ring[node]) + rules.other_monitors
         every = len(rules.monitors) + rules.other_monitors
-        vote = " (the QDevice has no vote there)" * bool(nodes.device)
+        vote = " (the QDevice has no vote there)" if nodes.device else ""
         causes.append(f"{left} of {number_of(every, 'Ceph monitor')} is no majority{vote}")
     zoned = sorted(rules.pools[guest]) if facts.needs(name).zoned else []
     if inactive := [pool for pool in zoned if not rules.is_active(pool, node)]:
@@ -240,11 +240,10 @@ class _NamedRun:
             f"{called(config, [guest])} runs on {self._nodes([node])}"
             for guest, node in state["located"].items()
         ]
-        more = [f"{len(places) - _FEW} more run"] if places[_FEW:] else []
-        resting = self._nodes(state["maintenance"], "is", "are")
-        return f"{enumerated([*places[:_FEW], *more])}." + (
-            f" {resting} in maintenance mode." if state["maintenance"] else ""
-        )
+        start = f"{enumerated(abridged(places, _FEW, 'more run'))}."
+        if state["maintenance"]:
+            start += f" {self._nodes(state['maintenance'], 'is', 'are')} in maintenance mode."
+        return start
 
     def _event(self, step: SpecStep, reset: frozenset[str]) -> str:
         given, after = step.arguments, step.state
@@ -330,10 +329,10 @@ class _NamedRun:
         if not self.run.steps[0].state["quorate"]:
             when, reset = f"{when}, no node is quorate", _names(self.run.steps[0].state["watched"])
         # Only stopped HA guests may not have armed it.
-        reset, may = (
-            (certain, "") if (certain := reset & Rules.of(config).armed) else (reset, "may ")
-        )
-        they = self._nodes(reset, f"{may}reset{'s' * (not may)} itself", f"{may}reset themselves")
+        if certain := reset & Rules.of(config).armed:
+            reset, they = certain, self._nodes(certain, "resets itself", "reset themselves")
+        else:
+            they = self._nodes(reset, "may reset itself", "may reset themselves")
         here = (guest for guest in config.guests if guest.node in reset)
         guests = [guest.id for guest in here if guest.state not in {"stopped", "disabled"}]
         yield f"{when}, and {they}{f', with {called(config, guests)}' if guests else ''}."

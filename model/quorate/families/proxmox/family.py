@@ -1,24 +1,22 @@
 """Proxmox VE as a family. What `check` does not need is imported late."""
 
-from collections.abc import Hashable, Iterable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.claim import Acceptance, Claim
-from quorate.checker.family import Chapter, Edit, Example, Family, Loaded
+from quorate.checker.claim import Claim
+from quorate.checker.family import Chapter, Edit, Loaded
 from quorate.checker.files import shown
-from quorate.checker.model import Scenario
-from quorate.errors import InputError, Place
-from quorate.families.corosync import claims as quorum
+from quorate.checker.notes import Note
+from quorate.errors import Place
 from quorate.families.corosync.claims import quorum_claims
-from quorate.families.kit.promises import acceptances
+from quorate.families.corosync.cluster import Cluster
+from quorate.families.corosync.family import QuorumFamily
 from quorate.families.proxmox.claims import (
-    GuestScenario,
     claims_on_request,
     guest_claims,
-    not_checked,
     place_of,
-    promising,
     remedies,
     why_unknown,
     with_doubt,
@@ -27,14 +25,17 @@ from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.readers.export import export_script
 from quorate.families.proxmox.readers.folder import read_config
 from quorate.families.proxmox.recognition import ProxmoxFiles
+from quorate.families.proxmox.scenarios import GuestScenario
 from quorate.families.proxmox.summary import describe, dump, notes
 from quorate.report.text.what_if import WhatIf
+from quorate.text import abridged, enumerated, written
 
 _PICTURES = ("no_reset_after_crash", "comes_back", "runs_once")
 
 
-class Proxmox(ProxmoxFiles, Family[Config]):
+class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
     name = "proxmox"
+    scenario_type = GuestScenario
     chapters = (
         Chapter(
             "Proxmox VE",
@@ -44,14 +45,17 @@ class Proxmox(ProxmoxFiles, Family[Config]):
         ),
     )
 
-    def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded[Config]:
+    def read_files(
+        self, paths: Sequence[Path], supplement: Path | None
+    ) -> tuple[Config, list[Note]]:
         config, found = read_config(paths, supplement)
-        first, *others = map(shown, paths)
-        beside = shown(supplement) if supplement else None
-        return Loaded(self, config, first, (*notes(config, first), *found), beside, tuple(others))
+        return config, [*notes(config, shown(paths[0])), *found]
 
-    def read(self, path: Path, supplement: Path | None) -> Loaded[Config]:
-        return self.read_together([path], supplement)
+    def cluster_of(self, config: Config) -> Cluster:
+        return config.cluster
+
+    def with_cluster(self, config: Config, cluster: Cluster) -> Config:
+        return replace(config, cluster=cluster)
 
     def export_script(self) -> str:
         return export_script()
@@ -62,22 +66,23 @@ class Proxmox(ProxmoxFiles, Family[Config]):
 
     def claims_on_request(self, config: Config) -> Iterable[Claim]:
         own = (with_doubt(config, claim) for claim in claims_on_request(config))
-        return (*quorum.claims_on_request(config.cluster), *own)
+        return (*super().claims_on_request(config), *own)
 
     def why_unknown(self, config: Config, claim: Claim) -> str | None:
         return why_unknown(config, claim)
 
     def promising(self, config: Config, name: str) -> Config | None:
-        return promising(config, name)
-
-    def acceptances(self, config: Config) -> Sequence[Acceptance]:
-        return acceptances(config.cluster)
+        name = name.partition(" of ")[0].replace("comes-back-after-", "survives-")
+        return super().promising(config, name) or super().promising(config, f"{name}(1)")
 
     def remedies(self, config: Config, claims: Sequence[Claim]) -> Iterable[str]:
         return remedies(config, claims)
 
     def not_checked(self, config: Config) -> Iterable[str]:
-        return not_checked(config)
+        yield from super().not_checked(config)
+        if outside := [written(g.id) for g in config.guests if g.state in {None, "ignored"}]:
+            names = abridged(outside, 2, "others") if len(outside) > 3 else outside
+            yield f"{enumerated(names)}, since nothing outside HA is recovered"
 
     def places(self, config: Config, claims: Sequence[Claim]) -> Sequence[Place | None]:
         return [place_of(config, claim) for claim in claims]
@@ -92,26 +97,6 @@ class Proxmox(ProxmoxFiles, Family[Config]):
     def dump(self, config: Config) -> str:
         return dump(config)
 
-    def convert(self, loaded: Loaded[Config]) -> str:
-        raise InputError(
-            "the files of Proxmox VE need no conversion; edit a copy, and put sites and promises "
-            "in a file for --with",
-            loaded.source,
-        )
-
-    def facts(self, config: Config) -> Mapping[str, str]:
-        cluster = config.cluster
-        return {
-            "nodes": str(len(cluster.nodes)),
-            "witness": "QDevice" if cluster.device else "none",
-        }
-
-    def encode(self, scenario: Any) -> Mapping[str, Any]:
-        return dict(scenario.to_json())
-
-    def decode(self, data: Mapping[str, Any]) -> Scenario:
-        return GuestScenario.from_json(data)
-
     def edits(self, config: Config) -> Iterable[Edit[Config]]:
         from quorate.families.proxmox.edits import edits  # noqa: PLC0415
 
@@ -121,16 +106,3 @@ class Proxmox(ProxmoxFiles, Family[Config]):
         from quorate.families.proxmox.what_if import what_if  # noqa: PLC0415
 
         return what_if(loaded, steps, now=now)
-
-    def examples(self) -> Mapping[str, Example]:
-        """The first line of each corosync.conf is a comment with its summary."""
-        examples = {}
-        for folder in (Path(__file__).parent / "examples").iterdir():
-            files = {
-                file.relative_to(folder).as_posix(): file.read_text(encoding="utf-8")
-                for file in sorted(folder.rglob("*"))
-                if file.is_file()
-            }
-            summary = files["corosync.conf"].partition("\n")[0].removeprefix("# ")
-            examples[folder.name] = Example(folder.name, summary, files)
-        return examples

@@ -51,8 +51,9 @@ class Rules:
             if rule.together:
                 merged = _NONE.union(*(self.bundle[guest] for guest in rule.guests))
                 self.bundle |= dict.fromkeys(merged, merged)
-            for guest in () if rule.together else rule.guests:
-                self._written_apart[guest] |= set(rule.guests) - {guest}
+            else:
+                for guest in rule.guests:
+                    self._written_apart[guest] |= set(rule.guests) - {guest}
         kept = [rule for rule in config.node_rules if not rule.dropped]
         own = {guest: rule for rule in kept for guest in rule.guests}
         shared = {self.bundle[guest]: rule for guest, rule in own.items()}
@@ -73,7 +74,7 @@ class Rules:
         """Only guests that are to be started hold a node for a resource affinity rule."""
         if name not in self._needs:
             guest = self.config.guest[name]
-            others = self.started - {name} if name in self.started else _NONE
+            started = self.started if name in self.started else _NONE
             apart = _NONE.union(
                 *(self._written_apart.get(partner, ()) for partner in self.bundle[name]),
                 *(self.bundle[rival] for rival in self._written_apart.get(name, ())),
@@ -88,8 +89,8 @@ class Rules:
                 min(map(self.spare_copies, pools), default=None),
                 name in self.started,
                 guest.failback,
-                apart & others,
-                self.bundle[name] & others,
+                (apart & started) - {name},
+                (self.bundle[name] & started) - {name},
                 is_rebalanced=guest.rebalanced and name in self.started,
                 zoned=tuple(dict.fromkeys(pool for pool in pools if pool.zones)),
             )
@@ -97,8 +98,10 @@ class Rules:
 
     def _tiers(self, guest: str) -> tuple[Nodes, ...]:
         nodes, rule = self.config.cluster.names, self.node_rule.get(guest)
-        priority = dict.fromkeys(() if rule and rule.strict else nodes, -1)
-        priority |= {node: number for node, number in (rule.nodes if rule else ()) if node in nodes}
+        if rule is None:
+            return (frozenset(nodes),)
+        priority = {} if rule.strict else dict.fromkeys(nodes, -1)
+        priority |= {node: number for node, number in rule.nodes if node in nodes}
         return tuple(
             frozenset(node for node in priority if priority[node] == number)
             for number in sorted(set(priority.values()), reverse=True)
@@ -275,7 +278,8 @@ class Cut:
 
     def _sets(self) -> Iterator[Nodes]:
         for _, needs in self.guests:
-            yield from [frozenset({needs.node})] * (not self.starts_anywhere)
+            if not self.starts_anywhere:
+                yield frozenset({needs.node})
             yield from (*needs.tiers, needs.disks, needs.movable)
             yield from (frozenset(zone.hosts) for pool in needs.zoned for zone in pool.zones)
         yield from (self.maintenance, self.monitors, self.osd_hosts, self.watched, self.named)

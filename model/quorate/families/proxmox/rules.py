@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import TypeAlias, TypeVar
 
 from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
-from quorate.text import enumerated, number_of
+from quorate.text import abridged, enumerated, number_of
 
 Rule: TypeAlias = NodeRule | ResourceRule
 _R = TypeVar("_R", NodeRule, ResourceRule)
@@ -62,8 +62,7 @@ def merged(rules: Iterable[ResourceRule]) -> list[tuple[list[ResourceRule], set[
 
 
 def _titles(rules: Sequence[Rule]) -> str:
-    more = [f"{len(rules) - 4} more"] if len(rules) > 4 else []
-    return enumerated([*map(title, rules[:4]), *more])
+    return enumerated(abridged([*map(title, rules)], 4))
 
 
 def _conflicts(config: Config) -> Iterator[tuple[Sequence[Rule], str]]:
@@ -103,8 +102,13 @@ def _conflicts(config: Config) -> Iterator[tuple[Sequence[Rule], str]]:
             nodes = number_of(len(allowed), "node")
             yield [rule, *paired], f"{what} on the {nodes} of {_titles(paired)}"
     negative = [(rule, members(rule)) for rule in config.resource_rules if not rule.together]
+    negative_of = defaultdict[str, list[int]](list)
+    for index, (_, apart) in enumerate(negative):
+        for guest in apart:
+            negative_of[guest].append(index)
     for positive, guests in merged(config.resource_rules):
-        for rule, apart in negative:
+        for index in sorted({index for guest in guests for index in negative_of[guest]}):
+            rule, apart = negative[index]
             if len(common := guests & apart) > 1:
                 what = f"{enumerated(sorted(common)[:2])} are kept together by {_titles(positive)}"
                 yield [rule, *positive], f"{what}, and apart by {title(rule)}"

@@ -8,7 +8,7 @@ import itertools
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any, TypeAlias
 
 from quorate.families.corosync import steps as quorum
@@ -117,7 +117,8 @@ class _Part:
             certain, chosen, is_at_rest = ask(self.instance, state, _next_steps)
             following = (self.do(state, action, **arguments) for action, arguments in certain)
             forced = next(filter(None, following), None)
-            ends += [state] if is_at_rest and not forced else []
+            if is_at_rest and not forced:
+                ends.append(state)
             options = (self.do(state, action, **arguments) for action, arguments in chosen)
             for after in [forced] if forced else filter(None, options):
                 if key(after) not in seen:
@@ -136,9 +137,12 @@ def _next_steps(rules: Any) -> tuple[list[Any], list[Any], bool]:
     certain: list[Any] = [("go_idle", {"node": n}) for n in rules.maintenance & rules.watched]
     chosen = []
     for guest, node in rules.located.items():
-        certain += [("fence", {"node": node})] * rules.is_lost(guest)
-        certain += [("start_guest", {"guest": guest})] * rules.is_due(guest)
-        certain += [("thaw", {"guest": guest})] * (rules.status[guest] == "freeze")
+        if rules.is_lost(guest):
+            certain.append(("fence", {"node": node}))
+        if rules.is_due(guest):
+            certain.append(("start_guest", {"guest": guest}))
+        if rules.status[guest] == "freeze":
+            certain.append(("thaw", {"guest": guest}))
         action = "recover" if rules.status[guest] == "recovery" else "move"
         if action == "recover" or (rules.can_move(guest) and rules.may_move(guest)):
             targets = rules.choices(guest)
@@ -160,6 +164,21 @@ def _names(nodes: Iterable[Node]) -> Nodes:
 def _certainly_armed(state: SpecState) -> Nodes:
     """W5: a node that has lost its guests may have gone idle."""
     return _names(state["watched"] & set(state["located"].values()).union(*state["runs"].values()))
+
+
+def _without_watchdogs(idle: set[Node], _: _Part, state: SpecState) -> Iterator[SpecState]:
+    """The state in which these nodes have gone idle, if they can."""
+    if _certainly_armed(state).isdisjoint(_names(idle)):
+        yield {**state, "watched": state["watched"] - idle}
+
+
+def _refuse_change_of_mode(course: Course, nodes: Nodes, *, is_entering: bool) -> None:
+    if blocked := nodes - _names(course.votes["quorate"]):
+        name = written(min(blocked))
+        raise StepError(f"{name} is not quorate, so ha-manager cannot change its mode")
+    changing = nodes - course.maintenance if is_entering else nodes & course.maintenance
+    if not changing:
+        raise StepError("this changes nothing; leave the step out")
 
 
 class Simulator:
@@ -234,39 +253,32 @@ class Simulator:
         return staged
 
     def _step(self, course: Course, text: str) -> Iterator[Course]:
-        cluster = self.config.cluster
-        step = quorum.read_step(text, cluster, course.situation, _OWN_STEPS)
-        action, nodes = step.kind, step.nodes
-        if action not in _OWN_STEPS.values():
-            if reason := quorum.why_open(cluster, [step]):
-                raise Open(reason)
-            if step.kind == "force" and not cluster.has_provider:
-                raise StepError("without a quorum provider there is nothing to force; leave it out")
-            if step.kind == "shutdown":
-                nodes = course.situation.running - step.after.running
-                yield from self._all(self._settled, self._shut_down(course, nodes, reboot=False))
-            else:
-                moved = self._after(course, step.after, step.events)
-                yield from self._all(self._settled, moved)
-            return
-        if action == "reboot":
-            for down in self._shut_down(course, nodes, reboot=True):
-                # The node may be back before anybody acts on its absence.
-                for slow in (down, *self._settled(down)):
-                    yield from self._all(self._settled, self._started(slow, nodes))
-            return
-        for name in sorted(nodes - _names(course.votes["quorate"])):
-            raise StepError(f"{written(name)} is not quorate, so ha-manager cannot change its mode")
-        is_entering = action == "enter_maintenance"
-        if is_entering == (nodes <= course.maintenance) == bool(nodes & course.maintenance):
-            raise StepError("this changes nothing; leave the step out")
-        yield from self._settled(self._in_mode(course, nodes, is_entering=is_entering))
+        step = quorum.read_step(text, self.config.cluster, course.situation, _OWN_STEPS)
+        for after in self._taken(course, step):
+            yield from self._settled(after)
 
-    @staticmethod
-    def _all(
-        then: Callable[[Course], Iterable[Course]], courses: Iterable[Course]
-    ) -> Iterator[Course]:
-        return (after for course in courses for after in then(course))
+    def _taken(self, course: Course, step: quorum.QuorumStep) -> Iterable[Course]:
+        """Just after the step, before watchdogs and the manager have acted."""
+        cluster = self.config.cluster
+        if step.kind == "reboot":
+            return self._rebooted(course, step.nodes)
+        if step.kind in {"enter_maintenance", "leave_maintenance"}:
+            is_entering = step.kind == "enter_maintenance"
+            _refuse_change_of_mode(course, step.nodes, is_entering=is_entering)
+            return [self._in_mode(course, step.nodes, is_entering=is_entering)]
+        if reason := quorum.why_open(cluster, [step]):
+            raise Open(reason)
+        if step.kind == "force" and not cluster.has_provider:
+            raise StepError("without a quorum provider there is nothing to force; leave it out")
+        if step.kind == "shutdown":
+            return self._shut_down(course, step.nodes, reboot=False)
+        return self._after(course, step.after, step.events)
+
+    def _rebooted(self, course: Course, nodes: Nodes) -> Iterator[Course]:
+        for down in self._shut_down(course, nodes, reboot=True):
+            # The node may be back before anybody acts on its absence.
+            for slow in (down, *self._settled(down)):
+                yield from self._started(slow, nodes)
 
     def _each(
         self, course: Course, step: Callable[[_Part, SpecState], Iterable[SpecState | None]]
@@ -319,11 +331,13 @@ class Simulator:
                     one,
                     lambda part, s, n=node: [part.do(s, "shut_down", node=n, reboot=reboot)],  # type: ignore[misc]
                 )
-                following += [(stopped, down | {name})] if all(stopped.states) else []
+                if all(stopped.states):
+                    following.append((stopped, down | {name}))
                 is_held = any(
                     node in runs for ss in one.states for s in ss for runs in s["runs"].values()
                 )
-                following += [(one, down)] if is_held and name in one.maintenance else []
+                if is_held and name in one.maintenance:
+                    following.append((one, down))
             courses = following
         for one, down in courses:
             yield from self._stopped(one, down)
@@ -339,11 +353,11 @@ class Simulator:
         )
         for fired in self._fired(course):
             rested = self._each(fired, _Part.at_rest)
-            down = (fired.reset - fired.situation.running) if self.boots_after_reset else _NONE
-            if not down:
+            down = fired.reset - fired.situation.running
+            if down and self.boots_after_reset:
+                yield from (self._each(up, _Part.at_rest) for up in self._started(rested, down))
+            else:
                 yield rested
-            for booted in self._started(rested, down) if down else ():
-                yield self._each(booted, _Part.at_rest)
 
     def _fired(self, course: Course) -> Iterator[Course]:
         """W2, for each set of nodes that may be armed."""
@@ -355,19 +369,14 @@ class Simulator:
             for some in itertools.combinations(unsure, size):
                 reset = certain.union(some)
                 idle = {self.node[name] for name in blocked - reset}
-                fitting = self._each(
-                    course,
-                    lambda _, s, idle=idle: (
-                        [{**s, "watched": s["watched"] - idle}]  # type: ignore[misc]
-                        * _certainly_armed(s).isdisjoint(_names(idle))
-                    ),
-                )
+                fitting = self._each(course, partial(_without_watchdogs, idle))
                 fitting = replace(fitting, perhaps=fitting.perhaps - _names(idle))
                 if not (all(fitting.states) and self._may_arm(fitting, reset)):
                     continue
                 if reset:
                     fitting = replace(fitting, reset=course.reset | reset)
-                    yield from self._all(self._fired, self._stopped(fitting, reset))
+                    for stopped in self._stopped(fitting, reset):
+                        yield from self._fired(stopped)
                 else:
                     yield fitting
 

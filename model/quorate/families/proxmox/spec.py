@@ -1,5 +1,5 @@
 """The HA stack of Proxmox VE, as of pve-ha-manager 5.2. The rules L, W, R, M, S and C are listed in
-docs/linux/proxmox.md.
+docs/sources/proxmox.md.
 
 `Watchdogs` and `Guests` have the rules that always apply. Each feature is a subclass, so that a
 system without it has no such terms. The last classes say what may happen to the cluster. model.py

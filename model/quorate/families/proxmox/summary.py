@@ -15,14 +15,14 @@ from quorate.text import enumerated, escaped, number_of, written
 
 def describe(config: Config) -> str:
     cluster = config.cluster
-    rest = cluster.description.removeprefix(f"{escaped(cluster.name)}: corosync")
-    nodes, _, votes = rest.rpartition("; ")
     managed = sum(guest.state not in {None, "ignored"} for guest in config.guests)
     guests = number_of(managed, "HA guest")
-    guests += f" and {others} outside HA" if (others := len(config.guests) - managed) else ""
+    if others := len(config.guests) - managed:
+        guests += f" and {others} outside HA"
     if UNLISTED in config.guest:
         guests = "HA guests not shown"
-    return f"{escaped(cluster.name)}: Proxmox VE{nodes}, {guests}; {votes}"
+    parts = f"{cluster.node_summary}, {guests}"
+    return f"{escaped(cluster.name)}: Proxmox VE, {parts}; {cluster.vote_summary}"
 
 
 def dump(config: Config) -> str:
@@ -35,9 +35,8 @@ def _lines(config: Config) -> Iterator[str]:
         texts = {k: ",".join(v) if isinstance(v, tuple) else v for k, v in values.items()}
         return "; ".join((head, *(k if v is True else f"{k} {v}" for k, v in texts.items() if v)))
 
-    yield line("ha:", maintenance=config.maintenance, disarmed=config.disarmed).replace(
-        "ha:", f"ha: shutdown_policy={config.shutdown_policy}", 1
-    )
+    policy = f"ha: shutdown_policy={config.shutdown_policy}"
+    yield line(policy, maintenance=config.maintenance, disarmed=config.disarmed)
     for g in config.guests:
         tries = {"max_restart": g.max_restart, "max_relocate": g.max_relocate}
         yield line(
@@ -72,11 +71,10 @@ def _lines(config: Config) -> Iterator[str]:
         yield line(
             f"{s.type}: {s.name}", shared=s.shared, nodes=s.nodes, disabled=s.nodes == (), **sizes
         )
-        for zone in s.pool.zones if s.pool else ():
-            is_stretched = s.pool and s.pool.is_stretched
-            yield line(
-                f"zone of {s.name}", hosts=zone.hosts, copies=str(zone.copies), stretch=is_stretched
-            )
+        if s.pool:
+            head, is_stretched = f"zone of {s.name}", s.pool.is_stretched
+            for zone in s.pool.zones:
+                yield line(head, hosts=zone.hosts, copies=str(zone.copies), stretch=is_stretched)
     for job in config.replications:
         yield line(f"replication: {job.guest}", target=job.target, schedule=job.schedule)
     if ceph := config.ceph:

@@ -47,7 +47,7 @@ def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     except TooManyStates:
         return WhatIf(loaded, texts, reason="the order of messages leaves too many states open")
     reasons = [setting.reason for setting in config.cluster.unmodelled]
-    reasons += [setting.told() for setting in config.unmodelled if not setting.guests]
+    reasons += [setting.told_for() for setting in config.unmodelled if not setting.guests]
     if reasons:
         return WhatIf(loaded, texts, reason=reasons[0])
     titles, effects = titles_of(texts, "All nodes run."), []
@@ -82,8 +82,9 @@ def _by_choice(simulator: Simulator, course: Course) -> Iterator[Course]:
         least = min(count for count, _ in down)
         best.append(tuple(state for count, state in down if count == least))
         others.append(tuple(state for count, state in down if count > least) or best[-1])
-    for chosen in (best, *[others] * (others != best)):
-        yield replace(course, stages=(*earlier, replace(last, states=tuple(chosen))))
+    yield replace(course, stages=(*earlier, replace(last, states=tuple(best))))
+    if others != best:
+        yield replace(course, stages=(*earlier, replace(last, states=tuple(others))))
 
 
 def _effects(config: Config, stage: Stage) -> str:
@@ -101,29 +102,28 @@ def _outcome(simulator: Simulator, course: Course, titles: Sequence[str]) -> Wha
     cluster, rings = config.cluster, quorate_rings(last.now)
     reset = frozenset[str]().union(*(stage.reset for stage in course.stages))
     unknown = {
-        guest: setting.told(guest)
+        guest: setting.told_for(guest)
         for setting in config.unmodelled
         for guest in Rules.of(config).related([*filter(config.guest.get, setting.guests)])
     }
-    texts, down = defaultdict[str, list[str]](list), 0
+    fine, troubled = defaultdict[str, list[str]](list), defaultdict[str, list[str]](list)
     for guest in config.guests:
-        text, fine = "", True
         if guest.id in unknown and guest.id in simulator.guests:
-            text, fine = f"unknown, because {unknown[guest.id]}", False
+            troubled[f"unknown, because {unknown[guest.id]}"].append(guest.id)
         elif guest.state == "started":
-            text, fine = _fate(simulator, last, guest.id)
+            text, is_fine = _fate(simulator, last, guest.id)
+            (fine if is_fine else troubled)[text].append(guest.id)
         elif guest.state in {None, "ignored"} and guest.node in course.restarted:
             text = f"outside HA: stopped with {listed(cluster, [guest.node])}, and not recovered"
-        down += not fine
-        texts[text if fine else f" {text}"].append(guest.id)
-    # What is wrong begins with a blank, and so comes first.
-    details = [(called(config, texts[text]), text.strip()) for text in sorted(filter(None, texts))]
+            fine[text].append(guest.id)
+    fates = (*sorted(troubled.items()), *sorted(fine.items()))
+    details = [(called(config, guests), text) for text, guests in fates]
     if details[_MOST_LINES + 1 :]:
         details[_MOST_LINES:] = [("other guests", "see --json")]
     quorate = " | ".join(listed(cluster, ring) for ring in rings)
-    parts = [
-        f"{'split brain, ' * bool(rings[1:])}quorate: {quorate}" if rings else "no node is quorate"
-    ]
+    parts = [f"quorate: {quorate}" if rings else "no node is quorate"]
+    if len(rings) > 1:
+        parts[0] = f"split brain, {parts[0]}"
     verb = agreeing(
         reset, "has reset itself, with all its", "have reset themselves, with all their"
     )
@@ -132,7 +132,7 @@ def _outcome(simulator: Simulator, course: Course, titles: Sequence[str]) -> Wha
         parts.append(
             f"the shutdown of {listed(cluster, waiting)} waits for a guest that cannot move"
         )
-    if down:
+    if down := sum(map(len, troubled.values())):
         parts.append(f"trouble for {number_of(down, 'HA guest')}")
     summary = "; ".join(parts)
     data = {
@@ -165,7 +165,9 @@ def _fate(simulator: Simulator, stage: Stage, guest: str) -> tuple[str, bool]:
         else:
             troubles[why_down(config, instance, state, member, guest)] = None
     texts = [f"runs on {listed(config.cluster, nodes, 'or')}"] if nodes else []
-    texts += [*[*troubles][:1], *["fares likewise on another node"] * (len(troubles) > 1)]
+    texts += [*troubles][:1]
+    if len(troubles) > 1:
+        texts.append("fares likewise on another node")
     return "; or ".join(texts), not troubles
 
 

@@ -3,26 +3,19 @@
 from dataclasses import replace
 
 from quorate.checker.claim import Claim, Expectation, SideCondition
-from quorate.checker.specs.claims import SpecMutant
-from quorate.families.kit.scenario import combined
+from quorate.naming import slug
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.config import ALL
 from quorate.families.pacemaker.fencing.doubts import doubt_about
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
-from quorate.naming import slug
 from quorate.text import written
 
 _ONCE = "Does each resource run on one node at a time?"
 
 
 _FAULTS = {f"survives-{fault}(1)": fault for fault in ("crash", "isolation", "partition")}
-
-
-def _broken(scenario: PacemakerScenario, rule: type) -> type:
-    whole: type = scenario.instance.spec
-    return combined(rule, whole)
 
 
 def no_dual_activity(config: Config, resource: Resource) -> Claim:
@@ -43,8 +36,10 @@ def no_dual_activity(config: Config, resource: Resource) -> Claim:
         is_off = f"the power is off when {cycling[0]} reports success, despite method=cycle"
         provided = SideCondition(f"{provided.what}, and {is_off}" if provided else is_off)
     hosts = scenario.problem.constants["hosts"]
-    skips = _broken(scenario, spec.SkipsFencing)
-    can_skip = hosts == set(config.names) and bool(fencing.quorate_after_crash)
+    mutants = []
+    if hosts == set(config.names) and fencing.quorate_after_crash:
+        sentence = "no start waits for fencing"
+        mutants.append(scenario.mutant("SKIPS_FENCING", sentence, spec.SkipsFencing))
     return scenario.claim(
         "no_dual_activity",
         _ONCE,
@@ -56,7 +51,7 @@ def no_dual_activity(config: Config, resource: Resource) -> Claim:
         violation=f"{name} {state} on two nodes",
         assuming=assuming,
         provided=provided,
-        mutants=(SpecMutant("SKIPS_FENCING", "no start waits for fencing", skips),) * can_skip,
+        mutants=tuple(mutants),
         depth_bound=16,
     )
 
@@ -92,38 +87,48 @@ def with_fencing(config: Config, claim: Claim) -> Claim:
     fencing, fault = fencing_of(config), _FAULTS.get(claim.name)
     if claim.name == "no-split-brain" and has_quorate_halves(config):
         return replace(claim, expectation=Expectation.REFUTED, is_generic=True, mutants=())
+    if not fault:
+        return claim
     is_ignored = config.no_quorum_policy == "ignore"
     both_act = is_ignored or config.corosync.is_two_node or not config.corosync.has_provider
     differs = is_ignored or fencing.is_diskless or fault == "partition"
-    cut_off = (
-        "a node that is cut off also loses the SBD disk; otherwise it may fence the others"
-        if fault == "isolation" and both_act and any(map(fencing.by_disk, config.names))
-        else ""
-    )
-    if not (fault and both_act and differs and len(config.nodes) > 1):
-        return replace(claim, assuming=cut_off) if cut_off else claim
-    scenario = PacemakerScenario(config, "race", fault)
-    is_race = fault == "partition" and not fencing.is_diskless
-    is_delayed = is_race and (fencing.stagger or any(map(fencing.sooner, config.names)))
-    skips = _broken(scenario, spec.SkipsDelays)
-    is_fenced = all(fencing.ways.values())
-    return scenario.claim(
+    if both_act and differs and len(config.nodes) > 1:
+        claim = _about_race(config, claim, fault)
+    if fault == "isolation" and both_act and any(map(fencing.by_disk, config.names)):
+        lost = "a node that is cut off also loses the SBD disk; otherwise it may fence the others"
+        return replace(claim, assuming=lost)
+    return claim
+
+
+def _about_race(config: Config, claim: Claim, fault: str) -> Claim:
+    """The claim about quorum after this fault, but about what fencing and SBD leave running."""
+    scenario, fencing = PacemakerScenario(config, "race", fault), fencing_of(config)
+    sentence = claim.sentence
+    if config.no_quorum_policy == "ignore":
+        sentence = sentence.replace("stays quorate", "stays up")
+    own = scenario.claim(
         "some_node_serves",
         claim.topic,
         cover="all_faults",
         name=claim.name,
         label=slug(claim.name),
-        sentence=claim.sentence.replace("stays quorate", "stays up")
-        if is_ignored
-        else claim.sentence,
+        sentence=sentence,
         why="nodes that fence each other or reset themselves leave nothing running",
         violation="no node is left to run resources",
-        assuming=cut_off
-        or "a fencing delay, where one is set, is longer than fencing takes" * is_race,
-        provided=SideCondition(fencing.stagger) if is_race and fencing.stagger else None,
-        expectation=Expectation.HOLDS if is_race and len(config.nodes) == 2 else claim.expectation,
-        mutants=(SpecMutant("SKIPS_DELAYS", "fencing has no delay", skips),)
-        * bool(is_delayed and is_fenced),
+        expectation=claim.expectation,
         topic_rank=claim.topic_rank,
         depth_bound=2 + 2 * len(config.nodes),
+    )
+    if fault != "partition" or fencing.is_diskless:
+        return own
+    # The two sides fence each other, so delays decide.
+    is_delayed = fencing.stagger or any(map(fencing.sooner, config.names))
+    if is_delayed and all(fencing.ways.values()):
+        skips = scenario.mutant("SKIPS_DELAYS", "fencing has no delay", spec.SkipsDelays)
+        own = own.with_mutants(skips)
+    return replace(
+        own,
+        assuming="a fencing delay, where one is set, is longer than fencing takes",
+        provided=SideCondition(fencing.stagger) if fencing.stagger else None,
+        expectation=Expectation.HOLDS if len(config.nodes) == 2 else claim.expectation,
     )

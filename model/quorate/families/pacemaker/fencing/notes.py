@@ -9,7 +9,7 @@ from quorate.families.pacemaker.fencing.claims import has_quorate_halves
 from quorate.families.pacemaker.fencing.doubts import doubts_of
 from quorate.families.pacemaker.fencing.rules import fencing_of, seconds
 from quorate.families.pacemaker.fencing.settings import Kind
-from quorate.text import enumerated, written
+from quorate.text import abridged, enumerated, written
 
 Remark = tuple[NoteKind, Place | None, str]
 
@@ -17,8 +17,7 @@ _MOST_DOUBTS = 100
 
 
 def some_of(names: list[str], last: str = "and") -> str:
-    more = [f"{len(names) - 3} more"] * (len(names) > 3)
-    return enumerated([*map(written, names[:3]), *more], last)
+    return enumerated(abridged([*map(written, names)], 3), last)
 
 
 def on_votes(config: Config) -> Iterator[Remark]:

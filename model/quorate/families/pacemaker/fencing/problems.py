@@ -3,12 +3,12 @@
 from typing import Any
 
 from quorate.families.corosync import model, proof
+from quorate.families.corosync.model import QuorumProblem
 from quorate.families.kit.steps import Situation
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.problem import Problem
 from quorate.families.pacemaker.units import Key
 from quorate.spec.instance import SpecInstance
 
@@ -31,7 +31,7 @@ def _trust(config: Config) -> dict[str, Any]:
     }
 
 
-def takeover(config: Config, resource: Resource) -> Problem:
+def takeover(config: Config, resource: Resource) -> QuorumProblem:
     fencing = fencing_of(config)
     scheduler, members = scheduler_of(config), resource.members
     trust = _trust(config)
@@ -53,16 +53,16 @@ def takeover(config: Config, resource: Resource) -> Problem:
     lemmas = proof.membership_with_lemmas(config.corosync)
     if by_watchdog and proof.Majority in lemmas and not fencing.why_watchdog_is_late:
         specs = (spec.MajorityTakeover, *lemmas)
-    return Problem(specs, {}, constants, config.corosync)
+    return QuorumProblem(specs, {}, constants, config.corosync)
 
 
-def race(config: Config, fault: str) -> Problem:
+def race(config: Config, fault: str) -> QuorumProblem:
     fencing = fencing_of(config)
     sizes, constants = model.survival_constants(config.corosync, [[fault]])
     constants |= _fencing(config)
     constants["sooner"] = {node: fencing.sooner(node) for node in config.names}
     constants["staggered"] = bool(fencing.stagger)
-    return Problem((spec.FenceRace,), sizes, constants, config.corosync)
+    return QuorumProblem((spec.FenceRace,), sizes, constants, config.corosync)
 
 
 def aftermath(config: Config, situation: Situation) -> SpecInstance:

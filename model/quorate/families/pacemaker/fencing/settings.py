@@ -1,7 +1,7 @@
 """The fence agents, their parameters and the settings of SBD that quorate knows.
 
 An agent or a setting in no table makes the claims that rest on fencing UNKNOWN. The rules are those
-of docs/linux/pacemaker-fencing.md. The sources are the metadata of pacemaker-fenced, of
+of docs/sources/pacemaker.md. The sources are the metadata of pacemaker-fenced, of
 fence-agents and of the plugins of Linux-HA, and `main` in sbd-inquisitor.c.
 """
 

@@ -1,5 +1,7 @@
-"""Fencing and SBD on corosync's rings. The rules N, F and B are in
-docs/linux/pacemaker-fencing.md."""
+"""Fencing and SBD on corosync's rings. The rules N, F and B are in docs/sources/pacemaker.md.
+
+Who can fence whom, and when, follows from the CIB alone: see rules.py.
+"""
 
 import quorate as q
 from quorate.families.corosync.proof import Majority

@@ -11,7 +11,7 @@ from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.kit.names import nearest
 from quorate.families.kit.settings import Modelled, Version
-from quorate.families.pacemaker.config import INFINITY, Reach, Unmodelled
+from quorate.families.pacemaker.config import INFINITY, Reach, UnmodelledForResources
 from quorate.families.pacemaker.readers.elements import MOST_DEPTH, Element
 from quorate.families.pacemaker.readers.expressions import compare, holds_from_now_on, known_past
 from quorate.families.pacemaker.settings import BACKPORTED, FALSE, TRUE, XML, Table
@@ -88,7 +88,7 @@ class Cib:
             reason = "a CIB does not have so many sections; save the output of cibadmin --query"
             raise self.error(reason, self.configuration)
         self.notes: dict[Note, None] = {}
-        self.unmodelled: dict[Unmodelled, None] = {}
+        self.unmodelled: dict[UnmodelledForResources, None] = {}
         self.version: Version = ()
         self._past = known_past(root)
         self._steps = 0
@@ -126,7 +126,9 @@ class Cib:
         names = tuple(sorted(set(resources)))
         self.spend(len(names) + 10)
         reason, place = f"quorate does not {verb} {what}", self.place(element)
-        self.unmodelled[Unmodelled(reason, names, reach, repairs_nothing, place=place)] = None
+        self.unmodelled[
+            UnmodelledForResources(reason, names, reach, repairs_nothing, place=place)
+        ] = None
 
     def known(
         self, table: Table, settings: Mapping[str, Setting], owner: str = "", *resources: str

@@ -7,7 +7,13 @@ from typing import Any
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.corosync.cluster import Cluster, Refused
-from quorate.families.pacemaker.config import INFINITY, Config, Location, Resource, Unmodelled
+from quorate.families.pacemaker.config import (
+    INFINITY,
+    Config,
+    Location,
+    Resource,
+    UnmodelledForResources,
+)
 from quorate.families.pacemaker.readers.cib import Cib, Options
 from quorate.families.pacemaker.readers.constraints import ConstraintReader
 from quorate.families.pacemaker.readers.nodes import CibNode, contexts
@@ -111,7 +117,9 @@ def _names(resource: Resource) -> list[str]:
     return [*filter(None, (resource.name, resource.group)), *(m.name for m in resource.members)]
 
 
-def _scoped(setting: Unmodelled, named: Mapping[str, Resource]) -> Unmodelled | None:
+def _scoped(
+    setting: UnmodelledForResources, named: Mapping[str, Resource]
+) -> UnmodelledForResources | None:
     """None if it concerns only empty groups."""
     names = tuple(name for name in setting.resources if name in named)
     return replace(setting, resources=names) if names or not setting.resources else None

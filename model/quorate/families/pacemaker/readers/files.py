@@ -14,7 +14,7 @@ from quorate.families.corosync.cluster import Cluster, Node
 from quorate.families.corosync.steps import read_steps
 from quorate.families.kit.cluster import Now
 from quorate.families.kit.supplement import KEYS, Table, supplemented
-from quorate.families.pacemaker.config import Config, Unmodelled
+from quorate.families.pacemaker.config import Config, UnmodelledForResources
 from quorate.families.pacemaker.fencing.config import Doubt, Sbd
 from quorate.families.pacemaker.readers.cib import Cib
 from quorate.families.pacemaker.readers.convert import cluster_options, convert
@@ -121,7 +121,9 @@ def _cluster(
     else:
         corosync, notes = votes.with_unread(_usual_corosync(cib, nodes, name, quorum))
     if votes.unread:
-        cib.unmodelled[Unmodelled(corosync.unmodelled[-1].reason, place=votes.unread[0][0])] = None
+        cib.unmodelled[
+            UnmodelledForResources(corosync.unmodelled[-1].reason, place=votes.unread[0][0])
+        ] = None
     if supplement:
         corosync, more = supplemented(corosync, Table.read(supplement).only(*KEYS), read_steps)
         notes += more
@@ -180,9 +182,11 @@ def _cib(parts: Parts, source: str) -> tuple[Cib, Mapping[str, str], bool]:
     gaps = [*add_status(root, status)] if status and root.tag == "cib" and not has_own else []
     cib = Cib(root, source)
     if missing:
-        gaps = [Unmodelled(missing, place=cib.place(root))]
+        gaps = [UnmodelledForResources(missing, place=cib.place(root))]
     for place in parts.cuts[:1]:
-        gaps.append(Unmodelled("lines were left out of this text; give all of it", place=place))
+        gaps.append(
+            UnmodelledForResources("lines were left out of this text; give all of it", place=place)
+        )
     cib.unmodelled |= dict.fromkeys(gaps)
     form = best.form if best else "pcs"
     if status and has_own:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
 from quorate.errors import InputError, Place
-from quorate.families.pacemaker.config import Unmodelled
+from quorate.families.pacemaker.config import UnmodelledForResources
 from quorate.families.pacemaker.readers.elements import MOST_ELEMENTS, Element
 from quorate.families.pacemaker.settings import FALSE, TRUE
 from quorate.text import written
@@ -259,7 +259,7 @@ def _read_failure(status: Status, line: str, number: int) -> None:
             status.add_operation(node, resource, number, operation="stop", **{"call-id": "-1"})
 
 
-def add_status(root: Element, status: Status) -> Iterator[Unmodelled]:
+def add_status(root: Element, status: Status) -> Iterator[UnmodelledForResources]:
     """Gives the CIB this status. Yields what that leaves unknown."""
     configuration = root.section("configuration")
     _add_nodes(configuration.section("nodes"), status)
@@ -278,23 +278,25 @@ def add_status(root: Element, status: Status) -> Iterator[Unmodelled]:
 
     for place in status.unread[:1]:
         reason = "quorate cannot read a line of the status; give the output of cibadmin --query"
-        yield Unmodelled(reason, repairs_nothing=True, place=place)
+        yield UnmodelledForResources(reason, repairs_nothing=True, place=place)
     for node in sorted(status.failed_fencing.keys() & status.states.keys())[:1]:
         reason = (
             f"the status shows that fencing {written(node)} has failed; once it works, clear that "
             "with stonith_admin --cleanup --history"
         )
-        yield Unmodelled(reason, (), "placement", True, place=status.failed_fencing[node])
+        yield UnmodelledForResources(
+            reason, (), "placement", True, place=status.failed_fencing[node]
+        )
     has_disk = any(element.get("type").endswith("sbd") for element in configuration.walk())
     if status.stopped_sbd and (has_disk or options.get("have-watchdog", "").lower() in TRUE):
         reason = "the status shows that SBD does not run"
-        yield Unmodelled(reason, repairs_nothing=True, place=status.stopped_sbd)
+        yield UnmodelledForResources(reason, repairs_nothing=True, place=status.stopped_sbd)
     stops = {*TRUE} & {
         options.get(name, "").lower() for name in ("maintenance-mode", "stop-all-resources")
     }
     if status.is_unmanaged and not stops:
         reason = "the status has maintenance-mode and the configuration has not; save both again"
-        yield Unmodelled(reason, repairs_nothing=True, place=Place(status.source))
+        yield UnmodelledForResources(reason, repairs_nothing=True, place=Place(status.source))
     yield from _unexplained_marks(configuration, status)
     yield from _missing_resources(configuration, status)
     if "counts" not in status.sections:
@@ -331,7 +333,7 @@ def _place(element: Element) -> Place:
     return Place(element.source, element.line)
 
 
-def _unexplained_marks(configuration: Element, status: Status) -> Iterator[Unmodelled]:
+def _unexplained_marks(configuration: Element, status: Status) -> Iterator[UnmodelledForResources]:
     """The configuration is older or newer than the status."""
 
     def explained_by(owners: list[Element]) -> set[str]:
@@ -355,10 +357,10 @@ def _unexplained_marks(configuration: Element, status: Status) -> Iterator[Unmod
             if (mark := status.marks[name]) not in explained:
                 what = f"{written(name)} is {mark} in the status and not in the configuration"
                 reason, place = f"{what}; save both again", _place(status.agents[name])
-                yield Unmodelled(reason, (top.id,), repairs_nothing=True, place=place)
+                yield UnmodelledForResources(reason, (top.id,), repairs_nothing=True, place=place)
 
 
-def _missing_resources(configuration: Element, status: Status) -> Iterator[Unmodelled]:
+def _missing_resources(configuration: Element, status: Status) -> Iterator[UnmodelledForResources]:
     resources = [*configuration.section("resources").walk()]
     names = {element.id for element in resources}
     bundles = tuple(element.id for element in resources if element.tag == "bundle")
@@ -366,11 +368,11 @@ def _missing_resources(configuration: Element, status: Status) -> Iterator[Unmod
         if name not in names and not name.startswith(bundles):
             what = f"the status has {written(name)} and the configuration has not"
             reason = f"{what}; give all of pcs config or crm configure show"
-            yield Unmodelled(reason, place=_place(element))
+            yield UnmodelledForResources(reason, place=_place(element))
             return
 
 
-def _uncounted_failures(configuration: Element, status: Status) -> Iterator[Unmodelled]:
+def _uncounted_failures(configuration: Element, status: Status) -> Iterator[UnmodelledForResources]:
     """By default a failed start counts as INFINITY. Other counts matter only beside a threshold."""
     names = _values([configuration])
     for resource, element in status.failed:
@@ -380,4 +382,6 @@ def _uncounted_failures(configuration: Element, status: Status) -> Iterator[Unmo
         elif operation == "start" or "migration-threshold" in names:
             what = f"the fail count of {written(resource)} on {written(node)} is missing"
             reason = f"{what}; add the output of crm_mon -1rfA"
-            yield Unmodelled(reason, (resource,), repairs_nothing=True, place=_place(element))
+            yield UnmodelledForResources(
+                reason, (resource,), repairs_nothing=True, place=_place(element)
+            )

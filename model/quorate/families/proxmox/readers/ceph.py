@@ -84,7 +84,8 @@ class CephFiles:
         zones = list[Zone]()
         for take in rule or _DEFAULT_RULE:
             left = pool.size - sum(zone.copies for zone in zones)
-            zones += self._zones(take, pool.size, left) if left > 0 else []
+            if left > 0:
+                zones += self._zones(take, pool.size, left)
         hosts = [host for zone in zones for host in zone.hosts]
         if not hosts or len(set(hosts)) < len(hosts):
             raise NotModelled("the CRUSH rule of a pool finds no OSD, or one host twice")

@@ -256,8 +256,9 @@ def _report_storages(
 ) -> None:
     users: dict[str, list[str]] = {}
     for guest in guests.values():
-        for name in guest.storages if guest.state in {"started", "stopped"} else ():
-            users.setdefault(name, []).append(guest.id)
+        if guest.state in {"started", "stopped"}:
+            for name in guest.storages:
+                users.setdefault(name, []).append(guest.id)
     for name, remark in remarks.items():
         place = remark.place or replace(report.places[f"storage.{name}"], key=name)
         if name in users and remark.kind is NoteKind.UNSUPPORTED:

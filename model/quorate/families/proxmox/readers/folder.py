@@ -78,7 +78,9 @@ class _Paths:
         for node in _entries(self.root / "nodes"):
             for kind in GUEST_FOLDERS:
                 real = Path(os.path.realpath(node / kind))
-                for path in _entries(node / kind) if not self._is_private(real) else ():
+                if self._is_private(real):
+                    continue
+                for path in _entries(node / kind):
                     if GUEST_FILE.fullmatch(path.name) and real.name == kind:
                         self.add_guest(self._checked(path), real / path.name)
 

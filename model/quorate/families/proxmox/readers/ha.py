@@ -32,7 +32,7 @@ from quorate.families.proxmox.readers.syntax import (
     sections,
 )
 from quorate.families.proxmox.rules import Rule, members, merged, title
-from quorate.text import enumerated, written
+from quorate.text import abridged, enumerated, written
 
 MOST_RULES = 1000
 
@@ -178,7 +178,7 @@ def report_rules(config: Config, report: Report) -> None:
     uses = Counter(guest for rule in rules if not rule.dropped for guest in members(rule))
     outside = {guest.id for guest in config.guests if guest.state is None}
     for rule in rules:
-        place, name = report.places[title(rule).replace(" ", ".")], title(rule)
+        place, name = report.places[rule.key], title(rule)
         if rule.dropped:
             text = f"the HA manager drops {name} and runs without it, because {rule.dropped}"
             report.note(NoteKind.WARNING, place, f"{text} (rule R5)")
@@ -205,8 +205,7 @@ def report_rules(config: Config, report: Report) -> None:
 
 
 def _some(names: list[str]) -> str:
-    more = [f"{len(names) - 4} more"] if len(names) > 4 else []
-    return enumerated([*map(written, names[:4]), *more])
+    return enumerated(abridged([*map(written, names)], 4))
 
 
 def read_datacenter(file: File, report: Report) -> tuple[ShutdownPolicy, bool]:

@@ -16,7 +16,7 @@ from quorate.checker.files import decoded, first_bytes, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.kit.settings import Harmless
-from quorate.families.proxmox.config import MOST_GUESTS, Help, Unmodelled
+from quorate.families.proxmox.config import MOST_GUESTS, Help, UnmodelledForGuests
 from quorate.families.proxmox.readers.known import Scope, Table
 from quorate.text import enumerated
 
@@ -64,7 +64,7 @@ class Report:
     places: dict[str, Place] = field(default_factory=dict)
     notes: list[Note] = field(default_factory=list)
     _counts: Counter[tuple[NoteKind, str]] = field(default_factory=Counter)
-    _unmodelled: dict[Unmodelled, dict[str, Place]] = field(default_factory=dict)
+    _unmodelled: dict[UnmodelledForGuests, dict[str, Place]] = field(default_factory=dict)
 
     def note(self, kind: NoteKind, place: Place, text: str, *, is_reason: bool = False) -> None:
         topic = kind, re.sub(r".*[0-9]\.conf$", "guests", place.source)
@@ -85,13 +85,15 @@ class Report:
         scope: Scope | Literal["faults"] = "all",
         may_help: Help | None = None,
     ) -> None:
-        """See `Unmodelled`. Guests with the same reason share a note. What a start needs, and what
-        comes of a fault, can only add failures."""
+        """See `UnmodelledForGuests`. Guests with the same reason share a note. What a start needs,
+        and what comes of a fault, can only add failures."""
         may_help = may_help or ("no" if scope in {"start", "faults"} else "placement")
-        setting = Unmodelled(reason, (), scope == "start", _SPARED.get(scope, ()), may_help)
+        setting = UnmodelledForGuests(
+            reason, (), scope == "start", _SPARED.get(scope, ()), may_help
+        )
         if setting not in self._unmodelled and len(self._unmodelled) >= _MOST_REASONS:
             reason = "the files have too many settings that quorate does not model"
-            setting, guests = Unmodelled(reason), ()
+            setting, guests = UnmodelledForGuests(reason), ()
         if setting not in self._unmodelled:
             self.note(NoteKind.UNSUPPORTED, place, reason, is_reason=True)
         places = self._unmodelled.setdefault(setting, {})
@@ -104,7 +106,7 @@ class Report:
             self.unknown(place, why_unknown(table, key), *guests, scope=scope)
 
     @property
-    def unmodelled(self) -> tuple[Unmodelled, ...]:
+    def unmodelled(self) -> tuple[UnmodelledForGuests, ...]:
         return tuple(
             replace(setting, guests=() if "" in places else tuple(places), places=places)
             for setting, places in self._unmodelled.items()
@@ -188,8 +190,9 @@ def sections(
             why = f"line {place.line} has the same name"
             report.skipped(earlier.place, f"the section {section.name}", why)
         keys = keys or schema.get("*", {})
-        for line_place, line in body if keys else ():
-            _add(section, keys, table, (line_place, line), report)
+        if keys:
+            for line_place, line in body:
+                _add(section, keys, table, (line_place, line), report)
         if missing := [k for k, key in keys.items() if key.required and k not in section.values]:
             why = f"it has no valid line {missing[0]}; add one"
             report.skipped(place, f"the section {section.name}", why)
