@@ -18,6 +18,7 @@ from quorate.families.pacemaker.family import Pacemaker
 from quorate.families.pacemaker.fencing.config import Sbd
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.notes import notes_on
+from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.readers.files import read_cib
 from quorate.families.pacemaker.simulation import Task, first_too_early, wrongly_placed
 from quorate.families.pacemaker.units import Key
@@ -454,3 +455,24 @@ def test_check_stores_a_run_and_a_proof_that_are_confirmed_without_the_password(
     assert running.quorate("recheck", tmp_path / "out").returncode == 0
     files = [file for file in (tmp_path / "out").rglob("*") if file.is_file()]
     assert not any(b"hunter2" in file.read_bytes() for file in files)
+
+
+@pytest.mark.parametrize(
+    ("device", "needed"),
+    [
+        ("/dev/vg/data", ["short"]),
+        ("/dev/vg-db/data", ["long"]),
+        ("/dev/mapper/vg-data", ["short"]),
+        ("/dev/mapper/vg--db-data", ["long"]),
+        ("/dev/mapper/vg--web-data", []),
+    ],
+)
+def test_a_mount_needs_the_volume_group_that_its_device_names(device, needed):
+    config = cluster(
+        "ab",
+        f"primitive app Filesystem params device={device} directory=/srv fstype=xfs",
+        "primitive short LVM-activate params vgname=vg",
+        "primitive long LVM-activate params vgname=vg-db",
+    )
+    needs = ordering_of(config).needs_of(config.resource["app"])
+    assert [need.provider.primitive for need in needs] == needed

@@ -14,6 +14,7 @@ from quorate.checker.trace_lines import Replayed
 from quorate.errors import InputError, Place
 from quorate.families.corosync.cluster import Cluster
 from quorate.families.corosync.family import QuorumFamily
+from quorate.families.kit import stored
 from quorate.families.pacemaker.claims import claims_of, place_of, why_unknown
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.notes import some_of
@@ -34,7 +35,6 @@ _PICTURES = ("crash", "takeover", "race", "start", "stop", "beside", "failback",
 
 class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
     name = "pacemaker"
-    scenario_type = PacemakerScenario
     chapters = (
         Chapter(
             "Pacemaker",
@@ -90,7 +90,8 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
         raise InputError(reason, loaded.source)
 
     def decode(self, data: Mapping[str, Any]) -> Scenario:
-        scenario = PacemakerScenario.from_json(data)
+        """A scenario that no claim has may not even have a model."""
+        scenario = stored.read(self.name, PacemakerScenario, data)
         if all(claim.scenario != scenario for claim in claims_of(scenario.subject)):
             raise ValueError("no claim has this scenario")
         return scenario

@@ -6,7 +6,6 @@ from dataclasses import replace
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation
-from quorate.naming import slug
 from quorate.checker.specs.claims import spec_claim
 from quorate.errors import Place
 from quorate.families.corosync import claims as quorum
@@ -16,6 +15,7 @@ from quorate.families.proxmox import proof
 from quorate.families.proxmox.config import Config, ResourceRule
 from quorate.families.proxmox.model import Rules
 from quorate.families.proxmox.scenarios import GuestScenario
+from quorate.naming import slug
 
 _SOURCES = ("docs/linux/proxmox.md",)
 _RECOVERY = ("fail", "fence", "recover", "start_guest")

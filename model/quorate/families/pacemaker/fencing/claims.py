@@ -3,13 +3,13 @@
 from dataclasses import replace
 
 from quorate.checker.claim import Claim, Expectation, SideCondition
-from quorate.naming import slug
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.config import ALL
 from quorate.families.pacemaker.fencing.doubts import doubt_about
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
+from quorate.naming import slug
 from quorate.text import written
 
 _ONCE = "Does each resource run on one node at a time?"
