@@ -16,7 +16,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help verify recheck recheck-sample test types-windows sweep oracles test-spawn diagrams wheel lowest newest bench bench-peers mutants clean
+.PHONY: help verify recheck recheck-sample test test-external types-windows sweep oracles test-spawn diagrams wheel lowest newest bench bench-peers mutants clean
 
 help:
 	@echo 'make verify    decide every claim in proofs/ and draw the gallery in diagrams/;'
@@ -24,6 +24,7 @@ help:
 	@echo 'make recheck   confirm the certificates of make verify in fresh solvers, against the claims'
 	@echo 'make recheck-sample  the same for one certificate of each claim name'
 	@echo 'make test      lint, format, types, tests'
+	@echo 'make test-external  the tests that need a browser, PowerShell or Dask'
 	@echo 'make types-windows  check the types as on Windows'
 	@echo 'make sweep     new random examples, all rows of long tables, and more tests under spawn'
 	@echo 'make oracles   compare the models with the real programs that are installed'
@@ -52,6 +53,9 @@ test: $(READY)
 	$(VENV)/bin/python -m mypy
 	$(PYTEST)
 
+test-external: $(READY)
+	$(PYTEST) -m 'external and not swept'
+
 # Finds calls of functions that Windows lacks.
 types-windows: $(READY)
 	$(VENV)/bin/python -m mypy --platform win32 --cache-dir .mypy_cache/win32
@@ -59,7 +63,7 @@ types-windows: $(READY)
 # tests/sweeping.py marks what this runs.
 sweep: $(READY)
 	QUORATE_SWEEP=10 $(PYTEST) -m 'swept or drawn or hypothesis'
-	QUORATE_START_METHOD=spawn $(PYTEST) tests/checker tests/cli tests/families
+	QUORATE_START_METHOD=spawn $(PYTEST) -m 'not swept' tests/checker tests/cli tests/families
 
 # docs/linux/conformance.md has the long runs.
 oracles: $(READY)

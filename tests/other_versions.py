@@ -104,9 +104,7 @@ def try_newest(folder):
     run(*INSTALL, str(ROOT), "pytest", "hypothesis")
     try_each_family(run)
     # The compiler of specs reads syntax trees, code objects and annotations, which change.
-    run(
-        "pytest", "-p", "no:cacheprovider", "-W", "default", str(ROOT / "tests" / "system" / "spec")
-    )
+    run("pytest", "-p", "no:cacheprovider", "-W", "default", str(ROOT / "tests" / "spec"))
 
 
 def try_lowest(folder):

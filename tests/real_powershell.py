@@ -16,6 +16,7 @@ MODULES = pathlib.Path(__file__).parent / "testdata" / "powershell"
 def run_powershell(folder, script, cluster=None):
     """The output of the script, which runs in `folder` beside `export.ps1`. The mock answers for
     `cluster`, which has the form of an export. A start takes a second, so tests share their runs.
+    Mark them `external`.
     """
     program = shutil.which("pwsh")
     if program is None:

@@ -27,7 +27,10 @@ from quorate.checker.parallel.dask_workers import (  # noqa: E402
 
 PROOFS = Path(__file__).parents[2] / "proofs"
 
-pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="workers are killed by a signal")
+pytestmark = [
+    pytest.mark.external,
+    pytest.mark.skipif(sys.platform == "win32", reason="workers are killed by a signal"),
+]
 
 
 @pytest.fixture

@@ -2,6 +2,8 @@
 
 import sys
 
+import pytest
+
 from quorate.families.windows.repairs.commands import quoted
 from tests.real_powershell import run_powershell
 
@@ -13,6 +15,7 @@ OFFERED = {
 """By the line, in which ^ is the cursor."""
 
 
+@pytest.mark.external
 def test_tab_completes_the_word_at_the_cursor(tmp_path):
     script = [
         f"function quorate {{ & {quoted(sys.executable)} -m quorate @args }}",

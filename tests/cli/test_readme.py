@@ -23,7 +23,11 @@ EXPORT = "powershell.exe -ExecutionPolicy Bypass -File export.ps1"
 
 
 @pytest.mark.parametrize(
-    ("page", "exit_codes"), [("README.md", [1, 0]), ("docs/windows/tutorial.md", [1, 0, 0])]
+    ("page", "exit_codes"),
+    [
+        ("README.md", [1, 0]),
+        pytest.param("docs/windows/tutorial.md", [1, 0, 0], marks=pytest.mark.external),
+    ],
 )
 def test_the_commands_of_a_page_print_what_it_shows(page, exit_codes, tmp_path, rewrite):
     shutil.copy(ROOT / "docs" / "cluster.json", tmp_path)

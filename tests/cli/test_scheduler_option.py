@@ -14,7 +14,10 @@ from tests.cli.running import CLUSTERS, quorate, refused
 
 distributed = pytest.importorskip("distributed")
 
-pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="no signal ends a worker there")
+pytestmark = [
+    pytest.mark.external,
+    pytest.mark.skipif(sys.platform == "win32", reason="no signal ends a worker there"),
+]
 
 
 @pytest.fixture(scope="module")

@@ -24,7 +24,7 @@ COMMANDS = {
     "export": "Write SPEC as TLA+ or AIGER, for other model checkers.",
     "export-script": "Print a script that exports the configuration of a cluster.",
     "graph": "Count the reachable states of SPEC, or draw them.",
-    "init": "Write the configuration of the example cluster NAME, to edit and check.",
+    "init": "Write the example NAME, a spec or the configuration of a cluster, to edit and check.",
     "recheck": "Confirm every certificate in DIRECTORY and below it.",
     "replay": "Check that SPEC allows the steps in the LOG of a program.",
     "reproduce": "Play TRACE on real corosync or Pacemaker daemons (Linux, as root).",

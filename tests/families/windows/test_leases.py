@@ -194,6 +194,7 @@ def test_a_json_export_gives_lease_and_heartbeats(tmp_path):
     assert not any("default is assumed" in note.text for note in read.notes)
 
 
+@pytest.mark.external
 def test_the_export_script_collects_lease_and_heartbeats(tmp_path):
     routes = ("SameSubnet", "CrossSubnet", "CrossSite")
     settings = {route + name: 500 for route in routes for name in ("Delay", "Threshold")}

@@ -18,6 +18,8 @@ from tests.handmade import with_claim
 from tests.report.html.ready_review import HOSTILE, REVIEW, sections_with
 from tests.sweeping import swept
 
+pytestmark = pytest.mark.external
+
 BROWSERS = ("chromium", "chromium-browser", "google-chrome", "chrome", "msedge")
 
 

@@ -113,6 +113,7 @@ def folder(tmp_path_factory):
     return folder
 
 
+@pytest.mark.external
 def test_it_exports_the_cluster_with_the_owners_of_its_volume(folder):
     exported, given = read_cluster(folder / "cluster.json"), read_cluster(folder / "mock.json")
     assert (exported.cluster, exported.unmodelled) == (given.cluster, given.unmodelled)
@@ -122,6 +123,7 @@ def test_it_exports_the_cluster_with_the_owners_of_its_volume(folder):
     assert exported.cluster.groups[-1].resources[0].depends_on.providers == ("web [test]",)
 
 
+@pytest.mark.external
 def test_it_exports_no_private_property_that_is_not_read(folder):
     text = (folder / "cluster.json").read_text(encoding="utf-8-sig")
     assert "secret" not in text
@@ -135,16 +137,19 @@ def test_it_exports_no_private_property_that_is_not_read(folder):
     }
 
 
+@pytest.mark.external
 def test_a_path_with_brackets_is_no_pattern(folder):
     assert (folder / "a[1]/cluster.json").read_bytes() == (folder / "cluster.json").read_bytes()
 
 
 @pytest.mark.parametrize("depth", [2, 3, 6])
+@pytest.mark.external
 def test_convert_to_json_with_joined_lists_is_the_same_cluster(folder, depth):
     exported, given = (read_cluster(folder / name) for name in (f"depth-{depth}.json", "mock.json"))
     assert (exported.cluster, exported.unmodelled) == (given.cluster, given.unmodelled)
 
 
+@pytest.mark.external
 def test_convert_to_json_that_keeps_only_names_is_refused(folder):
     with pytest.raises(InputError, match="larger -Depth"):
         read_cluster(folder / "depth-1.json")

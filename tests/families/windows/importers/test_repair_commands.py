@@ -359,6 +359,7 @@ def changed_everywhere(cluster):
     )
 
 
+@pytest.mark.external
 def test_in_powershell_the_commands_change_just_what_they_name_and_undo_it(tmp_path):
     export = cluster_with_hostile_names()
     (tmp_path / "before.json").write_text(json.dumps(export), encoding="utf-8")
@@ -377,6 +378,7 @@ def test_in_powershell_the_commands_change_just_what_they_name_and_undo_it(tmp_p
     assert "it's $w (1)" in (tmp_path / "undone.json").read_text(encoding="utf-8-sig")
 
 
+@pytest.mark.external
 def test_in_powershell_a_node_preferred_owners_and_heartbeats_are_set_and_undone(tmp_path):
     export = cluster_with_hostile_names()
     export["Cluster"] |= {"SameSubnetDelay": 1000, "SameSubnetThreshold": 5}
