@@ -6,9 +6,6 @@ from decimal import Decimal
 
 from quorate.families.windows.availability.fault_sets import fault_sets
 from quorate.families.windows.availability.shares import MINUTES, Availabilities
-from quorate.families.windows.availability.situations import Situations
-from quorate.families.windows.availability.thresholds import ways_of_losing
-from quorate.families.windows.availability.wiring import Wiring
 from quorate.families.windows.config import (
     Availability,
     Cluster,
@@ -23,6 +20,9 @@ from quorate.families.windows.config import (
     Witness,
     WitnessKind,
 )
+from quorate.families.windows.counting.situations import Situations
+from quorate.families.windows.counting.thresholds import ways_of_losing
+from quorate.families.windows.counting.wiring import Wiring
 
 NAMES = tuple(f"N{number}" for number in range(64))
 

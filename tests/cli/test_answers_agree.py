@@ -50,8 +50,8 @@ def said(folder, text, command, *options):
 @swept
 def test_what_one_answer_finds_wrong_no_other_calls_fine(tmp_path):
     answers = said(tmp_path, TWO_SITES, "review")
-    assert "if a site is lost? No. The loss of a site can stop the whole cluster" in answers
-    assert "in the wrong order? Yes." in answers
+    assert "Does the cluster survive the loss of a site? No." in answers
+    assert "in the right order? No." in answers
     assert "Yes, one at a time, but DB may lose data." in answers
 
 

@@ -11,7 +11,6 @@ import pytest
 import quorate as api
 from quorate.checker.results import Result
 from quorate.checker.selection import Selection
-from quorate.families.windows.topics import wording
 from quorate.report.formats.annotations import annotations
 from quorate.report.formats.schema import results_schema
 from quorate.report.reports import Checked, CheckReport
@@ -48,7 +47,7 @@ def test_healthy_cluster_passes_in_20_lines_without_jargon(check):
     assert run.returncode == 0
     assert last_line(run).startswith("PASS: ")
     assert "pass      Does the cluster survive a node that crashes or is cut off?\n" in run.stdout
-    assert "defaults; to choose your own, write a [survives] table" in run.stdout
+    assert "write a [survives] table to change that" in run.stdout
     assert height(run.stdout) <= 20
     assert not [word for word in JARGON if word in run.stdout]
 
@@ -207,13 +206,6 @@ Cluster        : Lab
 QuorumResource :
 QuorumType     : NodeMajority
 """
-
-
-def test_wording_says_role_but_keeps_names_keys_and_commands(tmp_path):
-    (tmp_path / "c.toml").write_text(THREE + ROLE)
-    cluster = api.load(tmp_path / "c.toml").config.cluster
-    kept = "my group, an availability group, a group set, [[groups]], Get-ClusterGroup, 'a group'"
-    assert wording(cluster, f"Groups: the group {kept}") == f"Roles: the role {kept}"
 
 
 PAIR = 'version = "2022"\nnodes = ["A", "B"]\n[quorum]\nmode = "node-majority"\n'

@@ -112,11 +112,13 @@ def test_the_policy_allows_the_style_and_the_script_of_the_page_and_nothing_else
 def test_the_answers_stand_first_and_are_printed(reviewed):
     run, _, page = reviewed
     text = "".join(page.words)
-    assert text.index("Can it split its brain?") < text.index("Every claim")
-    assert "pass: Can it split its brain? No." in run.stdout
-    assert "Can I patch a node, and what if something else fails meanwhile? Yes" in run.stdout
+    assert text.index("Is split brain ruled out, unless somebody forces quorum?") < text.index(
+        "Every claim"
+    )
+    assert "pass: Is split brain ruled out, unless somebody forces quorum? Yes." in run.stdout
+    assert "Can each node be taken out for patching? Yes" in run.stdout
     for shown in (text, run.stdout):
-        assert "Does every role come back by itself after a crash?" in shown
+        assert "Do the cluster and its roles come back by themselves?" in shown
     assert "Missing on this page" not in text
     assert run.stderr == ""
     assert run.stdout.splitlines()[-1].startswith("PASS: ")
@@ -161,7 +163,7 @@ def test_no_cell_is_decided_that_a_setting_touches_which_no_model_reads(tmp_path
     told = path.read_text(encoding="utf-8")
     assert "whoever has the witness" not in told
     assert "What the cluster survives: not checked, because quorate does not model X = 1" in told
-    assert "Can it split its brain? Not decided." in run.stdout
+    assert "forces quorum? UNKNOWN." in run.stdout
     assert "smallest thing" not in run.stdout
 
 
@@ -185,7 +187,7 @@ def test_a_page_says_which_parts_of_it_could_not_be_made(tmp_path, monkeypatch):
     (tmp_path / "c.toml").write_text(CLUSTER.partition("[[groups]]")[0], encoding="utf-8")
     run = quorate("review", tmp_path / "c.toml", "-o", tmp_path / "out")
     assert run.returncode == 0
-    assert "pass: Can it split its brain? No." in run.stdout
+    assert "pass: Is split brain ruled out, unless somebody forces quorum? Yes." in run.stdout
     [path] = (tmp_path / "out").glob("*.html")
     told = path.read_text(encoding="utf-8")
     for part in parts.values():

@@ -45,7 +45,7 @@ def test_a_claim_is_checked_there(address):
 def test_a_page_is_written_with_what_was_found_there(address, tmp_path):
     run = quorate("review", CLUSTERS / "two-nodes.toml", "-o", tmp_path, "--scheduler", address)
     assert run.stderr == ""
-    assert "Can it split its brain? No." in run.stdout
+    assert "Is split brain ruled out, unless somebody forces quorum? Yes." in run.stdout
     assert len(list(tmp_path.glob("*.html"))) == 1
 
 

@@ -5,7 +5,7 @@ import pytest
 import quorate
 from quorate.checker.parallel.run import Limits
 from quorate.errors import InputError
-from quorate.families.windows.availability.thresholds import of_pool
+from quorate.families.windows.counting.thresholds import of_pool
 from quorate.families.windows.family import Windows
 from quorate.families.windows.importers import parse_native
 

@@ -73,7 +73,7 @@ def test_the_worst_comes_first_then_what_nobody_promised_then_what_holds(shop):
     assert lines[4].startswith(f"Proved: {proved} claims, such as: two partitions never run ")
     assert lines[5].startswith("As in every such cluster, if the operator forces quorum: ")
     assert lines[6].startswith(
-        "In every such cluster, a node that was cut off keeps running its groups"
+        "In every such cluster, a node that was cut off keeps running its roles"
     )
     assert lines[6].endswith(" (one-answers of Web).")
 

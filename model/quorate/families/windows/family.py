@@ -38,7 +38,7 @@ from quorate.families.windows.membership.explain.violations import CHAPTERS as M
 from quorate.families.windows.other_versions import other_rules
 from quorate.families.windows.places import claim_places
 from quorate.families.windows.symmetry import symmetry_class
-from quorate.families.windows.topics import not_checked, remedies, with_topics, wording
+from quorate.families.windows.topics import not_checked, remedies, with_topics
 from quorate.families.windows.unmodelled import Lacking, applicable_claims, lacking, only_site
 from quorate.families.windows.unpromised import promising
 from quorate.families.windows.versions import votes_in_short
@@ -53,7 +53,7 @@ if TYPE_CHECKING:
 
 _UNNOTICED = Transient(
     "While a node that was cut off has not stopped yet",
-    "In every such cluster, a node that was cut off keeps running its groups for some seconds, "
+    "In every such cluster, a node that was cut off keeps running its roles for some seconds, "
     "until it notices. Until then, clients may reach them there as well as on the node that takes "
     "over",
 )
@@ -119,9 +119,6 @@ class Windows(Family[Imported]):
     def not_checked(self, config: Imported) -> Iterable[str]:
         return not_checked(config)
 
-    def wording(self, config: Imported, text: str) -> str:
-        return wording(config.cluster, text)
-
     def claims_under(self, scenario: Scenario) -> Iterable[Claim]:
         return claims_under(scenario)
 
@@ -136,7 +133,7 @@ class Windows(Family[Imported]):
 
     def variants(self, config: Imported) -> Iterator[Variant]:
         cluster = config.cluster
-        remark = f"Claims about groups were checked for {cluster.version.title} only."
+        remark = f"Claims about roles were checked for {cluster.version.title} only."
         for rules in other_rules(cluster):
             other = Lacking(rules.cluster, config.requirements, config.unmodelled)
             asked = rules.cluster, config.requirements
@@ -289,8 +286,8 @@ class Windows(Family[Imported]):
         figures, cluster = Figures(loaded.config), loaded.config.cluster
         nodes = number_of(len(cluster.nodes), "node")
         heading = f"{cluster.name}: {nodes}, {cluster.rule.title}; {votes_in_short(cluster)}"
-        if figures.objection is not None:
-            return Availability(loaded, heading, reason=figures.objection)
+        if figures.why_unknown is not None:
+            return Availability(loaded, heading, reason=figures.why_unknown)
         text = figures.text()
         tables = (text.shares, *text.fault_sets, text.variations)
         return Availability(loaded, heading, tables, (text.risks, *text.rests_on), figures.data())
@@ -316,8 +313,8 @@ def _checked_together(cluster: Cluster) -> Iterator[str]:
     for bundle in shared:
         names = ", ".join(escaped(group.name) for group in bundle)
         yield f"Checked together, because they avoid each other or share a disk: {names}."
-    rest = "All other groups" if shared else "The groups"
+    rest = "All other roles" if shared else "The roles"
     if sum(map(len, shared)) < len(cluster.groups):
-        yield f"{rest} were checked one by one: they avoid no other group and share no disk."
+        yield f"{rest} were checked one by one: they avoid no other role and share no disk."
     if any(cluster.start_conditions(group.name) for group in cluster.groups):
-        yield "Each group that starts after others was checked together with them."
+        yield "Each role that starts after others was checked together with them."

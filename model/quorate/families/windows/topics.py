@@ -1,6 +1,5 @@
 """The questions of an administrator, and the claims that answer each, in the words of Windows."""
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
@@ -8,7 +7,7 @@ from quorate.checker.claim import Claim, Expectation
 from quorate.families.windows.config import COUNTED, Cluster, Fault
 from quorate.families.windows.importers import Imported
 from quorate.families.windows.importers.toml_writer import on_one_line
-from quorate.families.windows.membership.claims.names import SURVIVES, ClaimName
+from quorate.families.windows.membership.claims.names import SURVIVES
 from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.unpromised import GROUP_PROMISES
 from quorate.report.text.results import some
@@ -17,15 +16,15 @@ from quorate.text import escaped
 _SPLIT = "Is split brain ruled out, unless somebody forces quorum?"
 _CRASH = "Does the cluster survive a node crash?"
 _CUT_OFF = "Does the cluster survive a node that is cut off?"
+SITE = "Does the cluster survive the loss of a site?"
 _NODE = "Does the cluster survive a node that crashes or is cut off?"
 _LAST = "Does the last node keep running if the others crash one by one?"
-_PATCHING = "Can each node be taken out for patching?"
+PATCHING = "Can each node be taken out for patching?"
 _ORDER = "Do resources start and stop in the right order?"
 _RESTARTS = "Does the cluster start again by itself after an outage?"
 _BACK = "Do roles come back by themselves?"
 _APART = "Do roles with anti-affinity stay apart through a node crash?"
 _PLACED = "Are roles placed as their anti-affinity says?"
-_BOTH_BACK = "Do the cluster and its roles come back by themselves?"
 
 _CLAIMS = {
     _SPLIT: "no-split-brain no-split-brain-if-forced no-minority-rule no-partition-in-time "
@@ -37,7 +36,7 @@ _CLAIMS = {
     _CUT_OFF: "survives-isolation(1)",
     _LAST: "last-man-stands",
     "Does the cluster survive the loss of the witness?": "survives-witness(1)",
-    "Does the cluster survive the loss of a site?": "survives-site(1)",
+    SITE: "survives-site(1)",
     "Does exactly one site keep running if the sites lose each other?": "tie-is-broken",
     "Can roles run elsewhere if a site is lost?": "can-run-without-site data-in-reach",
     "Does the cluster survive any two faults?": "survives-any-two-faults",
@@ -45,7 +44,7 @@ _CLAIMS = {
     "Does it survive two faults that are harmless alone, not counting sites?": (
         "survives-two-harmless-faults-but-of-sites"
     ),
-    _PATCHING: "planned-stop-keeps-quorum planned-stop-keeps-quorum-if-votes-alone-are-asked "
+    PATCHING: "planned-stop-keeps-quorum planned-stop-keeps-quorum-if-votes-alone-are-asked "
     "last-man-stands-by-plan can-be-drained drain-empties moves-arrive paused-takes-nothing "
     "pause-lasts planned-keeps-memory saved-is-restored",
     _ORDER: "acyclic online-needs-dependencies offline-in-reverse starts-in-turn no-lost-write "
@@ -58,14 +57,16 @@ _CLAIMS = {
     _PLACED: "anti-affinity",
 }
 """In the order in which they are listed. Other claims about roles belong to `_BACK`. Other promises
-are questions of their own, and come last."""
+bring questions of their own, which come last."""
 
 _RANKS = {topic: rank for rank, topic in enumerate(_CLAIMS)}
 
 _TOPICS = {name: topic for topic, names in _CLAIMS.items() for name in names.split()}
 
 _FORCED = "force-ends force-outranks overruled-side-gives-way forced-side-wins"
-_UNNOTICED = "one-answers answers-from-owner one-owner"
+UNNOTICED = frozenset({"one-answers", "answers-from-owner", "one-owner"})
+"""The claims that are refuted until a node that was cut off notices it."""
+
 _RULES = (
     "changes-are-given joiner-is-current witness-remembers members-connected faults-take-effect "
     "threshold-respected failover-needs-cause next-owner moves-arrive drain-empties "
@@ -74,7 +75,13 @@ _RULES = (
 )
 """These claims restate a rule of the model, which no setting can break."""
 
-_GENERIC = frozenset(f"{_FORCED} {_UNNOTICED} {_RULES}".split())
+_GENERIC = UNNOTICED.union(_FORCED.split(), _RULES.split())
+
+
+def patching_question(claims: Iterable[Claim]) -> str:
+    """As it is asked of the cluster of these claims."""
+    asked = (claim.topic for claim in claims if claim.topic_rank == _RANKS[PATCHING])
+    return escaped(next(filter(None, asked), PATCHING))
 
 
 def with_topics(cluster: Cluster, claims: Iterable[Claim]) -> tuple[Claim, ...]:
@@ -89,13 +96,15 @@ def with_topics(cluster: Cluster, claims: Iterable[Claim]) -> tuple[Claim, ...]:
     if cluster.sites_not_promised:
         excepted = f" (not asked of {some(cluster.sites_not_promised)}: failover is manual)?"
         for name in ("survives-site(1)", "can-run-without-site", "survives-any-two-faults"):
-            joined[_TOPICS[name]] = _TOPICS[name].replace("?", excepted)
+            joined[_TOPICS[name]] = _TOPICS[name].removesuffix("?") + excepted
     if _APART in asked:
         joined[_PLACED] = _APART
     if _BACK in asked:
         back = _without(cluster, every, "comes-back-after-crash", "comes-back-after-failure")
-        joined[_BACK] = joined[_RESTARTS] = _BOTH_BACK.replace("?", f"{back}?")
-        joined[_PATCHING] = _PATCHING.replace("?", f"{_without(cluster, every, 'can-be-drained')}?")
+        joined[_BACK] = f"Do the cluster and its roles come back by themselves{back}?"
+        joined[_RESTARTS] = joined[_BACK]
+        drained = _without(cluster, every, "can-be-drained")
+        joined[PATCHING] = f"{PATCHING.removesuffix('?')}{drained}?"
     return tuple(
         replace(
             claim,
@@ -113,21 +122,7 @@ def _topic(claim: Claim) -> str:
         return _TOPICS[name]
     if claim.about:
         return _BACK
-    kind, _, argument = claim.name.removesuffix(")").partition("(")
-    if kind == ClaimName.SURVIVES_RISK.value:
-        return f"Does the cluster survive the loss of {argument}?"
-    if kind == ClaimName.SURVIVES_STEPS.value:
-        return f'Does the cluster run after the steps "{argument}" (its roles are not checked)?'
-    _, through, faults = claim.sentence.partition(" through ")
-    faults = re.sub(r"; (NOT included, .*)", r" (\1)", faults)
-    if name.startswith(SURVIVES) and through:
-        plain = re.sub(r" of a node \((if not|never) refused\)", "", faults)
-        return f"Does the cluster survive {re.sub(r'(^|then )1 ', _article, plain)}?"
-    return f"Is it true that {claim.sentence}?"
-
-
-def _article(match: re.Match[str]) -> str:
-    return f"{match[1]}a "
+    return claim.topic or f"Is it true that {claim.sentence}?"
 
 
 def _is_generic(claim: Claim) -> bool:
@@ -139,49 +134,6 @@ def _without(cluster: Cluster, claims: Sequence[tuple[Claim, str]], *names: str)
     asked = {(in_any_reading(c.name).partition("(")[0], c.about) for c, _ in claims}
     left = [role for role in cluster.group_names if any((n, role) not in asked for n in names)]
     return f" (not asked of {some(left)})" if left else ""
-
-
-_SHORTER = {
-    r" \(see survives-[^ ]+\)": "",
-    r"no node is quarantined any more \([^)]*\)": "no node is quarantined",
-    r"a group has at most (\d+ failures?) that restarts do not repair in a failover period "
-    r"\(6 hours by default\)(, and fewer while nodes are down)?; the next one [a-z ]+ failed": (
-        r"restarts fix all but \1 of a role per failover period\2"
-    ),
-    r"(?<=per failover period), and fewer while nodes are down": " (fewer with nodes down)",
-    r"^the replicas of these availability groups are assumed to be synchronised .*? over: (.*)": (
-        r"replicas of \1 are synchronised; if not, no node takes over"
-    ),
-    r"^failover to (.*) is manual, so the loss of (.*) is not checked; somebody .*": (
-        r"the loss of \2 is not checked: failover to \1 is manual"
-    ),
-    r"(,| and) heartbeats\.same_subnet_threshold and heartbeats\.same_subnet_delay$": (
-        " and [heartbeats]"
-    ),
-    r"^the file does not say what the cluster should survive, .*": (
-        "the faults above are defaults; to choose your own, write a [survives] table"
-    ),
-}
-
-_GROUP = r"(?<![Aa]vailability )(?<![\[\w.-])(?P<g>[Gg])roup(?=s?\b(?![\]\[_-]| sets?\b| =))"
-
-
-def wording(cluster: Cluster, text: str) -> str:
-    """The text, shorter, and with "role" for "group" as in Failover Cluster Manager."""
-    for long, short in _SHORTER.items():
-        text = re.sub(long, short, text)
-    if "roup" not in text:
-        return text
-    names = (
-        *cluster.node_names,
-        *(site.name for site in cluster.sites),
-        *cluster.volumes,
-        *(cluster.name, cluster.pool or "", cluster.witness.name if cluster.witness else ""),
-        *(name for group in cluster.groups for name in (group.name, *group.resource_names)),
-    )
-    kept = sorted({escaped(name) for name in names if "roup" in name}, key=len, reverse=True)
-    pattern = "|".join((*map(re.escape, kept), r"(?<!\w)'[^']*'", _GROUP))
-    return re.sub(pattern, lambda m: {"g": "role", "G": "Role"}.get(m["g"], m[0]), text)
 
 
 def remedies(config: Imported, claims: Sequence[Claim]) -> Iterator[str]:

@@ -1,15 +1,14 @@
 """The answers at the top of a review that every family gets."""
 
-import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from quorate.checker.advice import NO_EDITS, Advice
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Outcome, Result
 from quorate.report.html.pages import claim_anchor
-from quorate.report.text.questions import Mark, questions
+from quorate.report.text.questions import Mark, assumptions_of, questions
 from quorate.report.text.results import listed, some
 from quorate.text import capital, escaped, number_of
 
@@ -94,8 +93,7 @@ def _of_topic(
         verdict, sentence, relevant = "Yes", f"proved: {worst.sentence}", ranked
     if outcome is Outcome.AS_EXPECTED and not _is_plain(worst):
         outcome = Outcome.OPEN
-    parts = (part for result in relevant for part in result.claim.assuming.split(", and that "))
-    given = dict.fromkeys(filter(None, parts))
+    given = dict.fromkeys(part for result in relevant for part in assumptions_of(result.claim))
     more = [f"This assumes that {text}." for text in given]
     if others := [r.title for r in ranked[1:] if _urgency(r) == _urgency(worst)]:
         more.append(f"The same for {some(others)}.")
@@ -113,15 +111,24 @@ def _of_topic(
 
 
 def completed(answers: Sequence[Answer], results: Sequence[Result], anchor: Anchor) -> list[Answer]:
-    """The answers, the worst first, with each question of `check` that they do not touch, or of
-    which they leave out bad news."""
-    reported = {result.query for answer in answers for result in answer.results}
-    every = [*answers]
-    for question in questions(results):
-        left = [result for result in question.results if result.query not in reported]
-        if len(left) == len(question.results) or any(not _is_plain(result) for result in left):
-            every.append(_of_topic(question.text, left, results, anchor))
-    return sorted(every, key=_position)
+    """The answers, the worst first, with each question of `check` once. A family may answer such a
+    question in more detail, but not leave out its bad news."""
+    own = {answer.question: answer for answer in answers}
+    every = []
+    for usual in by_topic(results, anchor):
+        detailed = own.pop(usual.question, None)
+        every.append(usual if detailed is None else _in_detail(usual, detailed))
+    return sorted((*every, *own.values()), key=_position)
+
+
+def _in_detail(usual: Answer, detailed: Answer) -> Answer:
+    """The detailed answer, unless it is better news than the usual one."""
+    reported = {result.query for result in detailed.results}
+    tells_all = all(_is_plain(result) or result.query in reported for result in usual.results)
+    marks = list(Mark)
+    if tells_all and marks.index(detailed.mark) <= marks.index(usual.mark):
+        return detailed
+    return replace(usual, more=(*usual.more, detailed.sentence, *detailed.more))
 
 
 def _position(answer: Answer) -> tuple[int, bool]:
@@ -172,11 +179,7 @@ def anything_wrong(notes: Sequence[Note]) -> Answer:
         verdict = f"{capital(number_of(len(doubts), 'setting'))} to look at"
         link = Link("doubts", "Which setting" if len(doubts) == 1 else "All of them")
         outcome = Outcome.NOT_AS_EXPECTED if grave else Outcome.OPEN
-        text = f"{capital(doubts[0].text)}."
-        if len(text) > SHORT:
-            # The link leads to the consequence and the remedy.
-            text = re.sub(r"(; |, so ).*", ".", text)
-        return Answer(question, verdict, outcome, text, link)
+        return Answer(question, verdict, outcome, f"{capital(doubts[0].text)}.", link)
     nothing = "Nothing was found"
     if unread := sum(note.kind is NoteKind.UNSUPPORTED for note in notes):
         sentence = f"But {number_of(unread, 'setting')} could not be checked."

@@ -5,9 +5,10 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import islice
+from typing import TypeAlias
 
 from quorate.checker.advice import has_edits
-from quorate.checker.claim import Expectation
+from quorate.checker.claim import Claim, Expectation
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.query import NeverHappens, ProofFound
 from quorate.checker.results import Outcome, Result
@@ -104,7 +105,7 @@ def lines(checked: Checked, *, quiet: bool = False) -> list[str]:
     head = [checked.description, *(_line(checked, question, assumed, told) for question in asked)]
     if not quiet:
         head += [_labelled(Mark.NOTE.value, text) for text in not_checked(checked)]
-        shared = (text for text, topics in assumed.items() if len(topics) > 1)
+        shared = (", and that ".join(parts) for parts, on in assumed.items() if len(on) > 1)
         head += [_labelled("assumed", _sentence(checked, text)) for text in shared]
         head += [*_other_versions(checked), *state_lines(checked.loaded)]
     failed = [result for question in asked for result in question.marked(Mark.FAIL)]
@@ -137,31 +138,40 @@ def _sentence(checked: Checked, text: str) -> str:
     return capital(worded) if first.isalpha() and first.islower() and first != "quorate" else worded
 
 
-def _assumptions(asked: Sequence[Question]) -> dict[str, set[str]]:
+def assumptions_of(claim: Claim) -> tuple[str, ...]:
+    """What the claim assumes, in short parts."""
+    if claim.assumptions:
+        return claim.assumptions
+    return (claim.assuming,) if claim.assuming else ()
+
+
+_Assumed: TypeAlias = dict[tuple[str, ...], set[str]]
+
+
+def _assumptions(asked: Sequence[Question]) -> _Assumed:
     """What limits proofs, with the questions that it limits. A claim that nobody promised asks
     about another reading of the rules, and does not limit one that was promised."""
-    assumed: dict[str, set[str]] = {}
+    assumed: _Assumed = {}
     for question in asked:
         promised = [result for result in question.results if result.is_promised]
         for result in promised or question.results:
             if result.claim.assuming and isinstance(result.answer, ProofFound):
-                assumed.setdefault(result.claim.assuming, set()).add(question.text)
+                assumed.setdefault(assumptions_of(result.claim), set()).add(question.text)
     return assumed
 
 
-def _line(
-    checked: Checked, question: Question, assumed: dict[str, set[str]], told: set[str]
-) -> str:
+def _line(checked: Checked, question: Question, assumed: _Assumed, told: set[str]) -> str:
     """Failures are explained below, everything else here. Adds its reasons to those `told`."""
     sentences = []
     for mark in (Mark.UNDECIDED, Mark.WARNING, Mark.ACCEPTED):
         reasons = _by_reason(checked, question.marked(mark))
         sentences += reasons[:FEW]
-        sentences += [f"And {len(reasons) - FEW} more (-v)."] if len(reasons) > FEW else []
+        if len(reasons) > FEW:
+            sentences.append(f"And {len(reasons) - FEW} more (-v).")
     new = [*dict.fromkeys("As above." if text in told else text for text in sentences)]
     told.update(sentences)
-    texts = (text for text, topics in assumed.items() if topics == {question.text})
-    own = [*dict.fromkeys(part for text in texts for part in text.split(", and that "))]
+    only_here = (parts for parts, topics in assumed.items() if topics == {question.text})
+    own = [*dict.fromkeys(part for parts in only_here for part in parts)]
     if own and question.mark is not Mark.FAIL:
         family, config = checked.loaded.family, checked.loaded.config
         limits = [family.wording(config, escaped(text)) for text in own[:FEW]]
@@ -199,8 +209,10 @@ def _why(checked: Checked, result: Result) -> str:
     if result.counterexample is not None:
         wrong = _worded(checked, ending(result, checked.loaded.family))
         promised = {other.claim.assuming for other in checked.results if other.is_promised}
-        given = "" if result.claim.assuming in promised else result.claim.assuming
-        return f"{wrong} {_worded(checked, f'This assumes that {given}')}" if given else wrong
+        given = ", and that ".join(assumptions_of(result.claim))
+        if not given or result.claim.assuming in promised:
+            return wrong
+        return f"{wrong} {_worded(checked, f'This assumes that {given}')}"
     if isinstance(result.answer, NeverHappens):
         text = f"this never happens here: {result.reason}"
     elif result.is_undecided and not result.is_claim:

@@ -7,15 +7,6 @@ from itertools import chain, combinations, product
 from hypothesis import given
 
 from quorate.families.windows.availability.fault_sets import FaultSet, fault_sets
-from quorate.families.windows.availability.situations import Situations
-from quorate.families.windows.availability.thresholds import Losses, ways_of_losing
-from quorate.families.windows.availability.wiring import (
-    NOTHING,
-    Component,
-    Demand,
-    Wiring,
-    demand_of,
-)
 from quorate.families.windows.config import (
     Cluster,
     Dependency,
@@ -32,6 +23,15 @@ from quorate.families.windows.config import (
     WindowsVersion,
     Witness,
     WitnessKind,
+)
+from quorate.families.windows.counting.situations import Situations
+from quorate.families.windows.counting.thresholds import Losses, ways_of_losing
+from quorate.families.windows.counting.wiring import (
+    NOTHING,
+    Component,
+    Demand,
+    Wiring,
+    demand_of,
 )
 from tests.corpus.random_exposures import exposed
 from tests.families.windows.availability.test_shares_of_time import everything, whoever_gives_up

@@ -8,9 +8,6 @@ from itertools import combinations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.families.windows.availability.situations import Situations
-from quorate.families.windows.availability.thresholds import Losses
-from quorate.families.windows.availability.wiring import Component, Wiring
 from quorate.families.windows.config import (
     Cluster,
     Exposure,
@@ -19,6 +16,9 @@ from quorate.families.windows.config import (
     Site,
     WindowsVersion,
 )
+from quorate.families.windows.counting.situations import Situations
+from quorate.families.windows.counting.thresholds import Losses
+from quorate.families.windows.counting.wiring import Component, Wiring
 from tests.families.windows.availability.test_shares_of_time import everything
 from tests.sweeping import examples
 

@@ -8,10 +8,10 @@ import pytest
 from quorate.families.windows.availability.estimates import estimate
 from quorate.families.windows.availability.fault_sets import fault_sets
 from quorate.families.windows.availability.shares import Availabilities
-from quorate.families.windows.availability.situations import LostQuorum, Situations
-from quorate.families.windows.availability.thresholds import Losses
-from quorate.families.windows.availability.wiring import Wiring
 from quorate.families.windows.config import Exposure, Site, WindowsVersion
+from quorate.families.windows.counting.situations import LostQuorum, Situations
+from quorate.families.windows.counting.thresholds import Losses
+from quorate.families.windows.counting.wiring import Wiring
 from tests.families.windows.availability.test_shares_of_time import UP, alike, available, of_alike
 from tests.sweeping import one_in
 

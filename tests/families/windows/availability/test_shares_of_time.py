@@ -11,15 +11,6 @@ import pytest
 from hypothesis import given
 
 from quorate.families.windows.availability.shares import Availabilities
-from quorate.families.windows.availability.situations import Situations
-from quorate.families.windows.availability.thresholds import Losses, ways_of_losing
-from quorate.families.windows.availability.wiring import (
-    NOTHING,
-    Component,
-    Demand,
-    Wiring,
-    demand_of,
-)
 from quorate.families.windows.config import (
     Availability,
     Cluster,
@@ -33,6 +24,15 @@ from quorate.families.windows.config import (
     WindowsVersion,
     Witness,
     WitnessKind,
+)
+from quorate.families.windows.counting.situations import Situations
+from quorate.families.windows.counting.thresholds import Losses, ways_of_losing
+from quorate.families.windows.counting.wiring import (
+    NOTHING,
+    Component,
+    Demand,
+    Wiring,
+    demand_of,
 )
 from tests.corpus.random_exposures import exposed
 from tests.sweeping import examples

@@ -4,7 +4,6 @@ else."""
 from hypothesis import given
 
 from quorate.families.windows.availability.estimates import Varied, estimate, variations, varied
-from quorate.families.windows.availability.thresholds import Losses
 from quorate.families.windows.config import (
     Cluster,
     Exposure,
@@ -19,6 +18,7 @@ from quorate.families.windows.config import (
     WitnessKind,
     check_exposure,
 )
+from quorate.families.windows.counting.thresholds import Losses
 from quorate.families.windows.importers import parse_native
 from tests.corpus.random_exposures import exposed
 from tests.sweeping import examples

@@ -384,16 +384,16 @@ def test_where_one_node_weighs_more_the_votes_that_are_left_are_counted_exactly(
 
 
 TOLD = [
-    (one_group(nodes="AB"), CRASH, "No node runs the cluster, so no node takes over group G."),
+    (one_group(nodes="AB"), CRASH, "No node runs the cluster, so no node takes over role G."),
     (
         one_group(replace(APP, possible_owners=("A",))),
         DRAINED,
-        "No other available node may own group G.",
+        "No other available node may own role G.",
     ),
     (
         rivals(3, "ABC", enforced=True),
         CRASH,
-        "Each node that could take group G has a group that it must be kept apart from.",
+        "Each node that could take role G has a role that it must be kept apart from.",
     ),
     (
         one_group(replace(APP, restart=NONE)),
@@ -403,13 +403,13 @@ TOLD = [
     (
         one_group(replace(APP, restart=RESTART)),
         NOT_LEFT,
-        "app is only restarted on the same node, and never moves group G.",
+        "app is only restarted on the same node, and never moves role G.",
     ),
-    (one_group(failover_threshold=0), NOT_LEFT, "The failover threshold of group G is 0."),
+    (one_group(failover_threshold=0), NOT_LEFT, "The failover threshold of role G is 0."),
     (
         reached_by("C"),
         CRASH,
-        "No remaining node has a path to V, where group G keeps data.",
+        "No remaining node has a path to V, where role G keeps data.",
     ),
     (
         in_subnets(one_group(*named("and")), A="n", B="s", C="s"),
@@ -419,7 +419,7 @@ TOLD = [
     (
         disk_in_another_group(),
         CRASH,
-        "disk, where group G keeps data, is not online on the same node.",
+        "disk, where role G keeps data, is not online on the same node.",
     ),
 ]
 
@@ -444,7 +444,7 @@ def test_a_group_waits_for_one_that_lost_the_path_to_its_volume() -> None:
     told = explanation.data()["conclusion"]["hindrances"]
     assert [one["sentence"] for one in told] == [
         "Group G waits to start after H, which is not online.",
-        "No remaining node has a path to V, where group H keeps data.",
+        "No remaining node has a path to V, where role H keeps data.",
     ]
 
 
@@ -457,7 +457,7 @@ def test_a_group_among_too_many_rivals_is_not_explained_by_another_one_that_is_s
     assert isinstance(explanation, Explanation)
     assert [one["group"] for one in explanation.data()["conclusion"]["hindrances"]] == ["I"]
     start, *_ = Narrator(explanation).captions()
-    assert (start.count("owns group"), start.count(", which is offline.")) == (3, 1)
+    assert (start.count("owns role"), start.count(", which is offline.")) == (3, 1)
 
 
 def limited(of: Cluster, *owners: str) -> Cluster:

@@ -138,7 +138,7 @@ def life(counted: Counted | None, failovers: int) -> Life:
 )
 def test_a_run_that_rests_on_the_smaller_number_says_so(counted, failovers, is_said):
     said = life(counted, failovers).explanation("t", "v").text()
-    assert ("the file does not say how often group SQL fails over" in said) is is_said
+    assert ("the file does not say how often role SQL fails over" in said) is is_said
 
 
 @pytest.mark.parametrize(("counted", "most"), [(Counted.NODES, 2), (Counted.MEMBERS, 1)])

@@ -114,7 +114,7 @@ def in_boxes(group: Group) -> list[str]:
 
 def test_the_picture_has_a_title() -> None:
     plain = lines_of(svg(dependency_graph(EXCHANGE), embedded=True))
-    assert f"Dependencies of group {EXCHANGE.name}" in plain
+    assert f"Dependencies of role {EXCHANGE.name}" in plain
 
 
 def test_any_names_stay_in_their_boxes() -> None:

@@ -99,7 +99,7 @@ def test_a_drained_node_sends_away_what_sets_out_and_nothing_else(explanation: E
             before, after = explanation.situation(number - 1), explanation.situation(number)
             for group in before.groups:
                 leaves = after.group(group.name).phase is not group.phase
-                assert (f"group {group.name} is sent to" in said) is leaves, said
+                assert (f"role {group.name} is sent to" in said) is leaves, said
 
 
 def test_what_goes_on_unaware_is_not_said_to_write(explanation: Explanation) -> None:
@@ -172,7 +172,7 @@ def test_a_move_that_is_cut_short_is_said_to_be() -> None:
     way = {"SQL": {"phase": Phase.MIGRATING, "target": "HV2"}}
     life.step(Event(ActionLabel.MIGRATE, "SQL", node="HV2"), way)
     life.step(Event(ActionLabel.FAIL, "SQL", "SQL Agent"), {"SQL": {"phase": Phase.SERVING}})
-    assert told(life).endswith("The move of group SQL is cancelled.")
+    assert told(life).endswith("The move of role SQL is cancelled.")
 
 
 def test_what_has_lost_its_data_is_not_said_to_hold_it() -> None:

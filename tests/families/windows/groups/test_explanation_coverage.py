@@ -105,7 +105,7 @@ def test_the_end_of_a_live_migration_is_explained_although_its_step_chooses_no_n
         Event(ActionLabel.SWITCH, "SQL"),
         {"SQL": {"phase": Phase.SERVING, "target": None, "owner": "HV2"}},
     )
-    said = "2. The live migration of group SQL ends: it runs on HV2 now."
+    said = "2. The live migration of role SQL ends: it runs on HV2 now."
     assert said in life.explanation("t", "v").text()
 
 

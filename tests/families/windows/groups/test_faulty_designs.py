@@ -114,7 +114,7 @@ DESIGNS = {
         + group("G", more='writes_to = ["H service"]')
         + group("H", "", ["N1"], 'kind = "disk"'),
         "can-be-drained of G",
-        ("refuted", "where group G keeps data"),
+        ("refuted", "where role G keeps data"),
     ),
     "one node that can be a member": (
         THREE.replace("node-majority", "disk-only") + 'witness.reached_by = ["N1"]\n' + group("G"),

@@ -181,7 +181,7 @@ def test_targets_that_may_not_own_are_explained() -> None:
 def test_a_client_query_lists_the_addresses() -> None:
     life = start().step(Event(ActionLabel.ASK_AGAIN, "SQL"), {"SQL": {"asked": {"SQL IP"}}})
     assert said_of_last(life) == [
-        "A client asks for the addresses of group SQL again, and gets SQL IP."
+        "A client asks for the addresses of role SQL again, and gets SQL IP."
     ]
 
 

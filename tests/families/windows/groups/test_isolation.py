@@ -89,12 +89,12 @@ def test_a_host_that_returns_in_time_finds_its_machines():
         assert "Mail configuration and Mail are still there and keep running." in paused
         running = told(BUILD, detection, ActionLabel.CUT_OFF, *notices, ActionLabel.RETURN)
         assert "HOST1 still runs Build." in running
-        assert running.endswith("HOST1 owns group Build VM, with Build online.\n")
+        assert running.endswith("HOST1 owns role Build VM, with Build online.\n")
 
 
 def test_a_machine_whose_volume_is_gone_does_not_go_on():
     there = told(MAIL, Detection.INSTANT, ActionLabel.CUT_OFF, ActionLabel.RETURN)
-    assert there.endswith("HOST1 owns group Mail VM, with all its resources online.\n")
+    assert there.endswith("HOST1 owns role Mail VM, with all its resources online.\n")
     gone = told(
         MAIL, Detection.INSTANT, ActionLabel.CUT_OFF, ActionLabel.VOLUME_FAILURE, ActionLabel.RETURN
     )

@@ -187,7 +187,7 @@ def test_a_duplicate_address_is_explained_with_what_closes_the_window() -> None:
         "depend on the disk."
     )
     assert seen in text
-    assert "where group FS01 keeps its data" not in text
+    assert "where role FS01 keeps its data" not in text
 
 
 def test_no_disk_is_recommended_where_it_would_close_nothing() -> None:

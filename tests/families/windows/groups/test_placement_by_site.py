@@ -80,5 +80,5 @@ def test_a_group_may_stay_in_its_site_beside_one_that_it_avoids():
     assert isinstance(found.answer, Refuted)
     said = found.explanation().text()
     assert "First and Second are both on B." in said
-    assert "it is not documented which node group First goes to" in said
+    assert "it is not documented which node role First goes to" in said
     assert isinstance(asked(claim_of(SITES, "anti-affinity")).answer, ProofFound)

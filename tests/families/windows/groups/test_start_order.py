@@ -194,7 +194,7 @@ def test_the_explanation_names_the_groups_that_start_first():
     (broken,) = decide_batch([query], 300.0, certify=False)
     said = broken.explanation().text()
     out_of_turn = (
-        "Its group should wait for Directory, which is not online, but here a group starts without"
+        "Its role should wait for Directory, which is not online, but here a group starts without"
     )
     assert out_of_turn in said
     model = claim.scenario.model()
@@ -208,7 +208,7 @@ def test_the_explanation_names_the_groups_that_start_first():
     path = ["outage", "form", *(action_name(label, group.key) for label, group in labels)]
     found = bmc.follow(model.system, begun, path, lambda: 300.0)
     told = model.explanation(found.trace, Context("t", "v", about="Ledger")).text()
-    assert "The groups that start first are online: Directory." in told
+    assert "The roles that start first are online: Directory." in told
 
 
 def test_one_of_two_that_are_kept_apart_is_enough_where_one_is_waited_for():

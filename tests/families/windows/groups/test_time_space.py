@@ -190,7 +190,7 @@ def test_no_name_breaks_the_picture(names: tuple[str, ...]) -> None:
 def test_a_mutant_is_explained_once() -> None:
     shown = lines_of(svg(lost_write().picture(), embedded=True))
     assert len([line for line in shown if line.startswith("Broken on purpose")]) == 1
-    other = replace(lost_write(), frame=replace(lost_write().frame, title="no-lost-write"))
+    other = replace(lost_write(), context=replace(lost_write().context, title="no-lost-write"))
     shown = lines_of(svg(other.picture(), embedded=True))
     assert [line for line in shown if line.startswith("Broken on purpose")]
 

@@ -102,7 +102,7 @@ DOUBTFUL = [
     (
         "nothing that is reserved",
         file(group("", 'name = "r"'), failover=""),
-        {"groups[0].stateless": "the groups may run on two nodes"},
+        {"groups[0].stateless": "the roles may run on two nodes"},
     ),
     ("a disk that is reserved", file(group("", DISK, WRITER), failover=""), {}),
     ("what may run twice", file(group("stateless = true", 'name = "r"'), failover=""), {}),
@@ -205,7 +205,7 @@ DOUBTFUL = [
     (
         "live migration without a machine",
         file(group('migration = "live"', 'name = "r"')),
-        {"groups[0].migration": "no effect on a group without a virtual machine"},
+        {"groups[0].migration": "no effect on a role without a virtual machine"},
     ),
     (
         "an action of what is no machine",
@@ -221,7 +221,7 @@ DOUBTFUL = [
     (
         "more that exclude each other than there are nodes",
         file("".join(group(ALONE, f'name = "{n}"', name=n) for n in "rstu"), failover=CROWD),
-        {"failover.enforced_anti_affinity": "one of the groups is always offline"},
+        {"failover.enforced_anti_affinity": "one of the roles is always offline"},
     ),
     (
         "more crashes than there are nodes",
@@ -231,7 +231,7 @@ DOUBTFUL = [
     (
         "apart from nobody",
         file(group("stateless = true\nsurvives = { apart = true }", 'name = "r"')),
-        {"groups[0].survives": "name with any group, so the promise says nothing"},
+        {"groups[0].survives": "name with any role, so the promise says nothing"},
     ),
     (
         "fewer that exclude each other than there are nodes",

@@ -376,7 +376,7 @@ def test_a_global_set_comes_before_the_others():
         (
             ({**FIRST, "StartupDelayTrigger": 2, "GroupNames": ["DC", "Cluster Group"]}, THEN),
             ("App",),
-            "some of its groups are not modelled",
+            "some of its roles are not modelled",
         ),
         (
             (FIRST, THEN, {"Name": "last", "GroupNames": ["FS"], "ProviderNames": ["then"]}),
@@ -697,9 +697,9 @@ def test_storage_that_nobody_uses_is_no_group_in_any_language():
 
 LEFT_OUT = {
     "NodeWeight": ("Nodes", "these nodes are assumed to have a vote"),
-    "AutoFailbackType": ("Groups", "these groups are assumed never to fail back"),
-    "FailoverThreshold": ("Groups", "these groups are assumed to fail over at most once"),
-    "AntiAffinityClassNames": ("Groups", "these groups are assumed to avoid no other group"),
+    "AutoFailbackType": ("Groups", "these roles are assumed never to fail back"),
+    "FailoverThreshold": ("Groups", "these roles are assumed to fail over at most once"),
+    "AntiAffinityClassNames": ("Groups", "these roles are assumed to avoid no other role"),
     "RestartAction": ("Resources", "these resources are assumed to be restarted when they fail"),
     "PossibleOwners": ("Resources", "this export has no list of owners"),
     "DependencyExpression": ("Resources", "quorate does not model dependencies between resources"),
@@ -741,9 +741,9 @@ def test_rules_between_groups_are_asked_for_where_windows_has_them(build, cmdlet
     newer = {"MajorVersion": 10, "MinorVersion": 0, "BuildNumber": build}
     export = changed(lambda e: [node.update(newer) for node in e["Nodes"]])
     export["Cluster"]["ClusterFunctionalLevel"] = 11
-    [actual] = [item.text for item in read(export).notes if "no rules between groups" in item.text]
+    [actual] = [item.text for item in read(export).notes if "no rules between roles" in item.text]
     assert actual.endswith(f"; add {cmdlets} to it")
-    assert not any("no rules between groups" in note.text for note in read(EXPORT).notes)
+    assert not any("no rules between roles" in note.text for note in read(EXPORT).notes)
 
 
 @pytest.mark.parametrize(

@@ -419,7 +419,7 @@ def test_groups_that_are_listed_in_part_are_left_out_with_a_warning(text):
     imported = read(BOTH + text)
     assert_is_lab(imported)
     assert imported.cluster.groups == ()
-    assert warnings(imported)[0].startswith("resources whose groups are not listed whole")
+    assert warnings(imported)[0].startswith("resources whose roles are not listed whole")
 
 
 def test_all_resources_of_one_group_are_enough_for_that_group():

@@ -136,7 +136,7 @@ def lines(decision, cluster=CLUSTER):
             ["Set-ClusterOwnerNode -Resource 'files' -Owners 'A', 'B'"],
         ),
         (
-            "restart files when it fails, and let its group fail over",
+            "restart files when it fails, and let its role fail over",
             ["(Get-ClusterResource -Name 'files').RestartAction = 2"],
             ["(Get-ClusterResource -Name 'files').RestartAction = 0"],
         ),
@@ -164,7 +164,7 @@ def test_an_address_is_added_before_it_is_needed_and_removed_after():
     set_to = "Set-ClusterResourceDependency -Resource 'name' -Dependency"
     assert lines(more, cluster) == (
         [
-            "# By hand: add the resource IP address of name in 30 to the group Web: an IP address "
+            "# By hand: add the resource IP address of name in 30 to the role Web: an IP address "
             "that is free in 30.",
             f"{set_to} '[10] or [IP address of name in 30]'",
         ],

@@ -8,9 +8,6 @@ from itertools import product
 import pytest
 from hypothesis import example, given
 
-from quorate.families.windows.availability.situations import Situations
-from quorate.families.windows.availability.thresholds import Losses, ways_of_losing
-from quorate.families.windows.availability.wiring import Component, Wiring
 from quorate.families.windows.config import (
     Cluster,
     Exposure,
@@ -22,6 +19,9 @@ from quorate.families.windows.config import (
     Witness,
     WitnessKind,
 )
+from quorate.families.windows.counting.situations import Situations
+from quorate.families.windows.counting.thresholds import Losses, ways_of_losing
+from quorate.families.windows.counting.wiring import Component, Wiring
 from quorate.families.windows.membership.aftermath import Aftermath, Fate
 from quorate.families.windows.membership.incidents import (
     Incident,

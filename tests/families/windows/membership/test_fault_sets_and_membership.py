@@ -10,9 +10,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.families.windows.availability.fault_sets import fault_sets
-from quorate.families.windows.availability.situations import Situations
-from quorate.families.windows.availability.thresholds import Losses
-from quorate.families.windows.availability.wiring import Component, Wiring
 from quorate.families.windows.config import (
     Cluster,
     Exposure,
@@ -25,6 +22,9 @@ from quorate.families.windows.config import (
     Witness,
     WitnessKind,
 )
+from quorate.families.windows.counting.situations import Situations
+from quorate.families.windows.counting.thresholds import Losses
+from quorate.families.windows.counting.wiring import Component, Wiring
 from quorate.families.windows.membership.assumptions import Assumptions
 from tests.corpus.random_clusters import clusters
 from tests.families.windows.membership.plain_membership import NOBODY, Plain, PlainMembership

@@ -77,7 +77,9 @@ def test_with_dynamic_quorum_the_text_says_why_lost_nodes_still_count(
     event = Event(ActionLabel.CRASH, node=min(lost)) if lost else Event(ActionLabel.WITNESS_FAILURE)
     run.step(event, up=run.without(*lost), partitions=(), witness_up=False, holder=None)
     explanation = run.explanation("survives", IDLE)
-    explanation = replace(explanation, frame=replace(explanation.frame, shown=Violation.STOPPED))
+    explanation = replace(
+        explanation, context=replace(explanation.context, shown=Violation.STOPPED)
+    )
     is_said = why if version is WindowsVersion.WINDOWS_2022 else ""
     assert is_said in explanation.text()
     assert ("still count" in explanation.text()) == bool(is_said)
@@ -199,8 +201,10 @@ def test_a_share_forbids_what_a_disk_supplies() -> None:
 
 def test_a_refutation_says_what_is_claimed_and_why_it_matters() -> None:
     explanation = two_nodes()
-    frame = replace(explanation.frame, sentence="the cluster runs on", why="people work at night")
-    explanation = replace(explanation, frame=frame)
+    context = replace(
+        explanation.context, sentence="the cluster runs on", why="people work at night"
+    )
+    explanation = replace(explanation, context=context)
     said = "claim: the cluster runs on\nwhy it matters: people work at night\n"
     assert said in explanation.text()
     assert explanation.data()["claim"] == "the cluster runs on"

@@ -108,7 +108,7 @@ def name_on(*clauses: tuple[str, ...]) -> Resource:
 
 EITHER = "let name need one of its addresses, and not all of them"
 MORE = "give name one more address, in a subnet of C, and let it need only one of them"
-RESTART = "restart {} when it fails, and let its group fail over"
+RESTART = "restart {} when it fails, and let its role fail over"
 
 
 @pytest.mark.parametrize(

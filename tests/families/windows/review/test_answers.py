@@ -1,36 +1,19 @@
 """The first answers of a review claim no more than the matrix does."""
 
-from pathlib import Path
-
 import pytest
 
 from quorate.checker.claim import SideCondition
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Outcome, Result
-from quorate.families.windows.catalogue import claims_about
-from quorate.families.windows.importers import parse_native, read_cluster
+from quorate.families.windows.family import Windows
+from quorate.families.windows.importers import parse_native
 from quorate.families.windows.membership.claims.crashes import stops_after, survives_in_a_row
-from quorate.families.windows.names import in_any_reading
-from quorate.families.windows.review.answers import (
-    ADDRESS,
-    AFTER_FAILURE,
-    LOST,
-    OF_GROUPS,
-    ORDER,
-    TWICE,
-    _after_crash,
-    _asked,
-    _stopped,
-    of_its_groups,
-    of_the_cluster,
-)
+from quorate.families.windows.review.answers import _stopped, of_faults, of_two_owners
 from quorate.families.windows.review.matrix import Fate, Matrix, MatrixCell, MatrixRow, PairCell
 from quorate.report.html.answers import Answer, completed
-from quorate.report.text.questions import Mark
+from quorate.report.text.questions import Mark, questions
 from tests.handmade import WrittenRun, result, with_claim
-
-CLUSTERS = Path(__file__).parents[4] / "proofs" / "clusters"
 
 ON, STOPS, MAY, UNKNOWN = Fate.RUNS_ON, Fate.STOPS, Fate.MAY_STOP, Fate.UNKNOWN
 
@@ -81,170 +64,85 @@ def _result(about: str, outcome: Outcome, name: str = "one-owner", **claim) -> R
     return result(name, outcome, run, about=about, **claim)
 
 
-def test_an_unpromised_claim_does_not_fail():
-    [asked] = [one for one in OF_GROUPS if one.names is ADDRESS]
-    groups = ("SQL", "Files", "Print", "Mail", "Web")
-    [answer] = _asked(asked, [_result(name, Outcome.OPEN) for name in groups], lambda _: "run-1")
-    assert (answer.verdict, answer.outcome) == ("For seconds", Outcome.OPEN)
+def card(*results: Result) -> Answer:
+    [answer] = completed([], results, lambda _: None)
+    return answer
+
+
+def test_two_owners_for_seconds_are_a_note_that_names_the_roles():
+    roles = ("SQL", "Files", "Print", "Mail", "Web")
+    [answer] = of_two_owners([_result(name, Outcome.OPEN) for name in roles], lambda _: "run-1")
+    assert (answer.verdict, answer.mark) == ("For seconds", Mark.NOTE)
     assert answer.sentence.endswith("notices it: SQL, Files, Print and 2 others.")
-    found = [_result("SQL", Outcome.OPEN), _result("Files", Outcome.NOT_AS_EXPECTED)]
-    [answer] = _asked(asked, found, lambda _: "run-1")
-    assert answer.outcome is Outcome.NOT_AS_EXPECTED
-    assert answer.sentence.endswith(": Files.")
+    assert card(_result("Files", Outcome.NOT_AS_EXPECTED)).mark is Mark.FAIL
 
 
-def test_each_query_is_about_claims_that_there_are():
-    """A name that belongs to no claim would answer nothing."""
-    read = [read_cluster(CLUSTERS / f"{name}.toml") for name in ("file-server", "hyper-v")]
-    names = {claim.name for one in read for claim in claims_about(one.cluster, one.requirements)}
-    for asked in (ORDER, TWICE, ADDRESS, LOST, AFTER_FAILURE.names):
-        assert {in_any_reading(name) for name in asked} <= names
-    for one in read:
-        assert set(_after_crash(one.cluster).names) & names
-    assert "comes-back-after-crash" in names
-
-
-def test_what_holds_on_a_condition_is_answered_with_it():
-    [asked] = [one for one in OF_GROUPS if one.names is TWICE]
-    condition = "the storage lets one site write at a time"
-    sure = _result("SQL", Outcome.AS_EXPECTED, "vm-runs-once")
-    found = [sure, with_claim(sure, about="Files", assuming=condition)]
-    [answer] = _asked(asked, found, lambda _: None)
-    assert answer.sentence == "No virtual machine runs on two nodes, under an assumption."
-    assert answer.more == (f"This assumes that {condition}.",)
-    [answer] = _asked(asked, [sure], lambda _: None)
-    assert answer.sentence == "No virtual machine runs on two nodes."
-    assert (answer.verdict, answer.outcome) == ("No", Outcome.AS_EXPECTED)
+def test_what_holds_under_an_assumption_is_answered_with_it():
+    sure = _result("SQL", Outcome.AS_EXPECTED, "vm-runs-once", topic="Once?")
+    answer = card(sure, with_claim(sure, about="Files", assuming="one site writes at a time"))
+    assert answer.sentence == "This is proved, and assumes that one site writes at a time."
+    assert (answer.verdict, answer.mark) == ("Yes", Mark.PASS)
 
 
 def test_an_unproved_condition_gives_no_yes():
-    cluster = read_cluster(CLUSTERS / "hyper-v.toml").cluster
-    back = _result("SQL", Outcome.AS_EXPECTED, "comes-back-after-crash")
-    found = [back, with_claim(back, about="Files", provided=SideCondition("the cluster runs on"))]
-    [answer] = _asked(_after_crash(cluster), found, lambda _: None)
-    assert (answer.verdict, answer.outcome) == ("Yes, if the cluster runs on", Outcome.OPEN)
-    assert answer.sentence == "That condition was not proved."
-
-
-def answers_about(groups: str, claim: str) -> dict[str, Answer]:
-    """The answers where this claim was proved of the group A."""
-    text = f'nodes = ["N1", "N2"]\nquorum.mode = "node-majority"\ngroups = [{groups}]'
-    cluster = parse_native(text, "c.toml").cluster
-    held = _result("A", Outcome.AS_EXPECTED, claim)
-    return {one.question: one for one in of_its_groups(cluster, [held], lambda _: None)}
-
-
-A = '{ name = "A", resources = ["a"] }'
+    back = _result("SQL", Outcome.AS_EXPECTED, "comes-back-after-crash", topic="Back?")
+    answer = card(back, with_claim(back, about="Files", provided=SideCondition("it runs on")))
+    assert (answer.verdict, answer.mark) == ("PROVED if it runs on", Mark.WARNING)
 
 
 @pytest.mark.parametrize(
-    ("other", "claim", "question", "verdict", "sentence"),
-    [
-        (
-            "auto_start = false",
-            "comes-back-after-crash",
-            "Does every group come back by itself after a crash?",
-            "Yes, for 1 of 2 groups",
-            "B starts only by hand.",
-        ),
-        (
-            "survives = { failure = false }",
-            "comes-back-after-failure",
-            "Does every group come back by itself after a resource fails?",
-            "Yes, for 1 of 2 groups",
-            "B is not asked to.",
-        ),
-        (
-            "stateless = true",
-            "no-dual-activity",
-            "Can two nodes use the same data, or run the same virtual machine, at the same time?",
-            "No, for 1 of 2 groups",
-            "B is stateless, so it may run twice.",
-        ),
-    ],
+    ("outcome", "mark"), [(Outcome.OPEN, Mark.WARNING), (Outcome.NEVER_HAPPENS, Mark.UNDECIDED)]
 )
-def test_an_answer_names_the_groups_that_it_does_not_cover(
-    other, claim, question, verdict, sentence
-):
-    left_out = f'{{ name = "B", resources = ["b"], {other} }}'
-    answer = answers_about(f"{A}, {left_out}", claim)[question]
-    assert (answer.verdict, answer.sentence) == (verdict, sentence)
-    assert answer.outcome is Outcome.OPEN
+def test_a_claim_that_is_neither_proved_nor_refuted_gives_no_yes(outcome, mark):
+    answer = card(result("vm-runs-once", outcome, about="A"))
+    assert answer.verdict != "Yes"
+    assert answer.mark is mark
 
 
-def test_a_machine_that_is_turned_off_loses_what_its_guest_had_not_written():
-    machine = '{ name = "vm", kind = "virtual-machine", offline_action = "turn-off" }'
-    found = answers_about(f'{A}, {{ name = "B", resources = [{machine}] }}', "no-lost-write")
-    answer = found["Can a planned move or stop lose data?"]
-    assert answer.sentence == "B is turned off without a shutdown."
-    assert answer.outcome is Outcome.OPEN
+def test_a_refutation_is_told_in_the_words_of_its_claim():
+    answer = card(_result("A", Outcome.NOT_AS_EXPECTED, violation="A restarts"))
+    assert (answer.verdict, answer.sentence, answer.mark) == ("No", "A restarts.", Mark.FAIL)
 
 
-def test_where_the_table_is_missing_the_promises_are_answered_from_their_claims():
-    """As of a cluster that runs the server of its own witness."""
-    split = _result("", Outcome.AS_EXPECTED, "no-split-brain")
-    crash = _result("", Outcome.NOT_AS_EXPECTED, "survives-witness-host", sentence="it runs on")
-    answers = [*of_the_cluster([split, crash], None, lambda _: "run-1")]
-    cards = completed(answers, [split, crash], lambda _: "run-1")
-    assert [(card.verdict, card.mark) for card in cards] == [("No", Mark.FAIL), ("No", Mark.PASS)]
+@pytest.mark.parametrize(
+    ("outcome", "verdict"), [(Outcome.AS_EXPECTED, "Easily"), (Outcome.NOT_AS_EXPECTED, "No")]
+)
+def test_a_detailed_answer_replaces_that_of_check_unless_it_omits_bad_news(outcome, verdict):
+    detailed = Answer("Patch?", "Easily", Outcome.AS_EXPECTED, "It is easy.", None)
+    [answer] = completed([detailed], [_result("A", outcome, topic="Patch?")], lambda _: None)
+    assert answer.verdict == verdict
+    assert "It is easy." in (answer.sentence, *answer.more)
+
+
+@pytest.mark.parametrize("other", ["auto_start = false", "survives = { failure = false }"])
+def test_a_review_asks_the_questions_of_check_which_name_the_roles_left_out(other):
+    roles = f'{{ name = "A", resources = ["a"] }}, {{ name = "B", resources = ["b"], {other} }}'
+    text = f'nodes = ["N1", "N2"]\nquorum.mode = "node-majority"\ngroups = [{roles}]'
+    results = [
+        result(claim.name, Outcome.AS_EXPECTED, topic=claim.topic, is_generic=claim.is_generic)
+        for claim in Windows().claims(parse_native(text, "c.toml"))
+    ]
+    asked = [answer.question for answer in completed([], results, lambda _: None)]
+    assert asked == [question.text for question in questions(results)]
+    assert "Do the cluster and its roles come back by themselves (not asked of B)?" in asked
 
 
 def test_where_no_sites_are_named_the_smallest_fault_may_be_the_loss_of_one():
-    split = _result("", Outcome.AS_EXPECTED, "no-split-brain")
     harmless = matrix((ON, ON), ((ON, ON), (ON, ON)))
-    answers = of_the_cluster([split], harmless, lambda _: None, "no sites are named")
-    assert [(one.question, one.verdict, one.outcome) for one in answers][1:] == [
+    answers = of_faults(harmless, "no sites are named")
+    assert [(one.question, one.verdict, one.outcome) for one in answers] == [
         (
             "What is the smallest thing that stops it?",
             "More than two faults, sites not counted",
             Outcome.OPEN,
         ),
-        ("Does it survive the loss of a site?", "Not checked", Outcome.UNDECIDED),
+        ("Does the cluster survive the loss of a site?", "Not checked", Outcome.UNDECIDED),
     ]
 
 
 def test_one_of_several_smallest_faults_is_called_an_example():
     answer = _stopped(matrix((MAY, STOPS), ((ON, ON), (STOPS, STOPS))))
     assert answer.sentence == "For example, a node crashes."
-
-
-def test_an_answer_says_nothing_of_a_claim_that_was_not_asked():
-    answer = answers_about(A, "planned-keeps-memory")[
-        "Can a planned move lose the memory of a virtual machine?"
-    ]
-    assert (answer.sentence, answer.more) == (
-        "A planned move keeps the memory of virtual machines.",
-        (),
-    )
-    answer = answers_about(A, "acyclic")["Do resources depend on each other in a circle?"]
-    assert (answer.sentence, answer.more) == ("No dependencies form a circle.", ())
-
-
-def test_a_proof_about_one_of_two_groups_names_that_group():
-    answers = answers_about(f'{A}, {{ name = "B", resources = ["b"] }}', "no-lost-write")
-    assert answers["Can a planned move or stop lose data?"].sentence.endswith("to it (A).")
-
-
-@pytest.mark.parametrize(
-    ("outcome", "mark"), [(Outcome.OPEN, Mark.WARNING), (Outcome.NEVER_HAPPENS, Mark.UNDECIDED)]
-)
-def test_a_claim_that_is_neither_proved_nor_refuted_gives_no_answer(outcome, mark):
-    [asked] = [question for question in OF_GROUPS if question.names is TWICE]
-    [answer] = _asked(asked, [result("vm-runs-once", outcome, about="A")], lambda _: None)
-    assert (answer.verdict, answer.mark) == ("Not decided", mark)
-
-
-def test_a_refutation_is_told_in_the_words_of_its_claim():
-    [asked] = [question for question in OF_GROUPS if question.names is LOST]
-    lost = _result("A", Outcome.NOT_AS_EXPECTED, "planned-keeps-memory", violation="A restarts")
-    [answer] = _asked(asked, [lost], lambda _: None)
-    assert (answer.sentence, answer.mark) == ("A restarts.", Mark.FAIL)
-
-
-def test_split_brain_is_not_excluded_under_forced_quorum_if_that_was_not_asked():
-    split = _result("", Outcome.AS_EXPECTED, "no-split-brain")
-    [answer] = of_the_cluster([split], None, lambda _: None)
-    assert answer.sentence.endswith(", unless an operator forces quorum.")
 
 
 @pytest.mark.parametrize(

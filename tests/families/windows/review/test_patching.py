@@ -78,7 +78,7 @@ def drained(name: str, outcome: Outcome, *, run: bool = False) -> Result:
             [drained("Web", Outcome.AS_EXPECTED)],
             Outcome.AS_EXPECTED,
             "Yes, one at a time",
-            "Every group can be moved to another node first.",
+            "Every role can be moved to another node first.",
         ),
         (
             [drained("Web", Outcome.NOT_AS_EXPECTED, run=True)],
@@ -100,7 +100,7 @@ def test_of_groups_it_says_what_was_found(found, outcome, verdict, said):
     answer = patching(outlook_of("ABCDE", "outside", groups=(web,)), found)
     assert (answer.outcome, answer.verdict) == (outcome, verdict)
     assert told(answer).endswith(said)
-    assert "the others have enough memory for its groups" in told(answer)
+    assert "the others have enough memory for its roles" in told(answer)
 
 
 def test_a_group_that_may_run_on_one_node_only_is_down_while_that_is_patched():
@@ -113,7 +113,7 @@ def test_a_group_that_may_run_on_one_node_only_is_down_while_that_is_patched():
 def test_groups_that_need_a_node_each_wait_while_one_is_missing():
     pair = tuple(Group(n, (Resource(f"{n} R"),), anti_affinity=("SQL",)) for n in ("S1", "S2"))
     outlook = outlook_of("AB", "outside", groups=pair, enforced_anti_affinity=True)
-    assert "Meanwhile, some groups that avoid each other wait" in told(patching(outlook, ()))
+    assert "Meanwhile, some roles that avoid each other wait" in told(patching(outlook, ()))
 
 
 def test_an_undecided_second_fault_does_not_count_as_survived():

@@ -73,7 +73,7 @@ def test_of_halves_that_lose_each_other_either_may_be_the_one_that_runs_on():
     rows = survival(cluster, Exposure(), 60).matrix(lambda _: "run").rows
     then = {row.happens[0]: row.then for row in rows}
     assert then["the connection between X and Y fails"] == (
-        "one side keeps running, and takes over the groups of the other",
+        "one side keeps running, and takes over the roles of the other",
         "this may be A and B, or C and D",
         "perhaps no remaining node can run Ledger",
     )
@@ -93,11 +93,11 @@ CRASH = "A, B or C crashes or is cut off from all others"
 
 def test_two_faults_say_who_runs_on_and_takes_over_what(rows):
     assert after(rows, CRASH, CRASH) == (
-        "D and E, and one of A, B and C keep running, and take over the groups of the others",
+        "D and E, and one of A, B and C keep running, and take over the roles of the others",
         "perhaps no remaining node can run Ledger",
     )
     assert after(rows, "the site Y fails", CRASH) == (
-        "2 of A, B and C keep running, and take over the groups of the others",
+        "2 of A, B and C keep running, and take over the roles of the others",
         "no remaining node can run Pinned",
     )
 
@@ -121,7 +121,7 @@ def test_of_two_sides_each_is_named_that_may_run_on_after_two_faults():
     _, said = told["the connection between X and Y fails"]
     by_then = {row.happens[0]: then for (_, then), rows in said.items() for row in rows}
     assert by_then["any of 4 nodes (A to D) loses its path to the witness"] == (
-        "either A and B, or C and D keep running, and take over the groups of the others",
+        "either A and B, or C and D keep running, and take over the roles of the others",
         "perhaps no remaining node can run Ledger",
     )
     # The other side may have been the one that ran on, which this does not touch.
@@ -135,7 +135,7 @@ def test_of_two_sides_each_is_named_that_may_run_on_after_two_faults():
 def test_two_faults_name_the_groups_that_neither_alone_leaves_without_a_node(rows):
     crash, after = rows["A, B or C crashes or is cut off from all others"]
     west, after_west = rows["the site Y fails"]
-    assert crash.then == ("all nodes but one keep running, and take over its groups",)
+    assert crash.then == ("all nodes but one keep running, and take over its roles",)
     assert after[crash].without == "Ledger"
     assert after_west[crash].without == after[west].without == ""
 
@@ -206,7 +206,7 @@ def test_the_second_crash_hits_another_node_also_where_a_connection_shares_the_r
 def test_of_groups_that_exclude_each_other_one_node_takes_one_where_that_is_enforced():
     pair = tuple(replace(group(name), anti_affinity=("SQL",)) for name in ("SQL1", "SQL2"))
     loose = Cluster("c", tuple(map(Node, "AB")), NodeMajority(), groups=pair)
-    waits = "some groups that avoid each other wait for a node of their own"
+    waits = "some roles that avoid each other wait for a node of their own"
     for cluster in (loose, replace(loose, enforced_anti_affinity=True)):
         [*rows] = survival(cluster, Exposure(), 60).matrix(lambda _: "run").rows
         [stop] = [row for row in rows if "is stopped by plan" in row.text]
@@ -264,7 +264,7 @@ def test_a_possible_owner_without_the_address_of_a_group_does_not_take_it_over()
     ):
         assert down in then[happens], happens
     assert then["M1 or M2 is stopped by plan"] == (
-        "all nodes but one keep running, and take over its groups",
+        "all nodes but one keep running, and take over its roles",
         "but Batch may have to be started by hand",
     )
 
@@ -290,7 +290,7 @@ def test_under_disk_only_the_node_that_is_cut_off_may_be_the_only_one_left():
         groups = [{ name = "G", resources = [{ name = "R", possible_owners = ["A", "B"] }] }]
     """
     assert consequences(text)["A, B or C is cut off from all others"] == (
-        "all nodes but one keep running, and take over its groups",
+        "all nodes but one keep running, and take over its roles",
         "or only the one that is cut off keeps running",
         "perhaps no remaining node can run G",
     )

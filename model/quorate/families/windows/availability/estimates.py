@@ -8,15 +8,6 @@ from functools import reduce
 
 from quorate.families.windows.availability.fault_sets import FaultSets, fault_sets
 from quorate.families.windows.availability.shares import Availabilities
-from quorate.families.windows.availability.situations import Situations
-from quorate.families.windows.availability.thresholds import Losses, at_once, ways_of_losing
-from quorate.families.windows.availability.wiring import (
-    NOTHING,
-    Component,
-    Demand,
-    Wiring,
-    demand_of,
-)
 from quorate.families.windows.config import (
     Cluster,
     Exposure,
@@ -28,6 +19,15 @@ from quorate.families.windows.config import (
     Witness,
     WitnessKind,
     exposure_after,
+)
+from quorate.families.windows.counting.situations import Situations
+from quorate.families.windows.counting.thresholds import Losses, at_once, ways_of_losing
+from quorate.families.windows.counting.wiring import (
+    NOTHING,
+    Component,
+    Demand,
+    Wiring,
+    demand_of,
 )
 
 

@@ -11,10 +11,10 @@ from functools import partial
 from itertools import islice, product
 from operator import le
 
-from quorate.families.windows.availability.situations import LostQuorum, Situations
-from quorate.families.windows.availability.thresholds import Losses, Threshold, hangs_on_a_choice
-from quorate.families.windows.availability.wiring import NOTHING, Component, Demand
 from quorate.families.windows.config import Failing
+from quorate.families.windows.counting.situations import LostQuorum, Situations
+from quorate.families.windows.counting.thresholds import Losses, Threshold, hangs_on_a_choice
+from quorate.families.windows.counting.wiring import NOTHING, Component, Demand
 
 Numbers = tuple[int, ...]
 Holds = Callable[[Numbers], bool]
@@ -174,7 +174,7 @@ class Losing:
             for side in able:
                 if self.demand == NOTHING:
                     at_once = self.situations.losses is Losses.AT_ONCE
-                    last = first if at_once else self.situations.is_liveness(side, self.down)
+                    last = first if at_once else self.situations.settled_threshold(side, self.down)
                     yield from self._of_side(side, last)
                     if self.situations.pool is not None:
                         yield from self._of_side(side, self.situations.pool)

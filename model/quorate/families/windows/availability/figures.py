@@ -20,7 +20,6 @@ from quorate.families.windows.availability.estimates import (
 from quorate.families.windows.availability.fault_sets import FaultSets
 from quorate.families.windows.availability.lost_claims import Lost, lost_claims
 from quorate.families.windows.availability.shares import MINUTES
-from quorate.families.windows.availability.situations import LostQuorum
 from quorate.families.windows.availability.text import (
     fault_tables,
     not_counted,
@@ -29,8 +28,9 @@ from quorate.families.windows.availability.text import (
     risks_in_words,
     shares,
 )
-from quorate.families.windows.availability.thresholds import Losses
 from quorate.families.windows.config import Failing
+from quorate.families.windows.counting.situations import LostQuorum
+from quorate.families.windows.counting.thresholds import Losses
 from quorate.families.windows.importers import Imported, Touches
 from quorate.report.html.pages import Picture
 from quorate.report.text.table import Table
@@ -255,7 +255,7 @@ class Figures:
     imported: Imported
 
     @cached_property
-    def objection(self) -> str | None:
+    def why_unknown(self) -> str | None:
         """Why there are no figures: an unmodelled setting affects votes, or what the cluster
         survives."""
         unmodelleds = (

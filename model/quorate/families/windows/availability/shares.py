@@ -15,10 +15,10 @@ from itertools import combinations
 from math import prod
 
 from quorate.errors import QuorateError
-from quorate.families.windows.availability.situations import Situations
-from quorate.families.windows.availability.thresholds import Losses, Threshold, at_once
-from quorate.families.windows.availability.wiring import NOTHING, Component, Demand, Wiring
 from quorate.families.windows.config import Failing
+from quorate.families.windows.counting.situations import Situations
+from quorate.families.windows.counting.thresholds import Losses, Threshold, at_once
+from quorate.families.windows.counting.wiring import NOTHING, Component, Demand, Wiring
 
 _BLOCK = 8
 """Nodes are counted in blocks of this size. Sets that agree in their first blocks share the counts

@@ -15,7 +15,6 @@ from quorate.families.windows.availability.estimates import (
 from quorate.families.windows.availability.fault_sets import AnyOf, FaultSet, FaultSets
 from quorate.families.windows.availability.lost_claims import Lost
 from quorate.families.windows.availability.shares import MINUTES
-from quorate.families.windows.availability.thresholds import Losses
 from quorate.families.windows.config import (
     Cluster,
     Exposure,
@@ -24,6 +23,7 @@ from quorate.families.windows.config import (
     Requirements,
     places_by_subnet,
 )
+from quorate.families.windows.counting.thresholds import Losses
 from quorate.families.windows.membership.claims.claimed_cluster import assumed_of_pool
 from quorate.report.text.table import Table
 from quorate.text import enumerated, escaped, written
@@ -231,7 +231,10 @@ def _storage_in_words(cluster: Cluster) -> str:
 def _stores(group: Group) -> Iterator[str]:
     """The disks of the group, and everything that it keeps data on, in the order of the file."""
     for resource in group.resources:
-        yield from (resource.name,) if resource.name in group.disks else resource.writes_to
+        if resource.name in group.disks:
+            yield resource.name
+        else:
+            yield from resource.writes_to
 
 
 def _shares_by_way(estimate: Estimate) -> Columns:
@@ -261,7 +264,7 @@ def _named_rows(names: Sequence[str], columns: Columns) -> tuple[tuple[str, ...]
 def _named(groups: Sequence[str]) -> str:
     names = [written(name) for name in groups[:GROUPS_NAMED]]
     more = len(groups) - GROUPS_NAMED
-    return enumerated([*names, f"{more} more groups"] if more > 1 else [*map(written, groups)])
+    return enumerated([*names, f"{more} more roles"] if more > 1 else [*map(written, groups)])
 
 
 def fault_tables(estimate: Estimate, cluster: Cluster) -> Iterator[Table]:
@@ -281,11 +284,11 @@ def fault_tables(estimate: Estimate, cluster: Cluster) -> Iterator[Table]:
         for fault_set in strength.faults[Losses.AT_ONCE].sets
     )
     if stranded:
-        header = ("what has to fail together", "groups without a node", "faults")
+        header = ("what has to fail together", "roles without a node", "faults")
         shown = tuple((text, who, str(size)) for size, text, who in stranded[:MOST_ROWS])
         more = _not_shown(len(stranded) - MOST_ROWS)
         yield Table(
-            "What leaves a group without a node, while the cluster keeps running",
+            "What leaves a role without a node, while the cluster keeps running",
             header,
             shown,
             more,
@@ -414,7 +417,7 @@ def risks_in_words(
     )
     if not estimate.risks:
         harmless = (
-            f"No single declared risk stops {either(cluster)}, or leaves a group without a node."
+            f"No single declared risk stops {either(cluster)}, or leaves a role without a node."
         )
         return f"{harmless}{unseen}"
     accepted = {risk.name for risk in exposure.risks if risk.accepted}

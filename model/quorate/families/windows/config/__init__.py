@@ -14,10 +14,10 @@ from quorate.families.windows.config.errors import (
     Attribute,
     Element,
     Item,
+    PathPart,
     Reason,
     Refusal,
     RefusedError,
-    Step,
 )
 from quorate.families.windows.config.exposure import (
     Availability,
@@ -134,6 +134,7 @@ __all__ = [
     "NodeAndFileShareMajority",
     "NodeMajority",
     "OfflineAction",
+    "PathPart",
     "Promises",
     "QuorumRule",
     "QuorumRules",
@@ -150,7 +151,6 @@ __all__ = [
     "StartCondition",
     "StartupTrigger",
     "StaticVotes",
-    "Step",
     "Storage",
     "VersionSource",
     "Vote",

@@ -68,9 +68,9 @@ class Item:
     name: str
 
 
-Step: TypeAlias = Attribute | Item
+PathPart: TypeAlias = Attribute | Item
 
-Element: TypeAlias = tuple[Step, ...]
+Element: TypeAlias = tuple[PathPart, ...]
 """A path from the outside in, such as group 0, its resource 2, its dependency. The first step is an
 attribute of the cluster, or the requirements."""
 
@@ -80,7 +80,7 @@ def attribute_path(element: Element) -> str:
     return ".".join(_reached(step) for step in element)
 
 
-def _reached(step: Step) -> str:
+def _reached(step: PathPart) -> str:
     match step:
         case Item():
             return f"{step.of.value}[{step.index}]"

@@ -77,7 +77,7 @@ class Faulty:
 
 
 @dataclass(frozen=True)
-class Step:
+class ScriptStep:
     """A step as it was written, the nodes of each of its `sides`, its `site`, and what is faulty
     `after` it. Only a split has several sides."""
 
@@ -100,7 +100,7 @@ def witness_host(cluster: Cluster) -> frozenset[str]:
 
 def read_steps(
     texts: Sequence[str], cluster: Cluster, now: Snapshot | None = None
-) -> tuple[Step, ...]:
+) -> tuple[ScriptStep, ...]:
     """Raises `StepError` for the first step that cannot be read or is impossible."""
     if len(texts) > MOST_STEPS:
         reason = f"{len(texts)} steps are more than the {MOST_STEPS} that quorate follows"
@@ -121,7 +121,7 @@ def read_steps(
     return tuple(steps)
 
 
-def _step(text: str, cluster: Cluster, before: Faulty) -> Step:
+def _step(text: str, cluster: Cluster, before: Faulty) -> ScriptStep:
     if len(text) > MOST_CHARACTERS:
         raise StepError(f"it is longer than {MOST_CHARACTERS} characters; write one step")
     word, rest = [*text.split(maxsplit=1), "", ""][:2]
@@ -129,7 +129,7 @@ def _step(text: str, cluster: Cluster, before: Faulty) -> Step:
     if kind in _WITHOUT_NAMES:
         if rest:
             raise StepError(f"{kind.value} takes no name; write each step by itself")
-        return Step(text, kind, (), "", before)
+        return ScriptStep(text, kind, (), "", before)
     sites = {site.name: cluster.nodes_in(site.name) for site in cluster.sites}
     if kind is StepKind.LOSE_SITE and not sites:
         raise StepError("this cluster has no sites; declare them, or crash the nodes")
@@ -141,7 +141,7 @@ def _step(text: str, cluster: Cluster, before: Faulty) -> Step:
         [site, *more] = [name for side in names_in(rest, [*sites], "site") for name in side]
         if more:
             raise StepError("lose-site takes one site; write a step for each")
-        return Step(text, kind, (frozenset(sites[site]),), site, before)
+        return ScriptStep(text, kind, (frozenset(sites[site]),), site, before)
     meanings: Mapping[str, Sequence[str]] = {
         **(sites if kind is StepKind.SPLIT else {}),
         **{name: (name,) for name in cluster.node_names},
@@ -161,7 +161,7 @@ def _step(text: str, cluster: Cluster, before: Faulty) -> Step:
         raise StepError(f"{kind.value} takes one node; write a step for each")
     if kind is not StepKind.SPLIT and len(sides) > 1:
         raise StepError("nodes are separated by commas; write them as A,B")
-    return Step(text, kind, tuple(map(frozenset, sides)), "", before)
+    return ScriptStep(text, kind, tuple(map(frozenset, sides)), "", before)
 
 
 def _kind(word: str) -> StepKind:
@@ -174,7 +174,7 @@ def _kind(word: str) -> StepKind:
     raise StepError(f"there is no such step; {remedy}")
 
 
-def _after(step: Step, cluster: Cluster, before: Faulty) -> Faulty:
+def _after(step: ScriptStep, cluster: Cluster, before: Faulty) -> Faulty:
     nodes, kind = step.nodes, step.kind
 
     def refuse(wrong: frozenset[str], why: str) -> None:

@@ -117,22 +117,22 @@ class Groups:
         )
         return lacking_labels(self.state, group).union(removed)
 
-    def explanation(self, trace: Trace, frame: Context) -> "Explanation":
+    def explanation(self, trace: Trace, context: Context) -> "Explanation":
         """The run, explained to people. It shows all groups that were checked together if they are
         few, otherwise the one that the claim is about, with those that it avoids if these are."""
         from quorate.families.windows.groups.explain.explanation import Explanation
 
         together = self.assumptions.groups
         if len(together) > MOST_SHOWN:
-            about = self.cluster.groups_named([frame.about])
+            about = self.cluster.groups_named([context.about])
             rivals = {rival.name for group in about for rival in self.cluster.rivals(group)}
-            together = tuple(name for name in together if name in {frame.about, *rivals})
+            together = tuple(name for name in together if name in {context.about, *rivals})
         return Explanation(
-            frame,
+            context,
             self.cluster,
             moments(self, trace),
             trace.loop_start,
-            together if len(together) <= MOST_SHOWN else (frame.about,),
+            together if len(together) <= MOST_SHOWN else (context.about,),
             against_rules=frozenset()
             if self.is_unbroken
             else steps_not_of(self.unbroken.system, trace),

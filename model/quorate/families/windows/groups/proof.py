@@ -30,7 +30,7 @@ from quorate.families.windows.groups.rules.incidents import (
 )
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
 from quorate.families.windows.groups.rules.spec import MOVED, next_in_list
-from quorate.families.windows.groups.rules.step import Step
+from quorate.families.windows.groups.rules.step import GroupAction
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.state import GroupsState, Volumes
 from quorate.system import Action, Formula, Instance, Lemma
@@ -396,7 +396,7 @@ def _all_serve(state: GroupsState) -> Formula:
 # Instances of theorems, and suggested inputs.
 
 
-def with_hints(state: GroupsState, groups: Sequence[PlacedGroup], step: Step) -> Action:
+def with_hints(state: GroupsState, groups: Sequence[PlacedGroup], step: GroupAction) -> Action:
     """The action of the step, with what proofs about it need."""
     placed = next((placed for placed in groups if placed.group.key == step.about), None)
     if placed is not None:
@@ -413,7 +413,7 @@ def with_hints(state: GroupsState, groups: Sequence[PlacedGroup], step: Step) ->
     return step.build()
 
 
-def _suggest_to_group(step: Step, placed: PlacedGroup) -> None:
+def _suggest_to_group(step: GroupAction, placed: PlacedGroup) -> None:
     if step.candidates is not None:
         step.suggest(placed.group.resource, lowest(step.candidates))
     elif step.label is ActionLabel.TRANSFER:

@@ -10,7 +10,7 @@ from quorate.families.windows.importers.unmodelled import Unmodelled
 APART = "DifferentNode"
 """The type that Windows gives to rules that keep groups on different nodes."""
 
-OPEN = "it is not documented whether it keeps a group offline, or moves it because of another group"
+OPEN = "it is not documented whether it keeps a role offline, or moves it because of another role"
 """Why no model reads such a rule."""
 
 HANGS_ON_RULES = (

@@ -238,9 +238,8 @@ def _site_defaults(values: Table, cluster: Cluster) -> Iterator[Remark]:
         yield Remark(
             NoteKind.ASSUMED,
             (Attribute.SITES,),
-            f"failover to {first_few(manual)} is manual, so the loss of "
-            f"{first_few(cluster.sites_not_promised)} is not checked; somebody may have to force "
-            "quorum and move the groups then",
+            f"the loss of {first_few(cluster.sites_not_promised)} is not checked: failover to "
+            f"{first_few(manual)} is manual",
         )
     apart = [row["name"] for row in values["nodes"] if row["site"] is None]
     if apart and cluster.sites:
@@ -262,7 +261,7 @@ def _data_defaults(cluster: Cluster) -> Iterator[Remark]:
     ]
     yield from gathered(
         NoteKind.DEFAULTED,
-        "no resource is assumed to keep data on the disks of these groups, so no claim covers lost "
+        "no resource is assumed to keep data on the disks of these roles, so no claim covers lost "
         "writes there; name the disks in writes_to of the resources that do",
         without_data,
     )
@@ -279,8 +278,8 @@ def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
         yield Remark(
             NoteKind.DEFAULTED,
             (Attribute.REQUIREMENTS,),
-            "the file does not say what the cluster should survive, so quorate checks "
-            f"{_defaults(cluster)}; write a [survives] table to change that",
+            f"by default, quorate checks {_defaults(cluster)}; write a [survives] table to change "
+            "that",
         )
         return
     nodes = len(cluster.nodes)
@@ -352,7 +351,7 @@ def storage_notes(cluster: Cluster, requirements: Requirements) -> Iterator[Rema
     ]
     yield from gathered(
         NoteKind.ASSUMED,
-        "the data of these groups is assumed to be available whichever site is lost; say in "
+        "the data of these roles is assumed to be available whichever site is lost; say in "
         "[[storage]] where it is",
         unlocated,
     )

@@ -86,26 +86,26 @@ _GROUP_CHECKS = (
     ),
     _GroupCheck(  # rule G4, pitfall P10
         Attribute.PREFERRED_OWNERS,
-        "preferred owners are only tried first, so these groups can also run on nodes in other "
+        "preferred owners are only tried first, so these roles can also run on nodes in other "
         "sites or subnets; to prevent that, restrict the possible owners",
         _can_land_elsewhere,
     ),
     _GroupCheck(  # rule G5
         Attribute.PREFERRED_OWNERS,
-        "a preferred owner is not a possible owner of every resource, so these groups never run "
+        "a preferred owner is not a possible owner of every resource, so these roles never run "
         "there",
         _prefers_the_impossible,
     ),
     _GroupCheck(  # wsfc.md 3.3 and the split-brain window of 6
         Attribute.STATELESS,
-        "these groups have no disk that a node reserves, and lost nodes are not fenced, so the "
-        "groups may run on two nodes until a node that was cut off notices it; if that does no "
+        "these roles have no disk that a node reserves, and lost nodes are not fenced, so the "
+        "roles may run on two nodes until a node that was cut off notices it; if that does no "
         "harm, set stateless = true",
         _may_run_twice,
     ),
     _GroupCheck(  # rule V2
         Attribute.MIGRATION,
-        "live migration has no effect on a group without a virtual machine",
+        "live migration has no effect on a role without a virtual machine",
         _migrates_no_machine,
     ),
 )
@@ -116,7 +116,7 @@ def _started_by_hand(cluster: Cluster) -> Iterator[Remark]:
     answer mentions that they stay away."""
     yield from gathered(
         NoteKind.WARNING,
-        "these groups start only by hand, so they stay offline after a crash until somebody starts "
+        "these roles start only by hand, so they stay offline after a crash until somebody starts "
         "them",
         [
             ((Item(Attribute.GROUPS, index, group.name), Attribute.AUTO_START), group.name)
@@ -199,10 +199,10 @@ def _crowded_classes(cluster: Cluster) -> Iterator[Remark]:
     for names, so in (
         (
             cluster.overfull_names,
-            "are used by more groups than there are nodes, so one of the groups is always offline "
-            "(drains and failures of their resources are checked only if a group promises them)",
+            "are used by more roles than there are nodes, so one of the roles is always offline "
+            "(drains and failures of their resources are checked only if a role promises them)",
         ),
-        (crowded, "leave no spare node, so a group stays offline while a node is down"),
+        (crowded, "leave no spare node, so a role stays offline while a node is down"),
     ):
         if names:
             yield Remark(
@@ -221,15 +221,15 @@ def _empty_promises(cluster: Cluster) -> Iterator[Remark]:
             yield Remark(
                 NoteKind.DOUBTFUL,
                 (*here, Attribute.CRASH),
-                f"the group should survive {group.promises.crash} crashes, but there are only "
+                f"the role should survive {group.promises.crash} crashes, but there are only "
                 f"{nodes} nodes; {nodes} crashes are checked",
             )
         if group.promises.apart and not any(group.avoids(o) for o in cluster.groups if o != group):
             yield Remark(
                 NoteKind.DOUBTFUL,
                 here,
-                f"group {group.name!r} should be kept apart from others, but shares no "
-                "anti-affinity name with any group, so the promise says nothing",
+                f"role {group.name!r} should be kept apart from others, but shares no "
+                "anti-affinity name with any role, so the promise says nothing",
             )
 
 
@@ -342,7 +342,7 @@ _RESOURCE_CHECKS = (
     _ResourceCheck(  # wsfc.md 7
         Attribute.WRITES_TO,
         "a disk is owned by one node, so a resource that keeps data on it must be in the same "
-        "group; these are not",
+        "role; these are not",
         _writes_to_another_group,
     ),
     _ResourceCheck(  # wsfc.md 7

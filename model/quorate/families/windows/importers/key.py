@@ -8,7 +8,7 @@ from quorate.errors import QuorateError
 from quorate.families.kit.origin import KeyPath as KeyPath  # noqa: PLC0414
 from quorate.families.kit.origin import shortened as shortened  # noqa: PLC0414
 from quorate.families.kit.origin import written as written  # noqa: PLC0414
-from quorate.families.windows.config import Attribute, Element, Item, Step
+from quorate.families.windows.config import Attribute, Element, Item, PathPart
 
 
 class Shape(enum.Enum):
@@ -73,7 +73,7 @@ def key_path(element: Element) -> KeyPath:
     return tuple(part for step in element for part in _keys_of(step))
 
 
-def _keys_of(step: Step) -> KeyPath:
+def _keys_of(step: PathPart) -> KeyPath:
     match step:
         case Item():
             return (*_keys_of(step.of), step.index)

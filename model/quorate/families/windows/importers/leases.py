@@ -97,10 +97,12 @@ def lease_notes(cluster: Cluster, values: Table, origin: Origin) -> Iterator[Not
         missing = [key for key in keys if getattr(cluster.heartbeats, key) is None]
         missing = [_KEY, *missing] if row[_KEY] is None else missing
         if missing:
-            where = (key if key == _KEY else f"heartbeats.{key}" for key in missing)
+            where = [key if key == _KEY else f"heartbeats.{key}" for key in missing]
+            if set(keys) <= set(missing):
+                where[-len(keys) :] = ["[heartbeats]"]
             text = (
                 f"the default is assumed for {with_and([*map(property_name, missing)])}; if the "
-                f"cluster differs, set {with_and([*where])}"
+                f"cluster differs, set {with_and(where)}"
             )
             by_text.setdefault((NoteKind.ASSUMED, text), {})[group.name] = index
     for (kind, text), groups in by_text.items():

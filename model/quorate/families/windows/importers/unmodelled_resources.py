@@ -27,7 +27,7 @@ class UnmodelledType:
 FAILOVER_MODE = UnmodelledType(
     "the failover mode of availability replicas",
     "only SQL Server knows it, and a replica with manual failover takes nothing over; name the "
-    "nodes with automatic failover in automatic_failover_set of the group (for an export, in a "
+    "nodes with automatic failover in automatic_failover_set of the role (for an export, in a "
     "second file that you add with --with); if failover cluster instances host the replicas, name "
     "only the primary",
     (
@@ -151,9 +151,8 @@ def synchronised_replica_notes(rows: Sequence[Table], origin: Origin) -> Iterato
         yield Note(
             NoteKind.ASSUMED,
             place,
-            "the replicas of these availability groups are assumed to be synchronised whenever a "
-            "node is lost; while they are not, no node takes the group over: "
-            + first_few([name for _, name in groups]),
+            f"replicas of {first_few([name for _, name in groups])} are synchronised; if not, no "
+            "node takes over",
         )
 
 
@@ -188,7 +187,7 @@ def complete_copy_notes(settings: Iterable[Unmodelled]) -> Iterator[Note]:
         yield Note(
             NoteKind.ASSUMED,
             copies.place,
-            "the copies of Storage Replica are assumed to be complete whenever a group moves to "
+            "the copies of Storage Replica are assumed to be complete whenever a role moves to "
             "the other copy; an incomplete copy cannot be used, or lacks the latest data",
         )
 

@@ -75,7 +75,8 @@ class Ways:
                 yield from self._apart([incident], state)
             case SiteCutOff(site):
                 way = [*self._paths_of(site, state), *self._parting(self._standing(site), state)]
-                yield from [way] if way else []
+                if way:
+                    yield way
             case NetworkInTwo():
                 for side in self._sides(state):
                     for place in self._places_of_witness:

@@ -16,7 +16,7 @@ from quorate.families.windows.membership.labels import ActionLabel, Miscounting,
 from quorate.families.windows.membership.proof import lemmas, with_hints
 from quorate.families.windows.membership.rules import spec
 from quorate.families.windows.membership.rules.quorum import Quorum
-from quorate.families.windows.membership.rules.step import Step
+from quorate.families.windows.membership.rules.step import MembershipAction
 from quorate.families.windows.membership.situation import Copies, Event, Moment, Situation
 from quorate.families.windows.membership.state import MembershipState
 from quorate.system import Definition, System, Trace, Value, Variable, traces
@@ -94,20 +94,20 @@ class Membership:
         )
 
     @cached_property
-    def steps(self) -> Sequence[Step]:
+    def steps(self) -> Sequence[MembershipAction]:
         """The steps of the specification, with the terms that mutants replace."""
         lacking = lacking_labels(self.cluster, self.assumptions)
         return list(spec.steps(self.state, self.quorum, lacking))
 
-    def explanation(self, trace: Trace, frame: Context) -> Explanation:
+    def explanation(self, trace: Trace, context: Context) -> Explanation:
         """The run as people see it."""
         run = moments(self, trace)
-        if self.assumptions.at_most is not UNLIMITED and frame.shown is None:
+        if self.assumptions.at_most is not UNLIMITED and context.shown is None:
             # The claim leaves open which faults happen, so the violation names them.
             happened = in_words(moment.event.label for moment in run if moment.event is not None)
-            frame = replace(frame, violation=f"{frame.violation}, after {happened}")
+            context = replace(context, violation=f"{context.violation}, after {happened}")
         return Explanation(
-            frame,
+            context,
             self.cluster,
             run,
             trace.loop_start,

@@ -12,9 +12,9 @@ from quorate.families.windows.membership.model import Membership
 from quorate.families.windows.membership.rules import dynamic_quorum, spec, witness
 from quorate.families.windows.membership.rules.quorum import Quorum
 from quorate.families.windows.membership.rules.step import (
+    MembershipAction,
     Part,
     Regrouping,
-    Step,
     chosen_members,
     reached_by,
     winner,
@@ -62,7 +62,7 @@ class RunsWithoutQuorum(Quorum):
 
 
 def _regrouping(
-    model: Membership, system: System, rule: Callable[[Step, Regrouping, Part], Formula]
+    model: Membership, system: System, rule: Callable[[MembershipAction, Regrouping, Part], Formula]
 ) -> System:
     """Replaces the rule that says which parts continue after a fault."""
     faults = [(step, step.regrouping) for step in model.steps if step.regrouping is not None]
@@ -78,7 +78,7 @@ def _witness_counts_twice(model: Membership, system: System) -> System:
     """Every part that reaches the witness counts it, and so do nodes that form."""
     quorum, state = model.quorum, model.state
 
-    def stays(step: Step, _: Regrouping, part: Part) -> Formula:
+    def stays(step: MembershipAction, _: Regrouping, part: Part) -> Formula:
         works, paths = state.witness_up, state.paths
         if state.witness is not None:
             works, paths = step.after(state.witness.up), step.after(state.witness.paths)
@@ -106,7 +106,7 @@ def _counts_neighbours(model: Membership, system: System) -> System:
 def _stops_on_any_loss(model: Membership, system: System) -> System:
     """Only a partition without any loss continues, which also still has the witness."""
 
-    def stays(_: Step, regrouping: Regrouping, part: Part) -> Formula:
+    def stays(_: MembershipAction, regrouping: Regrouping, part: Part) -> Formula:
         lost = And(meets(model.state.holder, regrouping.members), empty(winner(model.state)))
         return And(part.quorate, part.members == regrouping.members, Not(lost))
 

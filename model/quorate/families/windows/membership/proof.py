@@ -21,7 +21,12 @@ from quorate.families.windows.membership.rules.dynamic_quorum import Leaving
 from quorate.families.windows.membership.rules.quorum import Quorum
 from quorate.families.windows.membership.rules.regroup import reader
 from quorate.families.windows.membership.rules.spec import may_join
-from quorate.families.windows.membership.rules.step import Regrouping, Step, chosen_members, winner
+from quorate.families.windows.membership.rules.step import (
+    MembershipAction,
+    Regrouping,
+    chosen_members,
+    winner,
+)
 from quorate.families.windows.membership.rules.versions import votes_at, votes_of
 from quorate.families.windows.membership.rules.witness import may_be_reached
 from quorate.families.windows.membership.state import MembershipState, SpecState, Spent
@@ -492,7 +497,7 @@ def _may(state: MembershipState, fault: ActionLabel) -> bool:
 # Instances of theorems, and suggested inputs.
 
 
-def with_hints(state: MembershipState, step: Step) -> Action:
+def with_hints(state: MembershipState, step: MembershipAction) -> Action:
     """The action of the step, with what proofs about it need."""
     if step.regrouping is None:
         step.use(_of_cluster_step(state, step))
@@ -546,7 +551,7 @@ def _more_know(state: MembershipState, quorum: Quorum, nodes: Members) -> Iterat
         yield quorum.votes.subset_has_no_more(newer & voters, (newer | nodes) & voters)
 
 
-def _of_cluster_step(state: MembershipState, step: Step) -> Iterator[Instance]:
+def _of_cluster_step(state: MembershipState, step: MembershipAction) -> Iterator[Instance]:
     """Two majorities intersect, and a majority that grows stays one."""
     quorum, current = step.quorum.by(state.in_force), state.current
     node, side, changing = state.node.term, state.side.term, state.changing
@@ -605,7 +610,7 @@ def _needs_each_vote(state: MembershipState) -> bool:
 
 
 def _of_regrouping(
-    state: MembershipState, step: Step, regrouping: Regrouping
+    state: MembershipState, step: MembershipAction, regrouping: Regrouping
 ) -> Iterator[Instance]:
     """The parts share no votes. A majority intersects the nodes with the newest configuration, and
     a node that learns it joins them."""
@@ -630,7 +635,9 @@ def _of_regrouping(
         yield votes.one_is_in_one_side(winner(state), first, second)
 
 
-def _of_fault(state: MembershipState, step: Step, regrouping: Regrouping) -> Iterator[Instance]:
+def _of_fault(
+    state: MembershipState, step: MembershipAction, regrouping: Regrouping
+) -> Iterator[Instance]:
     """The votes that the fault leaves."""
     quorum, votes, changing = step.quorum, step.quorum.votes, state.changing
     parts = [part.members for part in regrouping.parts]

@@ -17,7 +17,13 @@ import z3
 from quorate.checker.model import Context
 from quorate.engines.graph import Graph, Packed
 from quorate.families.windows.config import Cluster
-from quorate.families.windows.config.steps import Faulty, Snapshot, Step, StepKind, witness_host
+from quorate.families.windows.config.steps import (
+    Faulty,
+    ScriptStep,
+    Snapshot,
+    StepKind,
+    witness_host,
+)
 from quorate.families.windows.membership.assumptions import Assumptions, CommittedBy, Faults
 from quorate.families.windows.membership.dynamic_votes import Changing
 from quorate.families.windows.membership.explain.explanation import Explanation
@@ -37,6 +43,7 @@ from quorate.system import (
     Enumeration,
     Formula,
     State,
+    Step,
     System,
     Term,
     Trace,
@@ -44,7 +51,6 @@ from quorate.system import (
     Variable,
     action_name,
 )
-from quorate.system import Step as Transition
 from quorate.system.connectives import And, If, Not, Or
 from quorate.system.counting.sets import (
     Members,
@@ -94,8 +100,8 @@ class Runs:
 
     first: Sequence[Packed]
     states: Mapping[Packed, State]
-    following: Mapping[Packed, Sequence[tuple[Transition, Packed]]]
-    came_from: Mapping[Packed, tuple[Packed, Transition]]
+    following: Mapping[Packed, Sequence[tuple[Step, Packed]]]
+    came_from: Mapping[Packed, tuple[Packed, Step]]
 
     def path(self, last: Packed) -> list[Packed]:
         """The states of a shortest run to `last`."""
@@ -119,7 +125,7 @@ class Script:
     `now`."""
 
     cluster: Cluster
-    steps: tuple[Step, ...]
+    steps: tuple[ScriptStep, ...]
     now: Snapshot | None = None
 
     @cached_property
@@ -208,7 +214,7 @@ class Script:
 
     # What the steps are made of.
 
-    def _parts_of(self, step: Step, before: Faulty) -> Iterator[_Part]:
+    def _parts_of(self, step: ScriptStep, before: Faulty) -> Iterator[_Part]:
         state, kind, sets = self.state, step.kind, self.state.sets
         nodes, host = sets.of(step.nodes), witness_host(self.cluster)
         is_up, one = meets(nodes, state.up), {state.node: nodes}
@@ -591,7 +597,7 @@ class Script:
             what = "forcing quorum on a node that reaches a running cluster"
         return f"step {index + 1}, {written(self.steps[index].text)}: quorate does not model {what}"
 
-    def explanation(self, trace: Trace, frame: Context) -> Explanation:
+    def explanation(self, trace: Trace, context: Context) -> Explanation:
         """The run in the words of the membership model, without the actions that change nothing."""
         taken = [
             (before, step)
@@ -605,7 +611,7 @@ class Script:
                 rest[number] = replace(
                     moment, event=replace(moment.event, reboot=False, shutdown=shuts_down)
                 )
-        return Explanation(frame, self.cluster, (start, *rest))
+        return Explanation(context, self.cluster, (start, *rest))
 
 
 class _Search:
@@ -619,20 +625,22 @@ class _Search:
         self._values = evaluator(terms, system.definitions)
         self._ballots: dict[tuple[Value, ...], Sequence[State]] = {}
 
-    def transitions(self, state: State) -> Iterator[Transition]:
+    def transitions(self, state: State) -> Iterator[Step]:
         values, seen = iter(self._values(state)), set[tuple[object, ...]]()
         for move in self._moves:
             is_due, given = next(values), {v.name: next(values) for v in move.given}
             electing = tuple(next(values) for _ in move.electing)
+            if not is_due:
+                continue
             action = self._system.action[move.action]
-            for inputs in self._choices(action, given, electing, state) if is_due else ():
+            for inputs in self._choices(action, given, electing, state):
                 if (key := (action.name, *inputs.values())) in seen:
                     continue
                 seen.add(key)
                 self.tried += 1
                 if self._interpreter.refusal(action, state, inputs) is None:
                     after = self._interpreter.after(action, state, inputs)
-                    yield Transition(action.name, inputs, after)
+                    yield Step(action.name, inputs, after)
 
     def _choices(
         self, action: Action, given: State, electing: tuple[Value, ...], state: State
@@ -657,10 +665,10 @@ class _Search:
         """The votes that the rules want for these members, by any reading."""
         if electing not in self._ballots:
             members, holds = self._state.side.sort.literal(electing[0]), z3.BoolVal(electing[1])
-            met = Target(self._state, changing.rule, members, holds).is_met(
+            is_reached = Target(self._state, changing.rule, members, holds).is_met(
                 changing.chosen.in_force
             )
-            self._ballots[electing] = _solutions(changing.chosen.variables, [met])
+            self._ballots[electing] = _solutions(changing.chosen.variables, [is_reached])
         return self._ballots[electing]
 
 

@@ -97,6 +97,8 @@ def _hits(state: MembershipState, action: Action, names: Sequence[str]) -> Formu
 
 
 def _counts(state: MembershipState, action: Action) -> Iterator[Formula]:
-    for label, counter in state.spent.counters.items() if state.spent is not None else ():
+    if state.spent is None:
+        return
+    for label, counter in state.spent.counters.items():
         marks = counter.term
         yield counter.next == (marks + marks + 1 if label == action.label else marks)

@@ -158,7 +158,7 @@ def more_nodes(cluster: Cluster) -> Iterator[Decision]:
             new = larger.nodes[-number:]
             names = [f"{node.name} in {node.site}" if node.site else node.name for node in new]
             yield Decision(
-                f"add the node{'s' * (number > 1)} {enumerated(names)}",
+                f"add the {'node' if number == 1 else 'nodes'} {enumerated(names)}",
                 changing(larger),
                 guidance.nodes(number, between_sites=len(sizes) > 1 and number <= to_equal),
             )

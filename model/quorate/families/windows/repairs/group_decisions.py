@@ -70,7 +70,7 @@ def about_group(cluster: Cluster, group: Group) -> Iterator[Decision]:
             )
     if not cluster.fencing:
         yield Decision(
-            "let something beside the cluster confirm that a lost node is off before its groups "
+            "let something beside the cluster confirm that a lost node is off before its roles "
             "start elsewhere",
             changing(cluster, fencing=True),
             guidance.FENCING,
@@ -125,7 +125,7 @@ def _about_resource(
     if _stays_down(group, resource):
         moving = replace(resource, restart=RestartAction.FAIL_OVER)
         yield Decision(
-            f"restart {resource.name} when it fails, and let its group fail over",
+            f"restart {resource.name} when it fails, and let its role fail over",
             _with_resource(cluster, place, number, moving),
             guidance.RESTART,
         )

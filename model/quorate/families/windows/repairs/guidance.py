@@ -56,7 +56,7 @@ def nodes(number: int, *, between_sites: bool) -> Rationale:
             f"For automatic failover, give each site the same number of votes ({_QUORUM}).",
         )
     return Rationale(
-        "More nodes leave more votes, and more room for groups, after a failure.",
+        "More nodes leave more votes, and more room for roles, after a failure.",
         cost,
         _documented("a cluster runs only while it has more than half of the votes", "1.1"),
     )
@@ -67,7 +67,7 @@ def manual_failover(backup: list[str], primary: str) -> Rationale:
         f"The file then no longer promises to survive the loss of {primary}. The loss of "
         f"{enumerated(backup)} stays promised.",
         f"If {primary} is lost, the service is down until somebody forces quorum where needed and "
-        f"moves the groups to {enumerated(backup)}. Data that was not copied there yet is lost.",
+        f"moves the roles to {enumerated(backup)}. Data that was not copied there yet is lost.",
         "Manual failover to a backup site is one of two designs for disaster recovery. In it, the "
         f"nodes there should have no votes, which is a separate step ({_QUORUM}).",
     )
@@ -121,9 +121,9 @@ MORE_ADDRESSES = Rationale(
     _documented("a cluster in several subnets has one address in each", "8"),
 )
 OWNERS = Rationale(
-    "A group fails over only to its possible owners.",
+    "A role fails over only to its possible owners.",
     "The software, its licences and the storage on each node.",
-    _documented("only possible owners restrict where a group runs", "5.2"),
+    _documented("only possible owners restrict where a role runs", "5.2"),
 )
 FEWER_OWNERS = Rationale(
     "A failover to a node that lacks the subnet of the address is an outage.",
@@ -132,17 +132,17 @@ FEWER_OWNERS = Rationale(
 )
 RESTART = Rationale(
     "Otherwise the resource stays failed although another node could run it.",
-    "A failure that restarts do not repair moves the whole group.",
+    "A failure that restarts do not repair moves the whole role.",
     _documented("to restart and then fail over is the default", "4.3"),
 )
 THRESHOLD = Rationale(
-    "Past its threshold, a group stays failed where it is.",
-    "A group with a lasting fault moves more often before it stops.",
+    "Past its threshold, a role stays failed where it is.",
+    "A role with a lasting fault moves more often before it stops.",
     _documented("the default allows one failover less than there are nodes", "5.1"),
 )
 FAILBACK = Rationale(
-    "Each failback interrupts the group once more.",
-    "Somebody has to move the group back after a repair.",
+    "Each failback interrupts the role once more.",
+    "Somebody has to move the role back after a repair.",
     _documented("no failback is the default", "5.1"),
 )
 SHARED_VOLUME = Rationale(
@@ -157,7 +157,7 @@ HEARTBEATS = Rationale(
     '"Mechanics and guidelines of lease, cluster, and health check timeouts").',
 )
 FENCING = Rationale(
-    "A node that was cut off keeps running its groups until it notices.",
+    "A node that was cut off keeps running its roles until it notices.",
     "Power switches or the like, and a slower failover.",
     "Windows has no such setting, so this follows no guidance of Microsoft.",
 )

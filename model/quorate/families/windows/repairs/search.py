@@ -37,7 +37,7 @@ from quorate.families.windows.repairs.group_decisions import about_group, forgot
 from quorate.report.text.results import listed
 
 TRIED = (
-    "Other witnesses, more votes, more nodes, manual failover and the settings of groups were "
+    "Other witnesses, more votes, more nodes, manual failover and the settings of roles were "
     "tried, as far as they follow Microsoft's guidance."
 )
 

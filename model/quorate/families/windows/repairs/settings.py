@@ -156,7 +156,7 @@ def differing(before: Cluster, after: Cluster) -> Iterator[Setting | ByHand]:
     if before.fencing != after.fencing:
         yield ByHand(
             "let something beside the cluster, such as the power switches of the nodes, confirm "
-            "that a lost node is off before its groups start elsewhere"
+            "that a lost node is off before its roles start elsewhere"
             if after.fencing
             else "take away what confirms that a lost node is off"
         )
@@ -232,7 +232,7 @@ def _group(old: Group, new: Group, nodes: tuple[str, ...]) -> Iterator[Setting |
     for other in new.resources:
         if other.name not in known:
             yield ByHand(
-                f"add the resource {other.name} to the group {new.name}: an IP address that is "
+                f"add the resource {other.name} to the role {new.name}: an IP address that is "
                 f"free in {other.subnet}"
             )
     if not replicas:

@@ -18,7 +18,7 @@ from quorate.families.windows.availability.text import (
     minutes,
     variation_in_words,
 )
-from quorate.families.windows.availability.thresholds import Losses
+from quorate.families.windows.counting.thresholds import Losses
 from quorate.families.windows.membership.claims.shared_risks import title_of
 from quorate.report.files.renderer import Render
 from quorate.report.html.answers import Answer, Link
@@ -101,8 +101,8 @@ WHERE = Link("fault-sets", "What it takes to stop it")
 def why_not_counted(figures: Figures) -> str | None:
     """Why there are no figures. A bug in the estimate must not cost the page, which has the
     verdicts."""
-    if figures.objection is not None:
-        return figures.objection
+    if figures.why_unknown is not None:
+        return figures.why_unknown
 
     def too_many() -> str | None:
         try:
@@ -131,14 +131,12 @@ def of_risks(figures: Figures, sentence: str, results: Sequence[Result]) -> Answ
     broken = promised and not accepted.union(at_once).issuperset(stopping)
     outcome = Outcome.NOT_AS_EXPECTED if broken else Outcome.OPEN
     certain = stopping.difference(figures.estimate.by_choice, figures.estimate.by_side)
-    verdict = "Yes" if certain else "It can" if stopping else "A group"
+    verdict = "Yes" if certain else "It can" if stopping else "A role"
     more = tuple(
         f"It is proved to survive {written(name)} if all of that fails at the same moment."
         for name in at_once
     )
-    titles = {*map(title_of, stopping)}
-    refuted = (r for r in results if r.claim.name in titles and r.counterexample is not None)
-    return Answer(question, verdict, outcome, sentence, WHERE, more, tuple(refuted))
+    return Answer(question, verdict, outcome, sentence, WHERE, more)
 
 
 def chart(figures: Figures, render: Render) -> Picture | None:

@@ -21,7 +21,7 @@ from quorate.families.windows.membership.explain.steps import explain
 from quorate.families.windows.membership.explain.vote_text import arithmetic
 from quorate.families.windows.membership.picture.diagram import cutouts as cutouts_of_membership
 from quorate.families.windows.membership.picture.site_plan import site_plan
-from quorate.families.windows.review.answers import FORCED, of_its_groups, of_the_cluster
+from quorate.families.windows.review.answers import of_faults, of_two_owners
 from quorate.families.windows.review.availability import chart, of_risks, why_not_counted
 from quorate.families.windows.review.configuration import (
     GROUPS,
@@ -39,6 +39,8 @@ from quorate.report.html.review import ReviewBuilder, Section, Simplification, S
 from quorate.report.text.table import Table
 from quorate.text import number_of, written
 
+_FORCED = "no-split-brain-if-forced"
+
 MOST_DEPENDENCIES = 50
 """If there are more groups than this, only the dependencies of the first ones are drawn."""
 
@@ -50,16 +52,14 @@ class WindowsReview(ReviewBuilder):
         return imported
 
     def answers(self) -> Mapping[str, Callable[[], Iterable[Answer]]]:
-        cluster, results = self.imported.cluster, self.results
+        results = self.results
         return {
-            "whether it can split or stop": partial(
-                of_the_cluster, results, self._matrix, self.anchor, self._sites_not_checked
-            ),
+            "what stops it": partial(of_faults, self._matrix, self._sites_not_checked),
             "whether a node can be patched": lambda: (
                 [patching(self._survival.outlook, results)] if self._survival else []
             ),
             "whether anything is configured wrongly": lambda: [anything_wrong(self.checked.notes)],
-            "the answers about groups": partial(of_its_groups, cluster, results, self.anchor),
+            "whether a role can have two owners": partial(of_two_owners, results, self.anchor),
             "what to change, in short": lambda: [what_to_change(self.advice, results)],
             "whether a shared risk stops it": lambda: (
                 [of_risks(self._figures, self._reliability.risks, results)]
@@ -82,20 +82,22 @@ class WindowsReview(ReviewBuilder):
 
     def sections(self) -> Iterable[Section]:
         cluster = self.imported.cluster
-        moves = self.parts.listed("where groups go", partial(placements, cluster, self.results))
+        moves = self.parts.listed("where roles go", partial(placements, cluster, self.results))
         return sections(self._matrix, moves, self._reliability, self._not_counted)
 
     def simplifications(self) -> Iterator[Simplification]:
-        for page in (MEMBERSHIP, GROUPS) if self.imported.cluster.groups else (MEMBERSHIP,):
+        pages = (MEMBERSHIP, GROUPS) if self.imported.cluster.groups else (MEMBERSHIP,)
+        for page in pages:
             items = attempted(simplifications, page)
-            yield from () if isinstance(items, Failed) else items
+            if not isinstance(items, Failed):
+                yield from items
 
     def not_examined(self) -> Iterator[str]:
-        if self._figures.objection is not None:
-            yield f"what the cluster survives: {self._figures.objection}"
+        if self._figures.why_unknown is not None:
+            yield f"what the cluster survives: {self._figures.why_unknown}"
 
     def is_prominent(self, result: Result) -> bool:
-        return super().is_prominent(result) or result.claim.name == FORCED
+        return super().is_prominent(result) or result.claim.name == _FORCED
 
     def more_runs(self) -> Sequence[Result]:
         """The runs that stop the cluster."""
@@ -112,7 +114,7 @@ class WindowsReview(ReviewBuilder):
     def _survival(self) -> Survival | None:
         """None if an unmodelled setting affects what the cluster survives."""
         imported = self.imported
-        if self._figures.objection is not None:
+        if self._figures.why_unknown is not None:
             return None
         takeovers = open_takeovers(imported)
         make = partial(survival, imported.cluster, imported.exposure, self.seconds, takeovers)

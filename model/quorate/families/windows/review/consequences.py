@@ -174,7 +174,7 @@ class Consequences:
         lost = tuple(name for name in cluster.node_names if name not in running)
         offline = offline_groups(aftermath, [(incident,)])
         gone = [*nowhere(offline), *crowded(cluster, min(map(len, sides)))]
-        others = ", and take over its groups" if self.some_are_taken_over else ""
+        others = ", and take over its roles" if self.some_are_taken_over else ""
         match incident:
             case NetworkInTwo():
                 return ("at most one part keeps running", *gone)
@@ -228,7 +228,7 @@ class Consequences:
         """Says that any of several sides may win. If only one were named, readers would take it for
         the winner."""
         others = "the other" if len(sides) == 2 else "the others"
-        taken = f", and takes over the groups of {others}" if self.some_are_taken_over else ""
+        taken = f", and takes over the roles of {others}" if self.some_are_taken_over else ""
         yield f"one side keeps running{taken}"
         names = self.cluster.node_names
         in_order = sorted(sides, key=lambda side: [*map(names.index, side)])
@@ -249,7 +249,7 @@ def crowded(cluster: Cluster, nodes: int) -> Iterator[str]:
     if cluster.enforced_anti_affinity:
         sizes = Counter(name for group in cluster.groups for name in group.anti_affinity)
         if max(sizes.values(), default=0) > nodes:
-            yield "some groups that avoid each other wait for a node of their own"
+            yield "some roles that avoid each other wait for a node of their own"
 
 
 def nowhere(groups: Offline) -> Iterator[str]:
@@ -263,7 +263,7 @@ def nowhere(groups: Offline) -> Iterator[str]:
 def named_groups(names: Sequence[str], joined: str = "and") -> str:
     """The names of the groups, or their number if there are many."""
     return (
-        f"{len(names)} groups" if len(names) > NAMED else enumerated([*map(written, names)], joined)
+        f"{len(names)} roles" if len(names) > NAMED else enumerated([*map(written, names)], joined)
     )
 
 

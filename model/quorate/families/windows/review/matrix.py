@@ -177,10 +177,10 @@ class Matrix:
     def legend(self) -> Mapping[str, str]:
         """The words that occur in the two tables, with their meanings."""
         meanings = {
-            Fate.RUNS_ON.value: "The cluster keeps running. A group that one fault alone leaves "
+            Fate.RUNS_ON.value: "The cluster keeps running. A role that one fault alone leaves "
             "without a node stays without one.",
             PARTLY: "It keeps running, but perhaps only on a node that is cut off, or without "
-            "a group that has no node left.",
+            "a role that has no node left.",
             TIMING: "It can stop if the second fault comes before it has reacted to the first.",
             Fate.MAY_STOP.value: "It stops in some cases, such as when a certain node holds the "
             "witness.",

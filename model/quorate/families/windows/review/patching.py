@@ -19,19 +19,19 @@ from quorate.families.windows.membership.incidents import (
 )
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.names import in_any_reading
-from quorate.families.windows.review.answers import LOST
 from quorate.families.windows.review.consequences import (
     crowded,
     named_groups,
     offline_groups,
     runs_cut_off,
 )
+from quorate.families.windows.topics import patching_question
 from quorate.report.html.answers import Answer, Link
 from quorate.report.text.results import some
 from quorate.system import action_name
 from quorate.text import capital
 
-QUESTION = "Can I patch a node, and what if something else fails meanwhile?"
+LOST = frozenset({"no-lost-write", "planned-keeps-memory"})
 
 DRAINED = "can-be-drained"
 """The claim that a group can be moved away completely."""
@@ -87,7 +87,12 @@ class _Patching:
             first, more = _RISK, [first, *more]
         stops = (r for r in self.results if r.claim.name == _KEEPS_QUORUM and r.verdict == "proved")
         reported = (*stops, *self._drains)
-        return Answer(QUESTION, self._verdict(), outcome, first, MATRIX, tuple(more), reported)
+        question = patching_question(result.claim for result in self.results)
+        # A second fault is not part of the question, so it leaves the answer of `check` as it is.
+        is_note = outcome is Outcome.OPEN and self._is_safe_alone
+        return Answer(
+            question, self._verdict(), outcome, first, MATRIX, tuple(more), reported, is_note
+        )
 
     def _verdict(self) -> str:
         if not self.possible:
@@ -101,12 +106,16 @@ class _Patching:
     def _outcome(self) -> Outcome:
         if self.stopping:
             return Outcome.NOT_AS_EXPECTED
-        excepted = self.refused or self._down or self._crowded or self._seconds or self._losing
-        is_exposed = self._cut_off or self._refuted
-        undecided = self._open_groups or self._some_second_is_undecided
-        if self.possible and not (excepted or is_exposed or undecided):
+        is_exposed = self._seconds or self._cut_off or self._refuted
+        if self._is_safe_alone and not (is_exposed or self._some_second_is_undecided):
             return Outcome.AS_EXPECTED
         return Outcome.OPEN
+
+    @property
+    def _is_safe_alone(self) -> bool:
+        """Every stop is harmless while nothing else fails."""
+        harms_roles = self._down or self._crowded or self._losing or self._open_groups
+        return bool(self.possible) and not (self.stopping or self.refused or harms_roles)
 
     def _sentences(self) -> Iterator[str]:
         cluster = self.outlook.aftermath.cluster
@@ -119,7 +128,7 @@ class _Patching:
             node = "any one node" if all_can else one_of(whoever)
             yield f"{what_keeps_running(cluster)} while the cluster service of {node} is stopped"
             if cluster.groups:
-                yield "this assumes that the others have enough memory for its groups"
+                yield "this assumes that the others have enough memory for its roles"
         if self.stopping:
             yield from self._why_it_stops()
         if self.refused:
@@ -234,7 +243,7 @@ class _Patching:
         if self._losing:
             yield f"moving {named_groups(self._losing)} away may lose data that is not written yet"
         elif groups and drained.issuperset(groups) and not (self._down or self._open_groups):
-            yield "every group can be moved to another node first"
+            yield "every role can be moved to another node first"
 
     @property
     def _losing(self) -> Sequence[str]:

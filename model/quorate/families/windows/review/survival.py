@@ -80,7 +80,7 @@ def _running_on(
     counts = sorted({nodes - sum(lost) for lost in cases})
     least, most = counts[0], counts[-1]
     run = run_on(most)
-    others = take_over("the groups of the others" if consequences.some_are_taken_over else "", most)
+    others = take_over("the roles of the others" if consequences.some_are_taken_over else "", most)
     sides = [Remaining.without(aftermath, lost) for lost in cases]
     match sides:
         case _ if counts == [nodes]:

@@ -18,7 +18,7 @@ from quorate.families.windows.membership.situation import Situation
 from quorate.families.windows.what_if.outcomes import Failure, History, Outcomes, Running
 from quorate.families.windows.what_if.roles import Location, Roles
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
-from quorate.text import LISTED, agreeing, enumerated, escaped, number_of, written
+from quorate.text import LISTED, abridged, agreeing, enumerated, escaped, number_of, written
 
 _OF_OWNERS = frozenset(
     {"next-owner", "right-owner", "anti-affinity", "never-together", "comes-back-after-crash"}
@@ -198,7 +198,8 @@ class _Answer:
         steps = "; ".join(written(step.text) for step in self.script.steps) or "nothing happens"
         summary = self.outcomes.names.sentence(self._runs(running))
         captions = [f"What if: {steps}. Cluster: {written(self.script.cluster.name)}."]
-        captions += [f"One possible outcome, for example if {enumerated(example)}."] * bool(example)
+        if example:
+            captions.append(f"One possible outcome, for example if {enumerated(example)}.")
         explanation = self.script.explanation(trace, Context("what-if", self._runs(running)))
         return diagram(explanation, outcome=(summary, *captions)).source()
 
@@ -242,8 +243,7 @@ class _Answer:
                 losers = among - set.intersection(*sets)
                 which = "one" if losers == among else f"one of {names.listed(self._named(losers))}"
                 options = [f"{names.listed(self._named(among))}, except {which}"]
-            more = [f"{len(options) - LISTED} other sets of nodes"] * (len(options) > LISTED)
-            voters = ", or ".join([*options[:LISTED], *more])
+            voters = ", or ".join(abridged(options, LISTED, "other sets of nodes"))
             if witness:
                 voters = f"{voters}, and the witness" if voters else "the witness"
             needed = f"{total // 2 + 1} needed"
@@ -256,7 +256,9 @@ class _Answer:
 
     def _location(self, roles: Roles, group: Group) -> Location:
         location = roles.location(group)
-        for setting in self.loaded.config.unmodelled if roles.running else ():
+        if not roles.running:
+            return location
+        for setting in self.loaded.config.unmodelled:
             about = not setting.about or group.name in setting.about
             if about and setting.touches in {Touches.GROUPS, Touches.VOTES}:
                 why = f"quorate does not model {setting.setting}"
@@ -272,8 +274,7 @@ class _Answer:
             together[location].append(written(name))
         lines = {}
         for location, roles in together.items():
-            more = [f"{len(roles) - LISTED} more"] * (len(roles) > LISTED)
-            label = f"{agreeing(roles, 'Role', 'Roles')} {enumerated([*roles[:LISTED], *more])}"
+            label = f"{agreeing(roles, 'Role', 'Roles')} {enumerated(abridged(roles, LISTED))}"
             lines[label] = self._where(location)
         return lines
 
@@ -312,12 +313,16 @@ class _Answer:
         for is_certain in (True, False):
             failures = [failure for failure, certain in fatal.items() if certain is is_certain]
             singles = [name for f in failures if _size(f) == 1 for name in f.nodes]
-            parts = [f"{'any of ' * (len(singles) > 1)}{names.listed(singles)}"] * bool(singles)
+            parts = []
+            if singles:
+                parts.append(f"{'any of ' if len(singles) > 1 else ''}{names.listed(singles)}")
             for failure in failures:
                 if failure.site is not None:
                     parts.append(f"the site {names.site(failure.site)}")
                 elif _size(failure) > 1:
-                    both = f"{names.listed(failure.nodes)}{' with the witness' * failure.witness}"
+                    both = names.listed(failure.nodes)
+                    if failure.witness:
+                        both += " with the witness"
                     parts.append(f"{number_of(_size(failure), 'part')} at once, such as {both}")
                 elif failure.witness:
                     parts.append("the witness")
@@ -345,8 +350,7 @@ def _size(failure: Failure) -> int:
 
 def _either(texts: Collection[str]) -> str:
     listed = sorted(texts, key=lambda text: (text == "nothing runs", text))
-    more = [f"{len(listed) - LISTED} other cases"] * (len(listed) > LISTED)
-    return "; or ".join([*listed[:LISTED], *more])
+    return "; or ".join(abridged(listed, LISTED, "other cases"))
 
 
 def _known(values: Collection[bool]) -> bool | None:

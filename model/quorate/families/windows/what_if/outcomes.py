@@ -18,8 +18,7 @@ from quorate.families.windows.membership.model import members, situation
 from quorate.families.windows.membership.script import REFUSAL, SKIP, Script
 from quorate.families.windows.membership.situation import Situation
 from quorate.families.windows.names import ClusterNames
-from quorate.system import ActionKind, State, Value, action_name
-from quorate.system import Step as Transition
+from quorate.system import ActionKind, State, Step, Value, action_name
 from quorate.system.evaluate import evaluator
 from quorate.system.interpreter import Interpreter
 from quorate.text import agreeing
@@ -113,7 +112,7 @@ class Outcomes:
                 )
         return known
 
-    def _longer(self, history: History, before: State, transition: Transition) -> History:
+    def _longer(self, history: History, before: State, transition: Step) -> History:
         script, position = self.script, self.script.position.name
         if transition.state[position] == before[position]:
             return history
@@ -245,8 +244,10 @@ class Outcomes:
     def _different(self, running: Running) -> Sequence[State]:
         """One last state for all that differ only in which member holds the witness, or in what
         other nodes have stored."""
+        if not running:
+            return []
         states = {}
-        for key in self.ends[running] if running else ():
+        for key in self.ends[running]:
             seen = self.situation(key)
             holds = [seen.holds_witness(nodes) for nodes in seen.partitions]
             votes = [seen.votes_for(nodes) for nodes in seen.partitions]

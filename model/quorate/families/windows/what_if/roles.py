@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from quorate.families.windows.config import FailbackPolicy, Group
-from quorate.families.windows.config.steps import Step, StepKind
+from quorate.families.windows.config.steps import ScriptStep, StepKind
 from quorate.families.windows.groups.start import beginnings
 from quorate.families.windows.membership.script import Script
 from quorate.families.windows.what_if.outcomes import History, Running
@@ -88,7 +88,9 @@ class Roles:
     @cached_property
     def _exported(self) -> dict[str, tuple[str | None, bool]]:
         now = self.script.now
-        return {name: (owner, stopped) for name, owner, stopped in (now.owners if now else ())}
+        if now is None:
+            return {}
+        return {name: (owner, stopped) for name, owner, stopped in now.owners}
 
     @cached_property
     def _usual_owners(self) -> dict[str, str]:
@@ -129,7 +131,7 @@ class Roles:
         owner: str,
         members: frozenset[str],
         earlier: frozenset[str],
-        step: Step | None,
+        step: ScriptStep | None,
     ) -> set[str]:
         """Where it goes from `owner` in the cluster of `members`, which had `earlier` ones."""
         cluster, now = self.script.cluster, self.script.now

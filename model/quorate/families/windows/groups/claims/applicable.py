@@ -72,7 +72,10 @@ def templates_about(
         if not group.stateless:
             apart = (ownership.ISOLATED_RUNS_ONCE, *apart)
         apart = tuple(map(ownership.while_isolated, apart))
-    yield from map(ownership.where_copied, apart) if _may_be_copied(cluster, group) else apart
+    if _may_be_copied(cluster, group):
+        yield from map(ownership.where_copied, apart)
+    else:
+        yield from apart
     if apart:
         yield memory.STALE_REMEMBERED
 

@@ -276,27 +276,31 @@ def _not_left_failed(cluster: Cluster, group: Group) -> ClaimTemplate:
         provided.append("its shared volumes are available")
     *others, last = provided
     while_so = f"{', '.join(others)} and {last}" if others else last
-    return replace(
+    template = replace(
         NOT_LEFT_FAILED,
         sentence=f"no resource of {{group}}{apart} stays failed while {while_so}",
         operator=availability_properties.is_ever_moved(group),
-        assuming=_failures_taken(cluster, group),
     )
+    return _within_threshold(template, cluster, group)
 
 
-def _failures_taken(cluster: Cluster, group: Group) -> str:
-    """How many failures the failover threshold lets the group take (rule G3). The claim says
+def _within_threshold(template: ClaimTemplate, cluster: Cluster, group: Group) -> ClaimTemplate:
+    """Says how many failures the failover threshold lets the group take (rule G3). The claim says
     nothing about the next one. The default may count only the nodes that can take the group."""
     others = len(group.possible_owners(cluster.may_belong)) - 1
     if others < 1 or not availability_properties.is_ever_moved(group):
-        return ""
+        return template
     failures = number_of(group.failover_threshold or others, "failure")
     is_open = group.threshold_is_open(cluster.node_names)
     fewer = ", and fewer while nodes are down" if is_open else ""
-    return (
+    assuming = (
         f"a group has at most {failures} that restarts do not repair in a failover period (6 hours "
         f"by default){fewer}; the next one {'may leave' if is_open else 'leaves'} it failed"
     )
+    limit = f"restarts fix all but {failures} of a role per failover period"
+    if is_open:
+        limit += " (fewer with nodes down)"
+    return replace(template, assuming=assuming, assumptions=(limit,))
 
 
 def _needs_volumes(cluster: Cluster, group: Group) -> bool:

@@ -88,6 +88,10 @@ def _strictly(template: ClaimTemplate, together: Sequence[Group]) -> ClaimTempla
         name=f"{template.name}{STRICT}",
         expectation=Expectation.OPEN,
         assuming=_besides(kept, template),
+        assumptions=(
+            f"{what} keeps a role offline rather than beside another",
+            *template.assumptions,
+        ),
         unfair=(),
     )
 
@@ -123,6 +127,10 @@ def _yielding(template: ClaimTemplate) -> ClaimTemplate:
         sent,
         name=f"{template.name}{YIELDING}",
         assuming=_besides(kept, template),
+        assumptions=(
+            "affinity rules keep no role offline (which is not documented)",
+            *template.assumptions,
+        ),
         unfair=(),
     )
 
@@ -163,6 +171,7 @@ def unfair(cluster: Cluster, group: Group) -> Iterator[Claim]:
                     make_property=without.make_property,
                     expectation=Expectation.REFUTED,
                     assuming=without.assuming,
+                    assumptions=(),
                 )
                 yield together.claim(group, weaker, operator=False)
 
@@ -226,6 +235,7 @@ class _Together:
             mirrors=template.mirrors,
             shown=template.shown,
             assuming=template.assuming,
+            assumptions=template.assumptions,
             provided=template.provided,
             is_liveness=template.is_liveness,
             static=template.static,

@@ -159,7 +159,9 @@ def dispensable_sites(cluster: Cluster) -> tuple[str, ...]:
 
 
 def _any_site(cluster: Cluster) -> str:
-    return "any one site" + (" with automatic failover from it" * bool(cluster.sites_not_promised))
+    if cluster.sites_not_promised:
+        return "any one site with automatic failover from it"
+    return "any one site"
 
 
 def _is_survived(cluster: Cluster, site: str) -> bool:

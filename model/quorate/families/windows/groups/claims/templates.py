@@ -51,7 +51,7 @@ class ClaimTemplate:
     the steps of a run that refutes it, if one is known, each with its group. `mirrors` is a group
     whose template says the same from the other side. `unfair` are weaker claims that show what this
     one needs. `shown` is the kind of violation, `assuming` a special assumption, and `provided` a
-    condition that another claim decides. `is_liveness` is the same as in a claim.
+    condition that another claim decides. `assumptions` and `is_liveness` are as in a claim.
 
     A claim that does not depend on which nodes continue has `needs_votes` off: it is about order,
     counters, or what the cluster remembers, and is checked even if the votes are not modelled. One
@@ -79,6 +79,7 @@ class ClaimTemplate:
     unfair: tuple[Unfair, ...] = ()
     shown: Violation | None = None
     assuming: str = ""
+    assumptions: tuple[str, ...] = ()
     provided: SideCondition | None = None
     is_liveness: bool = False
     static: bool = False

@@ -15,11 +15,11 @@ from quorate.families.windows.groups.situation import ResourceState
 class CaveatKind(enum.Enum):
     """If the file said otherwise, the run might be harmless or impossible."""
 
-    DATA = "where the group keeps its data"
+    DATA = "where the role keeps its data"
     CLIENTS = "whether clients reach a node that is cut off"
-    THRESHOLD = "how often the group fails over"
-    SITES = "which of several nodes the group goes to, where they stand in several sites"
-    RULE = "whether a rule that keeps groups apart would rather keep one of them offline"
+    THRESHOLD = "how often the role fails over"
+    SITES = "which of several nodes the role goes to, where they stand in several sites"
+    RULE = "whether a rule that keeps roles apart would rather keep one of them offline"
     LASTING = "how long a node goes on that has not noticed"
     CLOSING = "what closes the window until a node notices"
     LEASE = "how long an availability group has two primaries, and what prevents that"
@@ -40,7 +40,7 @@ class Caveat:
 def caveats(run: Run) -> Iterator[Caveat]:
     """The caveats. There are none if a rule is broken on purpose, because then only that
     matters."""
-    if run.frame.mutant is not None:
+    if run.context.mutant is not None:
         return
     end = run.end
     twice = [group for group in run.groups_shown if end.group(group.name).active_twice]

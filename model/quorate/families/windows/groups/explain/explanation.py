@@ -52,13 +52,13 @@ class Explanation(Run):
         names = narrator.names
         shown = [group.name for group in self.groups_shown]
         return {
-            "title": self.frame.title,
-            "claim": self.frame.sentence,
-            "why": self.frame.why,
+            "title": self.context.title,
+            "claim": self.context.sentence,
+            "why": self.context.why,
             "cluster": self.cluster.name,
             "groups": shown,
-            "broken": self.frame.violation,
-            "deviation": self.frame.mutant,
+            "broken": self.context.violation,
+            "deviation": self.context.mutant,
             "loop_start": self.loop_start,
             "steps": [
                 {

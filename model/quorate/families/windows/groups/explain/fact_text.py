@@ -231,7 +231,7 @@ def fact_in_words(names: GroupNames, now: GroupSituation, fact: Fact) -> str:  #
         case Kind.NO_DEPENDENCY:
             return f"{w.things} keeps data on {w.needs}, but does not depend on it"
         case Kind.NOT_FENCED:
-            return "nothing makes sure that a lost node is off before its groups are taken over"
+            return "nothing makes sure that a lost node is off before its roles are taken over"
         case Kind.NO_DISK:
             depends = agreeing(fact.things, "depends", "depend")
             it = agreeing(fact.things, "it", "them")

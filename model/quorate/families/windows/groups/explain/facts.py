@@ -136,7 +136,7 @@ class LastStep:
 
     @cached_property
     def group(self) -> Group:
-        return self.run.group(self.run.frame.about)
+        return self.run.group(self.run.context.about)
 
     @property
     def end(self) -> Situation:

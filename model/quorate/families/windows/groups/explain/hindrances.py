@@ -15,14 +15,14 @@ class HindranceKind(enum.Enum):
 
     NO_CLUSTER = "no node runs the cluster"
     NO_POSSIBLE_OWNER = "none of the nodes that are left may own it"
-    RIVALS = "each node that could take it has a group that it must not be beside"
+    RIVALS = "each node that could take it has a role that it must not be beside"
     NOT_RESTARTED = "nothing restarts the resource"
-    NO_FAILOVER = "the failure of the resource does not move the group"
+    NO_FAILOVER = "the failure of the resource does not move the role"
     NEVER_FAILS_OVER = "its failover threshold is 0"
-    WAITS = "groups that it starts after are not online"
+    WAITS = "roles that it starts after are not online"
     NO_PATH = "no node that is left has a path to a shared volume that it keeps data on"
     NO_SUBNET = "an address that something needs is in none of the subnets of its node"
-    DISK_ELSEWHERE = "a disk of another group that it keeps data on is not online on its node"
+    DISK_ELSEWHERE = "a disk of another role that it keeps data on is not online on its node"
 
 
 @dataclass(frozen=True)
@@ -37,7 +37,7 @@ class Hindrance:
 def hindrances(run: Run) -> Iterator[Hindrance]:
     """For the group of the claim and then for those that it needs, if a run by the real rules
     stands still. Other groups may be stuck too, but that explains nothing."""
-    if run.frame.mutant is not None or not run.stands_still:
+    if run.context.mutant is not None or not run.stands_still:
         return
     for group in _concerned(run):
         yield from _Held(run, group).hindrances()
@@ -46,7 +46,7 @@ def hindrances(run: Run) -> Iterator[Hindrance]:
 def _concerned(run: Run) -> Sequence[Group]:
     """The list grows while it is read, so it ends with what is needed indirectly."""
     shown = run.groups_shown
-    groups = [group for group in shown if group.name == run.frame.about]
+    groups = [group for group in shown if group.name == run.context.about]
     for group in groups:
         groups += [
             other for other in shown if other not in groups and _needs(run.cluster, group, other)

@@ -6,7 +6,7 @@ from functools import cached_property
 
 from quorate.families.windows.config import ResourceKind
 from quorate.families.windows.names import ClusterNames
-from quorate.text import LISTED, LONGEST, distinct_forms, enumerated, quoted
+from quorate.text import LISTED, LONGEST, abridged, distinct_forms, enumerated, quoted
 
 
 @dataclass(frozen=True)
@@ -47,7 +47,7 @@ class GroupNames(ClusterNames):
         """ "A, B and C". If there are many, "A, B, C and 13 others"."""
         words = [self.thing(name) for name in self.things_ordered(members)]
         if len(words) > LISTED:
-            words = [*words[:3], f"{len(words) - 3} others"]
+            words = abridged(words, 3, "others")
         return enumerated(words)
 
 

@@ -29,7 +29,7 @@ from quorate.text import agreeing, written
 def caveat_in_words(names: GroupNames, caveat: Caveat) -> str:
     match caveat.kind:
         case CaveatKind.DATA:
-            groups = agreeing(caveat.names, "group", "groups")
+            groups = agreeing(caveat.names, "role", "roles")
             keep = agreeing(caveat.names, "keeps its", "keep their")
             listed = names.groups_listed(caveat.names)
             return (
@@ -37,7 +37,7 @@ def caveat_in_words(names: GroupNames, caveat: Caveat) -> str:
                 "can reserve is listed, and the file does not call it stateless."
             )
         case CaveatKind.THRESHOLD:
-            groups = agreeing(caveat.names, "group", "groups")
+            groups = agreeing(caveat.names, "role", "roles")
             fails = agreeing(caveat.names, "fails", "fail")
             listed = names.groups_listed(caveat.names)
             return (
@@ -46,7 +46,7 @@ def caveat_in_words(names: GroupNames, caveat: Caveat) -> str:
                 "also be the number of all nodes minus one."
             )
         case CaveatKind.SITES:
-            groups = agreeing(caveat.names, "group", "groups")
+            groups = agreeing(caveat.names, "role", "roles")
             goes = agreeing(caveat.names, "goes", "go")
             listed = names.groups_listed(caveat.names)
             return (
@@ -135,14 +135,14 @@ def _closing_isolation(names: GroupNames, caveat: Caveat) -> str:
 
 
 def hindrance_in_words(names: GroupNames, hindrance: Hindrance) -> str:
-    group = f"group {names.group(hindrance.group)}"
+    group = f"role {names.group(hindrance.group)}"
     match hindrance.kind:
         case HindranceKind.NO_CLUSTER:
             return f"No node runs the cluster, so no node takes over {group}."
         case HindranceKind.NO_POSSIBLE_OWNER:
             return f"No other available node may own {group}."
         case HindranceKind.RIVALS:
-            return f"Each node that could take {group} has a group that it must be kept apart from."
+            return f"Each node that could take {group} has a role that it must be kept apart from."
         case HindranceKind.NOT_RESTARTED:
             set_to = agreeing(hindrance.names, "its restart is", "their restart is")
             is_, things = (
@@ -198,8 +198,8 @@ class Narrator:
     @cached_property
     def _short_reasons(self) -> ReasonsInWords:
         """For a picture, which names the broken rule at its top."""
-        context = replace(self.run.frame, mutant=None)
-        return ReasonsInWords(replace(self.run, frame=context), self.names)
+        context = replace(self.run.context, mutant=None)
+        return ReasonsInWords(replace(self.run, context=context), self.names)
 
     @cached_property
     def _situation(self) -> SituationInWords:
@@ -259,7 +259,7 @@ class Narrator:
     def violation(self) -> str:
         """What is wrong, as a sentence. If the run does not show it, what is true of every run that
         violates the claim."""
-        text = self._fact_text(self.wrong) if self.wrong else written(self.run.frame.violation)
+        text = self._fact_text(self.wrong) if self.wrong else written(self.run.context.violation)
         return self.names.sentence(text)
 
     @cached_property
@@ -272,7 +272,7 @@ class Narrator:
         if self.wrong is None:
             return []
         return chosen(
-            supporting_facts(LastStep(self.run), self.wrong), self.wrong, self.run.frame.because
+            supporting_facts(LastStep(self.run), self.wrong), self.wrong, self.run.context.because
         )
 
     def _fact_text(self, fact: Fact) -> str:

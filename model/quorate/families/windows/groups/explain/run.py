@@ -95,7 +95,7 @@ class Transition:
 
 @dataclass(frozen=True)
 class Run:
-    """A run of `cluster` that refutes the claim in `frame`.
+    """A run of `cluster` that refutes the claim in `context`.
 
     `moments[0]` is the start and has no event; every later moment has one. If the run goes on for
     ever, its last moment shows the same as `moments[loop_start]`, and everything after that
@@ -104,7 +104,7 @@ class Run:
     because a rule is broken.
     """
 
-    frame: Context
+    context: Context
     cluster: Cluster
     moments: tuple[Moment, ...]
     loop_start: int | None = None
@@ -112,7 +112,7 @@ class Run:
     against_rules: frozenset[int] = frozenset()
 
     def __post_init__(self) -> None:
-        what = f"the explanation of {self.frame.title!r}"
+        what = f"the explanation of {self.context.title!r}"
         if not self.moments or self.moments[0].event is not None:
             raise ValueError(f"{what} has no start without an event")
         if any(moment.event is None for moment in self.moments[1:]):
@@ -135,7 +135,7 @@ class Run:
 
     @property
     def heading(self) -> Heading:
-        return heading(self.frame, self.cluster.name, self.steps, self.loop_start)
+        return heading(self.context, self.cluster.name, self.steps, self.loop_start)
 
     @property
     def steps(self) -> int:

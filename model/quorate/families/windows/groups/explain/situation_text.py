@@ -86,9 +86,9 @@ class SituationInWords:
     def owner(self, situation: Situation, group: GroupSituation) -> str:
         node, name = self.names.node(group.owner), self.names.group(group.name)
         if group.owner in situation.members:
-            return f"{node} owns group {name}"
+            return f"{node} owns role {name}"
         what = _standing_of(situation, group.owner)
-        return f"{node}, which {what}, was the last to own group {name}"
+        return f"{node}, which {what}, was the last to own role {name}"
 
     def _who_goes_on(self, situation: Situation, node: str) -> str:
         """Says that `node` runs things outside the cluster, whatever its state is."""

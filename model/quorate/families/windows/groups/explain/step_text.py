@@ -60,7 +60,7 @@ class _Sentence:
 
     @property
     def group(self) -> str:
-        return f"group {self.names.group(self.step.group)}"
+        return f"role {self.names.group(self.step.group)}"
 
     @property
     def resource(self) -> str:
@@ -182,15 +182,13 @@ class _Sentence:
         stay = [name for name in stay if name not in sent]
         texts = ["it is paused"]
         if len(sent) > LISTED:
-            texts.append(f"{len(sent)} groups are sent away")
+            texts.append(f"{len(sent)} roles are sent away")
         else:
-            texts += [
-                f"group {self.names.group(name)} is sent to {self._to(name)}" for name in sent
-            ]
+            texts += [f"role {self.names.group(name)} is sent to {self._to(name)}" for name in sent]
         if len(stay) > LISTED:
-            texts.append(f"{len(stay)} groups stay")
+            texts.append(f"{len(stay)} roles stay")
         else:
-            texts += [f"group {self.names.group(name)} stays" for name in stay]
+            texts += [f"role {self.names.group(name)} stays" for name in stay]
         return texts
 
     def _sets_out(self, name: str) -> bool:
@@ -247,12 +245,12 @@ class ReasonsInWords:
                 return f"{things}, which it depends on, {are} not online"
             case CauseKind.ITS_TURN:
                 listed = self.names.groups_listed(cause.names)
-                return f"The groups that start first are online: {listed}"
+                return f"The roles that start first are online: {listed}"
             case CauseKind.NOT_ITS_TURN:
                 listed = self.names.groups_listed(cause.names)
-                return f"Its group should wait for {listed}, which {are} not online"
+                return f"Its role should wait for {listed}, which {are} not online"
             case CauseKind.MOVES:
-                return "Its group is taken offline for a move"
+                return "Its role is taken offline for a move"
             case CauseKind.STILL_NEEDED:
                 return f"{things} still {agreeing(cause.names, 'depends', 'depend')} on it"
             case CauseKind.HAS_FAILED:
@@ -281,14 +279,14 @@ class ReasonsInWords:
             case CauseKind.NOWHERE_ELSE:
                 return "No other node may take it"
             case CauseKind.PREFERRED:
-                return f"The group prefers {node}"
+                return f"The role prefers {node}"
             case _:
                 assert_never(cause.kind)
 
     def breach(self, entry: Entry) -> Iterator[str]:
         """Says that the step is against the rules, if no cause says which one it breaks."""
         if entry.against_rules and not entry.shows_breach:
-            yield not_allowed(self.run.frame.mutant)
+            yield not_allowed(self.run.context.mutant)
 
     def effect(self, step: Transition, effect: Effect) -> str:
         who = effect.resources
@@ -316,7 +314,7 @@ class ReasonsInWords:
             case EffectKind.FORGETS:
                 return f"{things} lose{s} {its} memory."
             case EffectKind.GIVEN_UP:
-                return f"The move of group {self.names.group(effect.group)} is cancelled."
+                return f"The move of role {self.names.group(effect.group)} is cancelled."
             case EffectKind.BROUGHT:
                 return f"{things}, which it depends on, {are} brought online first."
             case EffectKind.TAKEN:
@@ -330,7 +328,7 @@ class ReasonsInWords:
                 assert_never(effect.kind)
 
     def _breach(self) -> str:
-        return but_here(self.run.frame.mutant) or ", which is against the rules"
+        return but_here(self.run.context.mutant) or ", which is against the rules"
 
 
 def _is_its_own(step: Transition) -> bool:

@@ -149,7 +149,7 @@ def _window_of_activity(last: LastStep, wrong: Fact) -> Iterator[Fact]:
     name, owner = last.group.name, last.now.owner
     since = _since(last, lambda at: last.run.situation(at).group(name).owner == owner)
     yield _of(last, Kind.OWNS, nodes=(owner,), step=since)
-    if wrong.kind is Kind.TWICE and last.run.frame.mutant is None and last.group.disks:
+    if wrong.kind is Kind.TWICE and last.run.context.mutant is None and last.group.disks:
         yield from _not_apart(last, wrong)
 
 

@@ -287,11 +287,11 @@ class Topic(enum.Enum):
 
     DUAL_ACTIVITY = (
         "Active on two nodes",
-        "One side may already start a group while the other has not stopped it yet.",
+        "One side may already start a role while the other has not stopped it yet.",
     )
     AVAILABILITY = (
         "Not served again",
-        "After a failure, a group should come back on some node, and clients should find it.",
+        "After a failure, a role should come back on some node, and clients should find it.",
     )
     ORDER = (
         "Order, data and memory",
@@ -299,9 +299,8 @@ class Topic(enum.Enum):
         "data.",
     )
     PLACEMENT = (
-        "Where a group goes",
-        "A group should go to the next node in its list, or where it was sent, and later back "
-        "home.",
+        "Where a role goes",
+        "A role should go to the next node in its list, or where it was sent, and later back home.",
     )
     BOOKKEEPING = (
         "What is counted and remembered",
@@ -359,8 +358,8 @@ class Violation(enum.Enum):
     WRONG_NEXT = "it does not go to the next owner", Topic.PLACEMENT, placement.wrong_next
     ASTRAY = "a planned move ends elsewhere", Topic.PLACEMENT, placement.astray
     WRONG_OWNER = "it is where it may not be", Topic.PLACEMENT, placement.wrong_owner
-    BESIDE_RIVAL = "it is placed beside a group that it avoids", Topic.PLACEMENT, placement.beside
-    WITH_RIVAL = "it runs beside a group that it avoids", Topic.PLACEMENT, placement.together
+    BESIDE_RIVAL = "it is placed beside a role that it avoids", Topic.PLACEMENT, placement.beside
+    WITH_RIVAL = "it runs beside a role that it avoids", Topic.PLACEMENT, placement.together
     DRAINED_KEEPS = "a drained node keeps it", Topic.PLACEMENT, placement.drained_keeps
     PAUSED_TAKES = "a paused node takes something", Topic.PLACEMENT, placement.paused_takes
     NOT_GONE_BACK = "it does not go back, for ever", Topic.PLACEMENT, placement.not_gone_back
@@ -394,7 +393,7 @@ CHAPTERS = tuple(
 
 def violated(run: Run) -> Fact | None:
     """None if the kind of violation is not known, or if the run does not show it."""
-    violation = run.frame.shown
-    if not isinstance(violation, Violation) or not run.frame.about:
+    violation = run.context.shown
+    if not isinstance(violation, Violation) or not run.context.about:
         return None
     return violation.find(LastStep(run))

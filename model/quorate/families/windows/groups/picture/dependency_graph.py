@@ -35,7 +35,7 @@ def dependency_graph(
     those that lost unwritten data, are filled and have heavy frames.
     """
     graph = Digraph(
-        plain(f"dependencies of group {written(group.name)}"),
+        plain(f"dependencies of role {written(group.name)}"),
         graph_attr={
             "bgcolor": "white",
             "rankdir": "TB",
@@ -86,7 +86,7 @@ def _configured(group: Group) -> set[tuple[str, str]]:
 
 
 def _title(group: Group, circle: tuple[str, ...]) -> Mapping[str, str]:
-    texts = [f"Dependencies of group {written(group.name)}"]
+    texts = [f"Dependencies of role {written(group.name)}"]
     texts.append("An arrow points to what is needed.")
     if circle:
         texts.append("The heavy ones go in a circle.")

@@ -33,7 +33,7 @@ class Look(enum.Enum):
     FAILED = "failed"
     STALE = "still active"
     WAITING = "waits for its files"
-    OWNED = "owner of the group"
+    OWNED = "owner of the role"
 
     @property
     def in_place(self) -> bool:

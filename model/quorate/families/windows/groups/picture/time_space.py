@@ -31,7 +31,7 @@ MARGIN = 3.0
 NARROWEST = 540.0
 """The title and the sentence about the violation need this much."""
 
-MOVED = line_meaning("the group changes its owner", 60, "black", 1.6, arrow=True)
+MOVED = line_meaning("the role changes its owner", 60, "black", 1.6, arrow=True)
 PLANNED = Meaning("target", in_place=True)
 
 

@@ -4,13 +4,13 @@ node answers."""
 from quorate.families.windows.config import ResourceKind
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.step import Step
+from quorate.families.windows.groups.rules.step import GroupAction
 from quorate.system import Formula
 from quorate.system.connectives import And
 from quorate.system.counting.sets import Members, meets, some
 
 
-def ask_again(step: Step, placed: PlacedGroup) -> None:
+def ask_again(step: GroupAction, placed: PlacedGroup) -> None:
     """A client asks the name service for the addresses again, when what it knows is out of date."""
     group = placed.group
     assert group.asked is not None

@@ -6,7 +6,7 @@ from quorate.families.windows.config import HOURS
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.migration import goes
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup, placed_groups
-from quorate.families.windows.groups.rules.step import Step
+from quorate.families.windows.groups.rules.step import GroupAction
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.state import GroupsState
 from quorate.system import Formula, Term, Variable
@@ -14,7 +14,7 @@ from quorate.system.connectives import And, If, Not, Or
 from quorate.system.counting.sets import Members, meets, some
 
 
-def begin(step: Step, placed: PlacedGroup) -> None:
+def begin(step: GroupAction, placed: PlacedGroup) -> None:
     """Step 4: the group goes back to the best available node, in the same way as it left."""
     group = placed.group
     assert group.returned is not None
@@ -49,7 +49,7 @@ def window_is_open(placed: PlacedGroup) -> Formula:
     return hour.within(window) if window is not None and hour is not None else z3.BoolVal(True)
 
 
-def hour_passes(step: Step, state: GroupsState) -> None:
+def hour_passes(step: GroupAction, state: GroupsState) -> None:
     """An hour is longer than anything that the cluster does. So it does not pass while a group is
     moving, or is due to be taken over or to go back."""
     assert state.hour is not None
@@ -62,13 +62,13 @@ def hour_passes(step: Step, state: GroupsState) -> None:
     step[hour] = If(hour.term == hour.sort.literal(HOURS - 1), 0, hour.term + 1)
 
 
-def become_available(step: Step, state: GroupsState, nodes: Members) -> None:
+def become_available(step: GroupAction, state: GroupsState, nodes: Members) -> None:
     """Each group remembers preferred owners to which it may fail back."""
     for group in state.groups:
         step.assign(_remembered(group, nodes))
 
 
-def lose(step: Step, group: GroupState, lost: Members, left: Members) -> None:
+def lose(step: GroupAction, group: GroupState, lost: Members, left: Members) -> None:
     """If the target of a move is `lost`, the preferred owners that are `left` count as if they had
     just become available."""
     cut_short = And(Not(group.is_in(Phase.SERVING)), meets(group.target, lost))

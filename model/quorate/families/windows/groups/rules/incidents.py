@@ -19,7 +19,7 @@ from quorate.families.windows.groups.assumptions import (
 )
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.rules.group_state import GroupState
-from quorate.families.windows.groups.rules.step import Step
+from quorate.families.windows.groups.rules.step import GroupAction
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.state import GroupsState
 from quorate.system import Formula
@@ -27,7 +27,7 @@ from quorate.system.connectives import And
 from quorate.system.counting.sets import Members, empty, some, subset
 
 
-def narrow(step: Step, state: GroupsState) -> None:
+def narrow(step: GroupAction, state: GroupsState) -> None:
     """The incident is possible only while it is allowed to happen. Moves come before it, and only
     to nodes on which all of the group can be online."""
     incident = state.assumptions.incident

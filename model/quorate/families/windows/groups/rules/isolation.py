@@ -16,14 +16,14 @@ from quorate.families.windows.config import ResourceKind
 from quorate.families.windows.groups.bits import gathered
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.step import Loss, Step, gone
+from quorate.families.windows.groups.rules.step import GroupAction, Loss, gone
 from quorate.families.windows.groups.state import GroupsState
 from quorate.system import Formula
 from quorate.system.connectives import And, Not, Or
 from quorate.system.counting.sets import Members, disjoint, empty, has, meets, some
 
 
-def isolate(step: Step, state: GroupsState) -> None:
+def isolate(step: GroupAction, state: GroupsState) -> None:
     """A node that was cut off notices it: its service stops, with all but the machines."""
     assert state.isolated_variable is not None
     node = step.choose_one(state.node, state.unaware)
@@ -42,7 +42,7 @@ def isolate(step: Step, state: GroupsState) -> None:
 # What isolation adds to other actions.
 
 
-def lose(step: Step, group: GroupState, loss: Loss) -> None:
+def lose(step: GroupAction, group: GroupState, loss: Loss) -> None:
     """With instant detection, an owner that is cut off is isolated in the same step."""
     if group.unmonitored is not None and loss.state.stale_variable is None:
         is_alive = some(group.owner & loss.lost & ~loss.dead)
@@ -50,7 +50,7 @@ def lose(step: Step, group: GroupState, loss: Loss) -> None:
         step.assign_if(meets(group.owner, loss.lost), {group.unmonitored: kept})
 
 
-def take_over(step: Step, placed: PlacedGroup) -> None:
+def take_over(step: GroupAction, placed: PlacedGroup) -> None:
     """An owner that was cut off and runs virtual machines of the group must notice before another
     node takes the group over."""
     state = placed.state
@@ -75,7 +75,7 @@ def _hosts_unaware(placed: PlacedGroup) -> Formula:
     )
 
 
-def give_up(step: Step, state: GroupsState, nodes: Members) -> None:
+def give_up(step: GroupAction, state: GroupsState, nodes: Members) -> None:
     """Nothing is kept on `nodes` any more."""
     if state.isolated_variable is not None:
         step[state.isolated_variable] = state.isolated_variable.term & ~nodes
@@ -84,7 +84,7 @@ def give_up(step: Step, state: GroupsState, nodes: Members) -> None:
             step.assign_if(meets(group.owner, nodes), {group.unmonitored: group.sets.nothing})
 
 
-def come_back(step: Step, state: GroupsState, nodes: Members) -> None:
+def come_back(step: GroupAction, state: GroupsState, nodes: Members) -> None:
     """The `nodes` are members again. What they kept of the groups that they still own continues,
     and what they run of others stops."""
     if not state.isolates:
@@ -116,7 +116,8 @@ def _found(
     """What else the resource needs: its files, on a volume or on a disk of its own group. If only
     one node can have it, no other node may have it by now."""
     resource = group.resources[group.names.index(name)]
-    for store in resource.writes_to if resource.kind.opens_files else ():
+    stores = resource.writes_to if resource.kind.opens_files else ()
+    for store in stores:
         if state.volumes is not None and store in state.volumes.names:
             yield state.volumes.has(store)
         elif store in group.names:

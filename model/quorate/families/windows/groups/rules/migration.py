@@ -2,7 +2,7 @@
 
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.step import Step
+from quorate.families.windows.groups.rules.step import GroupAction
 from quorate.families.windows.groups.situation import Phase
 from quorate.system import Formula, Term, Variable
 from quorate.system.connectives import And, If
@@ -28,7 +28,7 @@ def settled(group: GroupState, target: Members) -> tuple[Formula, ...]:
     )
 
 
-def switch(step: Step, placed: PlacedGroup) -> None:
+def switch(step: GroupAction, placed: PlacedGroup) -> None:
     """A live migration ends: the machines run on the target, in one step."""
     group = placed.group
     step.require(

@@ -6,7 +6,7 @@ from quorate.families.windows.groups.bits import gathered
 from quorate.families.windows.groups.rules import failback, migration
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup, placed_groups
-from quorate.families.windows.groups.rules.step import Step
+from quorate.families.windows.groups.rules.step import GroupAction
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.state import GroupsState
 from quorate.system import Enumeration, Formula, Variable
@@ -14,7 +14,7 @@ from quorate.system.connectives import And, If, Not, Or
 from quorate.system.counting.sets import Members, disjoint, empty, has, one, some, subset
 
 
-def pause(step: Step, state: GroupsState) -> None:
+def pause(step: GroupAction, state: GroupsState) -> None:
     """Nothing is sent to the node any more."""
     assert state.paused_variable is not None
     node = step.choose_one(state.node, state.members & ~state.paused)
@@ -24,7 +24,7 @@ def pause(step: Step, state: GroupsState) -> None:
         failback.lose(step, group, node, state.members & ~node)
 
 
-def resume(step: Step, state: GroupsState) -> None:
+def resume(step: GroupAction, state: GroupsState) -> None:
     """A node takes groups again; groups may fail back to it."""
     assert state.paused_variable is not None
     node = step.choose_one(state.node, state.paused)
@@ -33,7 +33,7 @@ def resume(step: Step, state: GroupsState) -> None:
     failback.become_available(step, state, node & state.members)
 
 
-def drain(step: Step, state: GroupsState) -> None:
+def drain(step: GroupAction, state: GroupsState) -> None:
     """Rule F4: the node is paused, and each of its groups moves if it can: to the first node in its
     NodeList, or to any node if sites matter."""
     pause(step, state)
@@ -51,7 +51,7 @@ def drain(step: Step, state: GroupsState) -> None:
         step.assign_if(leaves, migration.goes(group, target))
 
 
-def move(step: Step, placed: PlacedGroup, phase: Phase = Phase.MOVING) -> None:
+def move(step: GroupAction, placed: PlacedGroup, phase: Phase = Phase.MOVING) -> None:
     """The operator sends a group to a node that may own it, in the four steps."""
     group = placed.group
     step.require(group.is_in(Phase.SERVING), placed.owner_runs)
@@ -69,7 +69,7 @@ def node_is_awake(state: GroupsState) -> Formula:
     return disjoint(state.node.term, state.paused)
 
 
-def migrate(step: Step, placed: PlacedGroup) -> None:
+def migrate(step: GroupAction, placed: PlacedGroup) -> None:
     """The same for machines while they run."""
     move(step, placed, Phase.MIGRATING)
     step.require(*migration.settled(placed.group, placed.state.node.term))
@@ -84,7 +84,7 @@ failure; they stay offline until the group starts anew; or their persistent stat
 well. Which of these is not documented."""
 
 
-def take_offline(step: Step, placed: PlacedGroup) -> None:
+def take_offline(step: GroupAction, placed: PlacedGroup) -> None:
     """The operator wants a resource offline, from now on and after every move, and what cannot be
     without it goes first (rules R2, G2)."""
     group = placed.group
@@ -102,7 +102,7 @@ def take_offline(step: Step, placed: PlacedGroup) -> None:
         step[group.driven_variable] = driven
 
 
-def bring_online(step: Step, placed: PlacedGroup) -> None:
+def bring_online(step: GroupAction, placed: PlacedGroup) -> None:
     """The operator wants a resource online, and what it depends on is brought online first; which
     also tries again what was given up, as if it had not failed (rule R1)."""
     group = placed.group

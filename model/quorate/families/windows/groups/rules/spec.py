@@ -40,7 +40,13 @@ from quorate.families.windows.groups.rules import (
 )
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.step import Failure, Loss, Step, left_behind, stopped
+from quorate.families.windows.groups.rules.step import (
+    Failure,
+    GroupAction,
+    Loss,
+    left_behind,
+    stopped,
+)
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.state import GroupsState
 from quorate.system import ActionKind, Enumeration, Formula, Variable
@@ -51,7 +57,7 @@ from quorate.system.counting.unary import one_mark_more
 # One resource, on the owner of its group (rules R1 to R8).
 
 
-def start(step: Step, placed: PlacedGroup) -> None:
+def start(step: GroupAction, placed: PlacedGroup) -> None:
     """A resource begins to come online: it is wanted there, has its dependencies online, has not
     failed too often, and is not in use by another node (rules R1, R3, R4a, R6, M3, M6)."""
     group = placed.group
@@ -81,7 +87,7 @@ def owner_is_awake(placed: PlacedGroup) -> Formula:
     return disjoint(placed.group.owner, placed.state.paused)
 
 
-def come_online(step: Step, placed: PlacedGroup) -> None:
+def come_online(step: GroupAction, placed: PlacedGroup) -> None:
     group = placed.group
     resource = step.choose_resource(group, group.starting)
 
@@ -90,7 +96,7 @@ def come_online(step: Step, placed: PlacedGroup) -> None:
     storage.come_online(step, group, resource)
 
 
-def stop(step: Step, placed: PlacedGroup) -> None:
+def stop(step: GroupAction, placed: PlacedGroup) -> None:
     """A resource that should go offline begins to, once no active resource needs it, not even one
     that is going offline (rules R2, R3, R4b, V1)."""
     group = placed.group
@@ -116,7 +122,7 @@ def _is_needed_by(group: GroupState, name: str, dependents: Members) -> Formula:
     return Or(*missing) if missing else z3.BoolVal(False)
 
 
-def go_offline(step: Step, placed: PlacedGroup) -> None:
+def go_offline(step: GroupAction, placed: PlacedGroup) -> None:
     """A resource has stopped in order."""
     group = placed.group
     resource = step.choose_resource(group, group.stopping)
@@ -125,7 +131,7 @@ def go_offline(step: Step, placed: PlacedGroup) -> None:
     storage.go_offline(step, placed, resource)
 
 
-def fail(step: Step, placed: PlacedGroup) -> None:
+def fail(step: GroupAction, placed: PlacedGroup) -> None:
     """A resource fails, or is terminated because it was pending for too long (rules R6 to R8)."""
     group = placed.group
     resource = step.choose_resource(group, group.online | group.starting)
@@ -133,12 +139,12 @@ def fail(step: Step, placed: PlacedGroup) -> None:
     Failure(group, resource).happen(step)
 
 
-def keep_reporting(step: Step, placed: PlacedGroup) -> None:
+def keep_reporting(step: GroupAction, placed: PlacedGroup) -> None:
     """A resource reports that it is still pending, which puts off its end without limit (R8)."""
     step.choose_resource(placed.group, placed.group.starting | placed.group.stopping)
 
 
-def restart_period_passes(step: Step, placed: PlacedGroup) -> None:
+def restart_period_passes(step: GroupAction, placed: PlacedGroup) -> None:
     """So much time passes that the failures of a resource count no more, and that it is tried again
     if it failed. Each resource has a period of its own (RestartPeriod), so that one passes while
     the failures of another still count."""
@@ -151,7 +157,7 @@ def restart_period_passes(step: Step, placed: PlacedGroup) -> None:
 # A whole group (rules G3 to G6, F1, F2).
 
 
-def begin_failover(step: Step, placed: PlacedGroup) -> None:
+def begin_failover(step: GroupAction, placed: PlacedGroup) -> None:
     """The group leaves a node because a resource failed too often there (rules R6, G3, F1, M6)."""
     group = placed.group
     step.require(
@@ -176,7 +182,7 @@ def beyond_repair(placed: PlacedGroup) -> Members:
     return tried & group.that(lambda r: r.restart.moves_group) & group.driven
 
 
-def failover_period_passes(step: Step, placed: PlacedGroup) -> None:
+def failover_period_passes(step: GroupAction, placed: PlacedGroup) -> None:
     """So much time passes that the failovers of the last period count no more."""
     failovers = placed.group.failovers_variable
     step.require(some(failovers.term))
@@ -189,7 +195,7 @@ MOVED = Variable("moved", Enumeration(("started again", "waiting")))
 operator. This is not documented."""
 
 
-def transfer(step: Step, placed: PlacedGroup) -> None:
+def transfer(step: GroupAction, placed: PlacedGroup) -> None:
     """All resources are offline or failed, and the next owner takes the group (step 2 of rule F1).
     If the target of a planned move is no longer available, it goes to the next node in NodeList, to
     any node if the order is open, or stays."""
@@ -204,7 +210,7 @@ def transfer(step: Step, placed: PlacedGroup) -> None:
     _passes_to(step, group, node, driven)
 
 
-def take_over(step: Step, placed: PlacedGroup) -> None:
+def take_over(step: GroupAction, placed: PlacedGroup) -> None:
     """The owner is lost, and another node takes the group once the members run without it (rule
     F2). If all candidates are paused, one of them takes the group but leaves it offline (rule M6).
     With fencing, the lost owner has been switched off before."""
@@ -229,7 +235,7 @@ def next_in_list(placed: PlacedGroup) -> Members | None:
     return group.node_list.next_after(group.owner, placed.successors)
 
 
-def _passes_to(step: Step, group: GroupState, node: Members, driven: Members) -> None:
+def _passes_to(step: GroupAction, group: GroupState, node: Members, driven: Members) -> None:
     """`node` becomes the owner, with all counts reset. This stops nothing: guards make sure that
     nothing is active before. In a group that waits for commands, the resources in `driven` are
     brought online there."""
@@ -249,7 +255,7 @@ def _passes_to(step: Step, group: GroupState, node: Members, driven: Members) ->
 # Nodes (rules F2, Q1, Q6, Q7).
 
 
-def lose_member(step: Step, state: GroupsState) -> None:
+def lose_member(step: GroupAction, state: GroupsState) -> None:
     """A member crashes with everything that runs on it, without an orderly stop (rule F2), or is
     cut off. The others continue, unless they have no majority (rule Q7)."""
     step.choose_one(state.node, state.members)
@@ -257,7 +263,7 @@ def lose_member(step: Step, state: GroupsState) -> None:
     _lose(step, state, loss_by(step.label, state))
 
 
-def outage(step: Step, state: GroupsState) -> None:
+def outage(step: GroupAction, state: GroupsState) -> None:
     """The cluster loses quorum, or is stopped, on every node."""
     step.require(some(state.members))
 
@@ -277,7 +283,7 @@ def loss_by(fault: ActionLabel, state: GroupsState) -> Loss:
     return Loss(state, members, dead=nobody if is_cut else node)
 
 
-def _lose(step: Step, state: GroupsState, loss: Loss) -> None:
+def _lose(step: GroupAction, state: GroupsState, loss: Loss) -> None:
     """A group stops with its owner. A move ends if the owner is lost, and a migration also if its
     target is."""
     step[state.members_variable] = loss.members
@@ -294,7 +300,7 @@ def _lose(step: Step, state: GroupsState, loss: Loss) -> None:
         isolation.lose(step, group, loss)
 
 
-def return_of_node(step: Step, state: GroupsState) -> None:
+def return_of_node(step: GroupAction, state: GroupsState) -> None:
     """A node that does not go on unaware joins the members, or members reach a node that has
     returned (rule Q6)."""
     node = step.choose_one(state.node, state.may_belong)
@@ -310,7 +316,7 @@ def return_of_node(step: Step, state: GroupsState) -> None:
     isolation.come_back(step, state, node)
 
 
-def form(step: Step, state: GroupsState) -> None:
+def form(step: GroupAction, state: GroupsState) -> None:
     """After an outage the nodes that do not go on unaware form the cluster again."""
     nodes = state.may_belong & ~state.unaware
     step.require(empty(state.members), state.may_run(nodes, others_cut_off=True))
@@ -322,7 +328,9 @@ def form(step: Step, state: GroupsState) -> None:
 
 # Each step of a run is one of these actions, where the model has it (`impossible.py`).
 
-_OfGroup: TypeAlias = Mapping[ActionLabel, tuple[ActionKind, Callable[[Step, PlacedGroup], None]]]
+_OfGroup: TypeAlias = Mapping[
+    ActionLabel, tuple[ActionKind, Callable[[GroupAction, PlacedGroup], None]]
+]
 
 OF_A_GROUP: _OfGroup = {
     ActionLabel.START: (ActionKind.CLUSTER, start),
@@ -344,7 +352,9 @@ OF_A_GROUP: _OfGroup = {
     ActionLabel.ASK_AGAIN: (ActionKind.CLUSTER, clients.ask_again),
 }
 
-OF_THE_CLUSTER: Mapping[ActionLabel, tuple[ActionKind, Callable[[Step, GroupsState], None]]] = {
+OF_THE_CLUSTER: Mapping[
+    ActionLabel, tuple[ActionKind, Callable[[GroupAction, GroupsState], None]]
+] = {
     ActionLabel.CRASH: (ActionKind.FAULT, lose_member),
     ActionLabel.OUTAGE: (ActionKind.FAULT, outage),
     ActionLabel.CUT_OFF: (ActionKind.FAULT, lose_member),
@@ -369,20 +379,20 @@ COMMANDS_TO_A_GROUP: _OfGroup = {
 }
 
 
-def steps(state: GroupsState, groups: Sequence[PlacedGroup]) -> Iterator[Step]:
+def steps(state: GroupsState, groups: Sequence[PlacedGroup]) -> Iterator[GroupAction]:
     yield from _of_groups(OF_A_GROUP, groups)
     for label, (kind, rule) in OF_THE_CLUSTER.items():
         if may_happen(label, state):
-            rule(step := Step(label, kind), state)
+            rule(step := GroupAction(label, kind), state)
             incidents.narrow(step, state)
             yield step
     yield from _of_groups(COMMANDS_TO_A_GROUP, groups)
 
 
-def _of_groups(rules: _OfGroup, groups: Sequence[PlacedGroup]) -> Iterator[Step]:
+def _of_groups(rules: _OfGroup, groups: Sequence[PlacedGroup]) -> Iterator[GroupAction]:
     for placed in groups:
         for label, (kind, rule) in rules.items():
             if may_happen(label, placed.state, placed.group):
-                rule(step := Step(label, kind, placed.group.key), placed)
+                rule(step := GroupAction(label, kind, placed.group.key), placed)
                 incidents.narrow(step, placed.state)
                 yield step

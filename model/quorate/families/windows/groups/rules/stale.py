@@ -10,12 +10,12 @@ from quorate.families.windows.groups.bits import gathered
 from quorate.families.windows.groups.rules import isolation, storage
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.step import Loss, Step, gone, left_behind
+from quorate.families.windows.groups.rules.step import GroupAction, Loss, gone, left_behind
 from quorate.families.windows.groups.state import GroupsState
 from quorate.system.counting.sets import Members, empty, has, meets, one, some, subset
 
 
-def start(step: Step, placed: PlacedGroup) -> None:
+def start(step: GroupAction, placed: PlacedGroup) -> None:
     """A resource starts on a node that believes that it owns the group."""
     group, state, run = placed.group, placed.state, placed.group.stale_run
     assert run is not None
@@ -48,7 +48,7 @@ def _unreserved(group: GroupState) -> Members:
     return (nowhere & ~group.active) | ~group.sets.of(group.guarded)
 
 
-def come_online(step: Step, placed: PlacedGroup) -> None:
+def come_online(step: GroupAction, placed: PlacedGroup) -> None:
     run = placed.group.stale_run
     assert run is not None
     resource = step.choose_one(placed.group.resource, run.starting.term)
@@ -56,7 +56,7 @@ def come_online(step: Step, placed: PlacedGroup) -> None:
     step[run.starting] = run.starting.term & ~resource
 
 
-def notice(step: Step, state: GroupsState) -> None:
+def notice(step: GroupAction, state: GroupsState) -> None:
     """A node that was cut off notices that it has no quorum. Its cluster service stops, with
     everything that it runs."""
     assert state.stale_variable is not None
@@ -68,7 +68,7 @@ def notice(step: Step, state: GroupsState) -> None:
     isolation.give_up(step, state, node)
 
 
-def fence(step: Step, state: GroupsState) -> None:
+def fence(step: GroupAction, state: GroupsState) -> None:
     """The members make sure that a node that was cut off is switched off."""
     notice(step, state)
     step.require(some(state.members))
@@ -77,7 +77,7 @@ def fence(step: Step, state: GroupsState) -> None:
 # What such nodes add to other actions.
 
 
-def lose(step: Step, group: GroupState, loss: Loss) -> None:
+def lose(step: GroupAction, group: GroupState, loss: Loss) -> None:
     """An owner that is lost and has not noticed goes on with the group."""
     owner = loss.goes_on(group)
     for nodes, still_active in left_behind(group, owner).items():

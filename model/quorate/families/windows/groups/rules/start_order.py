@@ -8,13 +8,13 @@ these would stop or wait.
 from quorate.families.windows.groups.bits import gathered
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.step import Step
+from quorate.families.windows.groups.rules.step import GroupAction
 from quorate.system import Formula
 from quorate.system.connectives import And, Or
 from quorate.system.counting.sets import Members, meets, some, subset
 
 
-def start(step: Step, placed: PlacedGroup) -> None:
+def start(step: GroupAction, placed: PlacedGroup) -> None:
     """The group has started before, or failed on its node, or all groups are online that it starts
     after."""
     if placed.start_conditions:

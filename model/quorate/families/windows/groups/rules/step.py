@@ -15,7 +15,7 @@ from quorate.system.connectives import And, If
 from quorate.system.counting.sets import Members, has, meets, one, subset
 
 
-class Step(ActionBuilder):
+class GroupAction(ActionBuilder):
     """The builder that a rule and the features that extend it write to. `candidates` are the
     resources that it chooses from, if it is the step of one resource on the owner."""
 
@@ -94,7 +94,7 @@ class Failure:
     def stopping(self) -> Members:
         return self.group.stopping & self._supported
 
-    def happen(self, step: Step) -> None:
+    def happen(self, step: GroupAction) -> None:
         """Each failure is counted (rule R6), and that of an active resource ends a migration."""
         group, lost = self.group, self.lost
         step[group.online_variable] = self.online

@@ -9,7 +9,7 @@ import z3
 from quorate.families.windows.groups.bits import gathered
 from quorate.families.windows.groups.rules.group_state import GroupState
 from quorate.families.windows.groups.rules.placed_group import PlacedGroup
-from quorate.families.windows.groups.rules.step import Failure, Step
+from quorate.families.windows.groups.rules.step import Failure, GroupAction
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.state import GroupsState, Volumes
 from quorate.system import Formula
@@ -17,7 +17,7 @@ from quorate.system.connectives import And, Not, Or
 from quorate.system.counting.sets import Members, disjoint, has, meets, some
 
 
-def write(step: Step, placed: PlacedGroup) -> None:
+def write(step: GroupAction, placed: PlacedGroup) -> None:
     """A resource that is online holds data that is not on its disk yet."""
     group = placed.group
     assert group.writes is not None
@@ -27,7 +27,7 @@ def write(step: Step, placed: PlacedGroup) -> None:
     step[unwritten] = unwritten.term | resource
 
 
-def volume_failure(step: Step, state: GroupsState) -> None:
+def volume_failure(step: GroupAction, state: GroupsState) -> None:
     """A shared volume is lost, and the machines that keep data on it fail."""
     volumes = state.volumes
     assert volumes is not None
@@ -59,7 +59,7 @@ def _on_chosen(group: GroupState, volumes: Volumes) -> Members:
     )
 
 
-def volume_return(step: Step, state: GroupsState) -> None:
+def volume_return(step: GroupAction, state: GroupsState) -> None:
     volumes = state.volumes
     assert volumes is not None
     volume = step.choose_one(volumes.choice)
@@ -71,13 +71,13 @@ def volume_return(step: Step, state: GroupsState) -> None:
 # What storage adds to the steps of a resource.
 
 
-def come_online(step: Step, group: GroupState, resource: Members) -> None:
+def come_online(step: GroupAction, group: GroupState, resource: Members) -> None:
     """A machine that was saved is restored, which takes what was saved."""
     if group.memory is not None:
         step[group.memory.saved] = group.memory.saved.term & ~resource
 
 
-def go_offline(step: Step, placed: PlacedGroup, resource: Members) -> None:
+def go_offline(step: GroupAction, placed: PlacedGroup, resource: Members) -> None:
     """The resource has written its data. A disk that goes offline takes away the data that
     resources of any group have not written to it. The memory of a machine is saved, or lost; the
     latter counts if its group was sent away."""

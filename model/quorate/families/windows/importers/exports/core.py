@@ -130,7 +130,7 @@ def note_left_out(export: Export, core: frozenset[str], mode: Mode | None, draft
         draft.note(
             NoteKind.WARNING,
             unplaced[0].record.place(),
-            "resources whose groups are not listed whole are not checked: "
+            "resources whose roles are not listed whole are not checked: "
             f"{first_few([resource.name for resource in unplaced])}; add Get-ClusterGroup and "
             "Get-ClusterResource, each without a filter and with | Format-List *",
         )
@@ -138,16 +138,16 @@ def note_left_out(export: Export, core: frozenset[str], mode: Mode | None, draft
     apart = tuple(row["name"] for row in draft.groups if "anti_affinity" in row)
     if is_part and apart:
         draft.add_unmodelled(
-            "AntiAffinityClassNames of the groups that are left out",
+            "AntiAffinityClassNames of the roles that are left out",
             Touches.GROUPS,
-            "they may keep these groups off a node; list all groups and their resources",
+            "they may keep these roles off a node; list all roles and their resources",
             export.groups[0].record.place(),
             apart,
         )
     draft.note_about(
         NoteKind.UNSUPPORTED,
         others,
-        "these groups do not seem to belong to an application, by their names or resources, so "
+        "these roles do not seem to belong to an application, by their names or resources, so "
         "no claims are checked for them",
     )
     draft.note_about(
@@ -158,7 +158,7 @@ def note_left_out(export: Export, core: frozenset[str], mode: Mode | None, draft
     draft.note_about(
         NoteKind.UNSUPPORTED,
         empty,
-        "these groups have no resources in this export, and are left out",
+        "these roles have no resources in this export, and are left out",
     )
 
 

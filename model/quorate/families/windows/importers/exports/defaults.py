@@ -19,7 +19,7 @@ from quorate.families.windows.importers.supplement import Supplement
 _OF_GROUPS = {
     "AutoFailbackType": "never to fail back",
     "FailoverThreshold": "to fail over at most once for each other node in a period",
-    "AntiAffinityClassNames": "to avoid no other group",
+    "AntiAffinityClassNames": "to avoid no other role",
 }
 _OF_RESOURCES = {"RestartAction": "to be restarted when they fail, and then to fail over"}
 """What is assumed if a property is missing."""
@@ -80,7 +80,7 @@ def _owners(export: Export, draft: Draft) -> None:
         draft.note(
             NoteKind.WARNING,
             export.groups[0].record.place(),
-            "the answers about groups hold only if every node is a possible owner of every "
+            "the answers about roles hold only if every node is a possible owner of every "
             "resource, and no node a preferred owner, because this export has no list of owners; "
             "add Get-ClusterOwnerNode to it",
         )
@@ -89,7 +89,7 @@ def _owners(export: Export, draft: Draft) -> None:
         draft.note(
             NoteKind.WARNING,
             export.resources[0].record.place(),
-            "the answers about groups hold only if every node is a possible owner of every "
+            "the answers about roles hold only if every node is a possible owner of every "
             "resource, because this export lists the owners of no resource; add "
             "Get-ClusterResource | Get-ClusterOwnerNode to it",
         )
@@ -102,7 +102,7 @@ def _owners(export: Export, draft: Draft) -> None:
     draft.note_about(
         NoteKind.DEFAULTED,
         unlisted,
-        "these groups are assumed to have no preferred owners, because this export does not "
+        "these roles are assumed to have no preferred owners, because this export does not "
         "list them",
     )
 
@@ -143,7 +143,7 @@ def _properties(export: Export, since: Since, draft: Draft) -> None:
     kept = draft.group_names
     groups = [group.record for group in export.groups if group.name.casefold() in kept]
     resources = [r for r in export.resources if r.group_key in kept]
-    _note_missing(draft, "groups", groups, _OF_GROUPS)
+    _note_missing(draft, "roles", groups, _OF_GROUPS)
     _note_missing(draft, "resources", [resource.record for resource in resources], _OF_RESOURCES)
     machines = [r for r in resources if canonical(r.type or "") == "virtualmachine"]
     unlisted = [r for r in machines if "offlineaction" not in r.parameters]
@@ -166,7 +166,7 @@ def _properties(export: Export, since: Since, draft: Draft) -> None:
         draft.note(
             NoteKind.DEFAULTED,
             groups[0].place() if groups else export.nodes[0].record.place(),
-            "groups that avoid each other are assumed to share a node rather than stay offline, "
+            "roles that avoid each other are assumed to share a node rather than stay offline, "
             "because ClusterEnforcedAntiAffinity is not in the export",
         )
 
@@ -202,6 +202,6 @@ def _rules(export: Export, since: Since, draft: Draft) -> None:
         draft.note(
             NoteKind.DEFAULTED,
             export.nodes[0].record.place(),
-            "no rules between groups are assumed, because they are not in the export; add "
+            "no rules between roles are assumed, because they are not in the export; add "
             f"{' and '.join(missing)} to it",
         )

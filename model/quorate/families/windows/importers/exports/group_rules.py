@@ -24,7 +24,7 @@ from quorate.families.windows.importers.key import Touches
 from quorate.families.windows.importers.supplement import Supplement
 
 _NO_GROUPS = (
-    "the export does not say which groups it binds; add its Groups as a whole list, in JSON with a "
+    "the export does not say which roles it binds; add its Groups as a whole list, in JSON with a "
     "larger -Depth"
 )
 
@@ -89,7 +89,7 @@ def note_joined_classes(export: Export, draft: Draft) -> None:
         draft.add_unmodelled(
             "AntiAffinityClassNames that are joined into one text",
             Touches.GROUPS,
-            f"it is not known which groups avoid each other; {DEEPER}",
+            f"it is not known which roles avoid each other; {DEEPER}",
             next(iter(unclear.values())),
             bound_with(names, rows),
             HANGS_ON_RULES,
@@ -198,7 +198,7 @@ class _GroupSets:
             if provider is None:
                 yield name, "that set is not in this export"
             elif len(self.groups_of(provider)) < len(provider.groups):
-                yield name, "some of its groups are not modelled"
+                yield name, "some of its roles are not modelled"
             elif provider.trigger is None:
                 if name.casefold() not in self.with_trigger:
                     yield name, _NO_TRIGGER

@@ -132,7 +132,10 @@ def _items(value: Any, source: str, path: str, hint: Kind | None, level: int) ->
         return
     record = Record(kind, values, source, None, path)
     is_joined = kind in {Kind.CLUSTER, Kind.QUORUM} and "nodeweight" in values
-    yield from separated([record]) if is_joined else [record]
+    if is_joined:
+        yield from separated([record])
+    else:
+        yield record
     if kind is Kind.CLUSTER and "quorumresource" in values and not is_joined:
         quorum = {key: inner for key, inner in values.items() if key in OF_QUORUM}
         yield replace(record, kind=Kind.QUORUM, values=quorum)

@@ -73,7 +73,9 @@ def _without_stray_blanks(
 ) -> Record:
     """A narrow console breaks the name of an object within a word, which adds a blank. `tight` has
     the `known` names without blanks."""
-    for key in map(canonical, _SUBJECT) if record.is_text and record.kind in _OF_A_RESOURCE else ():
+    if not record.is_text or record.kind not in _OF_A_RESOURCE:
+        return record
+    for key in map(canonical, _SUBJECT):
         name = str(record.values.get(key, "")).casefold()
         if name not in known and (whole := tight.get("".join(name.split()))):
             return replace(record, values={**record.values, key: whole})
@@ -362,5 +364,5 @@ def _missing(export: Export, draft: Draft) -> tuple[Touches, str] | None:
         for group in export.groups
         if group.name in groups
     ):
-        return Touches.GROUPS, "owners and policies of groups"
+        return Touches.GROUPS, "owners and policies of roles"
     return None

@@ -248,13 +248,9 @@ def _supplement(
         and not any(map(is_on_what_runs, read.unmodelled))
     )
     rows = [{"name": n, "site": site_of.get(n, _TO_CHOOSE)} for n in cluster.node_names]
-    return (
-        f"sites = {on_one_line(sites)}",
-        *(
-            [f"# witness.site = {on_one_line(sites[0])}  # where the witness is in one of them"]
-            * asked
-        ),
-        "nodes = [",
-        *(f"    {on_one_line(row)}," for row in rows),
-        "]",
-    )
+    lines = [f"sites = {on_one_line(sites)}"]
+    if asked:
+        lines.append(
+            f"# witness.site = {on_one_line(sites[0])}  # where the witness is in one of them"
+        )
+    return (*lines, "nodes = [", *(f"    {on_one_line(row)}," for row in rows), "]")

@@ -77,7 +77,7 @@ def note_unknown_owners(export: Export, supplement: Supplement, draft: Draft) ->
             draft.places["volumes", missing[0][0]],
             "every node is assumed to be a possible owner of these shared volumes, because the "
             f"export does not list their owners: {first_few([name for _, name in missing])}; if "
-            "one has fewer, groups on it may not come back; add Get-ClusterSharedVolume | "
+            "one has fewer, roles on it may not come back; add Get-ClusterSharedVolume | "
             "Get-ClusterOwnerNode, or export again with the current quorate export-script",
         )
     limited = [row["name"] for row in draft.document.get("storage", ())]
@@ -220,15 +220,12 @@ def _sources(
 ) -> Sequence[ExportedResource]:
     """The virtual machine and its configuration. If there are several, the configuration with the
     same VmID."""
-    return [
-        resource
-        for resource in resources
-        if resource is machine
-        or (
-            resource.kind is ResourceKind.VIRTUAL_MACHINE_CONFIGURATION
-            and (alone or resource.parameters.get("vmid") == machine.parameters.get("vmid"))
-        )
-    ]
+
+    def is_its_configuration(resource: ExportedResource) -> bool:
+        has_its_id = resource.parameters.get("vmid") == machine.parameters.get("vmid")
+        return resource.kind is ResourceKind.VIRTUAL_MACHINE_CONFIGURATION and (alone or has_its_id)
+
+    return [r for r in resources if r is machine or is_its_configuration(r)]
 
 
 def _declared(stores: dict[str, Place], draft: Draft) -> list[str]:

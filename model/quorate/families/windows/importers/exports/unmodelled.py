@@ -161,7 +161,7 @@ def _isolation(export: Export, draft: Draft) -> None:
             draft.add_unmodelled(
                 f"ResiliencyPeriod = {group.resiliency_period}",
                 Touches.GROUPS,
-                "a node that was cut off and keeps the virtual machines of only some groups is not "
+                "a node that was cut off and keeps the virtual machines of only some roles is not "
                 "modelled",
                 group.record.place("ResiliencyPeriod"),
                 (group.name,),
@@ -184,14 +184,14 @@ def _sites(export: Export, draft: Draft) -> None:
         draft.note(
             NoteKind.UNSUPPORTED,
             records[0].place("PreferredSite"),
-            "groups are assumed to move to any node that can take them, even if PreferredSite "
+            "roles are assumed to move to any node that can take them, even if PreferredSite "
             "names a site",
         )
         return
     draft.add_unmodelled(
         "PreferredSite",
         Touches.GROUPS,
-        "it depends on the sites where a group moves, and the export does not say which nodes are "
+        "it depends on the sites where a role moves, and the export does not say which nodes are "
         "in which site",
         records[0].place("PreferredSite"),
     )
@@ -236,7 +236,7 @@ def _shutdown(export: Export, draft: Draft) -> None:
     draft.note(
         NoteKind.DOUBTFUL,
         cluster.record.place("DrainOnShutdown"),
-        "a node is not drained when it is shut down, so its groups stop as in a crash; set "
+        "a node is not drained when it is shut down, so its roles stop as in a crash; set "
         "DrainOnShutdown to 1, or drain nodes by hand",
     )
 
@@ -255,7 +255,7 @@ def _order(export: Export, draft: Draft) -> None:
         draft.note(
             NoteKind.UNSUPPORTED,
             groups[0].record.place("Priority"),
-            "groups are assumed to start in any order, even if Priority gives one: "
+            "roles are assumed to start in any order, even if Priority gives one: "
             + first_few([group.name for group in groups]),
         )
 
@@ -278,7 +278,7 @@ def report_unmodelled_of_group(
     if group.cold_start not in (None, _USUAL_COLD_START):
         lacks(
             f"ColdStartSetting = {group.cold_start}",
-            "a group that stays offline when the cluster starts is not modelled",
+            "a role that stays offline when the cluster starts is not modelled",
             "ColdStartSetting",
             _STARTED,
         )

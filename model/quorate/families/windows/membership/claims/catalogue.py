@@ -255,6 +255,7 @@ def recovery(cluster: Cluster) -> Claim:
         sources=("Q6, Q8: nodes listen and form again (Understanding Quorum)",),
         depth_bound=6,
         assuming=_without_quarantine(cluster),
+        assumptions=_in_short(cluster),
     )
 
 
@@ -276,6 +277,7 @@ def joining_again(cluster: Cluster) -> Iterator[Claim]:
             sources=("Q6, Q8: nodes listen and join again (Understanding Quorum)",),
             depth_bound=6,
             assuming=_without_quarantine(cluster),
+            assumptions=_in_short(cluster),
         )
 
 
@@ -288,3 +290,7 @@ def _without_quarantine(cluster: Cluster) -> str:
         "no node is quarantined any more (a quarantine ends by itself, after two hours by default, "
         "or when the operator clears it)"
     )
+
+
+def _in_short(cluster: Cluster) -> tuple[str, ...]:
+    return ("no node is quarantined",) if _without_quarantine(cluster) else ()

@@ -33,6 +33,7 @@ def survives_in_a_row(cluster: Cluster, crashes: int) -> Claim:
         name=f"survives-in-a-row({crashes})",
         sentence=f"{what_runs(cluster)} without interruption through {_nodes(crashes)}, one "
         "after another",
+        topic=f"Does the cluster survive {_nodes(crashes)}, one after another?",
     )
 
 
@@ -42,6 +43,7 @@ def survives_at_once(cluster: Cluster, crashes: int) -> Claim:
         _survives(cluster, crashes, at_once=True),
         name=f"{ClaimName.SURVIVES_AT_ONCE.value}({crashes})",
         sentence=f"{what_keeps_running(cluster)} through {_nodes(crashes)} at once",
+        topic=f"Does the cluster survive {_nodes(crashes)} at once?",
     )
 
 
@@ -68,6 +70,7 @@ def stops_after(claim: Claim) -> Claim:
         claim,
         name=claim.name.replace("survives", "stops"),
         sentence=f"whichever nodes crash, it is not true that {claim.sentence}",
+        topic="",
         why="if it depends on which nodes crash, nobody should rely on it",
         violation="all of this happened, and the cluster still runs",
         shown=Violation.RUNS_ON,

@@ -118,7 +118,9 @@ def outlook(
     profile = {first: (kind_of(first), alone[first], then[first]) for first in possible}
 
     def alike(first: Incident, other: Incident) -> bool:
-        return profile[first] == profile[other] and all(
+        if profile[first] != profile[other]:
+            return False
+        return all(
             _agree(fates[first, third], fates[other, third])
             and _agree(fates[third, first], fates[third, other])
             for fates in (in_turn, at_once)

@@ -71,6 +71,7 @@ def survives_risk(cluster: Cluster, assumptions: Assumptions) -> Claim:
         name=title_of(assumptions.risk),
         sentence=f"{what_keeps_running(cluster)} when {written(assumptions.risk)} fails, and with "
         f"it {enumerated([*_taken(faults)])}{at_once}",
+        topic=f"Does the cluster survive the loss of {assumptions.risk}?",
         why="parts that share something fail together, and the design should tolerate one fault",
         violation=what_is_lost(cluster),
         shown=Violation.STOPPED,
@@ -115,7 +116,7 @@ def _start(variables: MembershipState) -> State:
     """Nothing has failed, as far as the model has variables for it."""
     names, cluster = variables.names, variables.cluster
     everybody, witness = (1 << len(names)) - 1, cluster.witness
-    cabled = sum(1 << names.index(name) for name in (witness.reached_by if witness else ()))
+    cabled = sum(1 << names.index(name) for name in witness.reached_by) if witness else 0
     first, *others = variables.partition_variables
     state: dict[str, Value] = {variables.up_variable.name: everybody}
     state |= {variable.name: everybody for variable in variables.reach_variables}

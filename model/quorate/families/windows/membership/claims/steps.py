@@ -76,6 +76,8 @@ def survives_steps(scenario: StepsScenario) -> Claim:
         name=f"{ClaimName.SURVIVES_STEPS.value}({scenario.name})",
         sentence=f"{what_runs(cluster)} {how} these steps, and never as two clusters: "
         + "; ".join(map(written, scenario.steps)),
+        topic=f'Does the cluster run after the steps "{scenario.name}" '
+        "(its roles are not checked)?",
         why="the file promises it",
         violation=f"{'two clusters run, or ' if script.forces else ''}{what_is_lost(cluster)}"
         + cut_off,

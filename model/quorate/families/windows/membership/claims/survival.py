@@ -57,18 +57,23 @@ MANY = 16
 @dataclass(frozen=True)
 class _Kind:
     """The words that claims use for one fault of this kind and for several, and the action label of
-    its steps."""
+    its steps. Sentences add the `caveat` to one fault; questions do not."""
 
     once: str
     often: str
     label: ActionLabel
+    caveat: str = ""
+
+    @property
+    def one(self) -> str:
+        return f"1 {self.once}{self.caveat}"
 
 
 KINDS: Mapping[Fault, _Kind] = {
     Fault.CRASH: _Kind("node crash", "node crashes, one after another", ActionLabel.CRASH),
-    Fault.REBOOT: _Kind("reboot of a node (never refused)", "reboots", ActionLabel.CRASH),
+    Fault.REBOOT: _Kind("reboot", "reboots", ActionLabel.CRASH, " of a node (never refused)"),
     Fault.PLANNED_STOP: _Kind(
-        "planned stop of a node (if not refused)", "planned stops", ActionLabel.PLANNED_STOP
+        "planned stop", "planned stops", ActionLabel.PLANNED_STOP, " of a node (if not refused)"
     ),
     Fault.ISOLATION: _Kind(
         "node cut off from the others",
@@ -283,21 +288,19 @@ def _is_asked(fault: Fault, requirements: Requirements) -> bool:
 def _survives_often(cluster: Cluster, fault: Fault, times: int) -> Claim:
     kind = KINDS[fault]
     path = _path(*settling(cluster, [kind.label] * times))
-    claim = replace(
+    may_be_cut_off = fault is Fault.ISOLATION and _may_go_on_cut_off(cluster)
+    besides = ", and not only on a node that is cut off" if may_be_cut_off else ""
+    counted = kind.one if times == 1 else f"{times} {kind.often}"
+    asked = f"a {kind.once}" if times == 1 else counted
+    return replace(
         _survives(cluster, [fault] * times),
         name=f"{SURVIVES}{fault.value}({times})",
-        sentence=f"{_survives_words(cluster)} {times} {kind.once if times == 1 else kind.often}"
-        + _not_promised(cluster, [fault]),
+        sentence=f"{_survives_words(cluster)} {counted}{_not_promised(cluster, [fault])}{besides}",
+        topic=_question(cluster, [fault], f"{asked}{besides}"),
+        expectation=Expectation.OPEN if may_be_cut_off else Expectation.HOLDS,
         implies=tuple(f"{SURVIVES}{fault.value}({fewer})" for fewer in range(1, times)),
         path=path,
         shown_along=path if _is_long_way_down(cluster, fault, times) else _fatal(cluster, fault),
-    )
-    if fault is not Fault.ISOLATION or not _may_go_on_cut_off(cluster):
-        return claim
-    return replace(
-        claim,
-        sentence=f"{claim.sentence}, and not only on a node that is cut off",
-        expectation=Expectation.OPEN,
     )
 
 
@@ -351,9 +354,9 @@ def _survives_in_order(
     return replace(
         _survives(cluster, steps, in_order=order, **reboots),
         name=SURVIVES + "-then-".join(fault.value for fault in faults),
-        sentence=f"{_survives_words(cluster)} 1 "
-        + ", then 1 ".join(kind.once for kind in kinds)
+        sentence=f"{_survives_words(cluster)} {', then '.join(kind.one for kind in kinds)}"
         + _not_promised(cluster, faults),
+        topic=_question(cluster, faults, ", then ".join(f"a {kind.once}" for kind in kinds)),
         path=_path(*settling(cluster, order)),
         refused=sometimes_refused if Fault.PLANNED_STOP in faults else None,
         why_never=why_refused if Fault.PLANNED_STOP in faults else None,
@@ -372,7 +375,7 @@ def _survives_any_two(
     the file does not promise it, the first fault must not stop the cluster by itself. Those that
     may do so are left out: kinds of fault in `alone`, and failures of these `sites`."""
     long = _takes_long(cluster, Fault.SITE) and Fault.SITE not in {*faults, *alone}
-    left_out = [f"1 {KINDS[fault].once}" for fault in alone]
+    left_out = [KINDS[fault].one for fault in alone]
     left_out += [f"a failure of the site {written(site)}" for site in sites]
     besides = enumerated(left_out)
     labels = [KINDS[fault].label for fault in faults]
@@ -386,7 +389,7 @@ def _survives_any_two(
         name=ANY_TWO if promised else (TWO_HARMLESS_BUT_OF_SITES if long else TWO_HARMLESS),
         sentence=f"{_survives_words(cluster)} any two of these faults"
         + ("" if promised else ", if the first of the two does not stop it alone")
-        + f": {', '.join(f'1 {KINDS[fault].once}' for fault in faults)}"
+        + f": {', '.join(KINDS[fault].one for fault in faults)}"
         + _not_promised(cluster, faults)
         + (f"; NOT included, because it may stop the cluster alone: {besides}" if besides else "")
         + ("; site failures take long to check, and need any_two = true" if long else ""),
@@ -403,11 +406,21 @@ def _survives_words(cluster: Cluster) -> str:
     return f"{what_runs(cluster)} without interruption through"
 
 
+def _question(cluster: Cluster, faults: Sequence[Fault], happening: str) -> str:
+    left_out = _sites_left_out(cluster, faults)
+    return f"Does the cluster survive {happening}{f' ({left_out})' if left_out else ''}?"
+
+
 def _not_promised(cluster: Cluster, faults: Sequence[Fault]) -> str:
+    left_out = _sites_left_out(cluster, faults)
+    return f"; {left_out}" if left_out else ""
+
+
+def _sites_left_out(cluster: Cluster, faults: Sequence[Fault]) -> str:
     if Fault.SITE not in faults or not cluster.sites_not_promised:
         return ""
     sites = enumerated([*map(written, cluster.sites_not_promised)])
-    return f"; NOT included, because failover is manual then: the loss of {sites}"
+    return f"NOT included, because failover is manual then: the loss of {sites}"
 
 
 def _survives(cluster: Cluster, faults: Sequence[Fault], **limits: Any) -> Claim:

@@ -31,7 +31,7 @@ _OF_SITES = frozenset({Stated.WITNESS_IN, Stated.STAND_IN})
 def needed(run: Run) -> tuple[Configured, ...]:
     """The facts without which the run would not refute the claim. The sites of nodes matter only if
     a site fails. If the claim itself is about two sites, they are not a reason."""
-    facts = run.frame.because.needed if run.frame.because is not None else ()
+    facts = run.context.because.needed if run.context.because is not None else ()
     events = (moment.event for moment in run.moments)
     site_failed = any(event is not None and event.site is not None for event in events)
     return tuple(

@@ -133,7 +133,7 @@ class Caveat(enum.Enum):
 def caveats(run: Run, conclusion: Conclusion) -> Iterator[Caveat]:
     """The caveats. There are none if a rule is broken on purpose, because then only that
     matters."""
-    if run.frame.mutant is not None:
+    if run.context.mutant is not None:
         return
     if conclusion.runs_apart:
         yield Caveat.CLIENTS

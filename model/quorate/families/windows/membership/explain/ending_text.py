@@ -122,7 +122,7 @@ def _stopped(run: Run, conclusion: Conclusion) -> Iterator[str]:
         tally = part.tally
         last |= tally.members
         sum_ = f"{arithmetic(tally)}, quorum is {tally.needed}"
-        enough = f", which is enough{but_here(run.frame.mutant)}" if tally.enough else ""
+        enough = f", which is enough{but_here(run.context.mutant)}" if tally.enough else ""
         yield f"{run.names.listed(tally.members)} stopped with {sum_}{enough}."
     earlier = run.end.up - last
     if earlier:
@@ -145,7 +145,7 @@ def _idle(run: Run, idle: Idle) -> str:
         own = agreeing(tally.members, "its own", "their own")
         why = f", but the tag on the {device} belongs to a newer configuration than {own}"
     else:
-        why = f", which is enough{but_here(run.frame.mutant)}"
+        why = f", which is enough{but_here(run.context.mutant)}"
     return f"{who} {listen}: {would} {sum_}{why}."
 
 

@@ -55,19 +55,19 @@ def violation(run: Run, conclusion: Conclusion) -> str:
     """What is wrong, as a sentence. If the run does not show it, what is true of every run that
     violates the claim."""
     wrong = violated(run, conclusion)
-    text = wrong.sentence if wrong is not None else written(run.frame.violation)
+    text = wrong.sentence if wrong is not None else written(run.context.violation)
     return run.names.sentence(text + exceptions_in_words(run, conclusion))
 
 
 def data(run: Run) -> dict[str, Any]:
     """The complete explanation, for `json.dumps`. Sets become lists in the configured order."""
     return {
-        "title": run.frame.title,
-        "claim": run.frame.sentence,
-        "why": run.frame.why,
+        "title": run.context.title,
+        "claim": run.context.sentence,
+        "why": run.context.why,
         "cluster": run.cluster.name,
-        "broken": run.frame.violation,
-        "deviation": run.frame.mutant,
+        "broken": run.context.violation,
+        "deviation": run.context.mutant,
         "loop_start": run.loop_start,
         "votes": _votes(run.start.votes),
         "steps": [_step(run, entry) for entry in explain(run)],

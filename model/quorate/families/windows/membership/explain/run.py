@@ -13,7 +13,7 @@ from quorate.families.windows.names import ClusterNames
 
 @dataclass(frozen=True)
 class Run:
-    """A run of `cluster` that refutes the claim in `frame`.
+    """A run of `cluster` that refutes the claim in `context`.
 
     `moments[0]` is the start and has no event; every later moment has one. If the run repeats for
     ever, `moments[loop_start]` follows the last moment. `against_rules` are the numbers of steps
@@ -22,7 +22,7 @@ class Run:
     counting votes.
     """
 
-    frame: Context
+    context: Context
     cluster: Cluster
     moments: tuple[Moment, ...]
     loop_start: int | None = None
@@ -31,7 +31,7 @@ class Run:
     miscounting: Miscounting | None = None
 
     def __post_init__(self) -> None:
-        what = f"the run of {self.frame.title!r}"
+        what = f"the run of {self.context.title!r}"
         if not self.moments or self.moments[0].event is not None:
             raise ValueError(f"{what} has no start without an event")
         if any(moment.event is None for moment in self.moments[1:]):
@@ -57,4 +57,4 @@ class Run:
 
     @property
     def heading(self) -> Heading:
-        return heading(self.frame, self.cluster.name, self.steps, self.loop_start)
+        return heading(self.context, self.cluster.name, self.steps, self.loop_start)

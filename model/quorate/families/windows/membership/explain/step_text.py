@@ -118,10 +118,10 @@ def breach(run: Run, entry: Entry) -> Iterator[str]:
     was, only that it broke one."""
     event, witness = entry.event, run.cluster.witness
     if entry.against_rules and not entry.shows_breach:
-        yield not_allowed(run.frame.mutant)
+        yield not_allowed(run.context.mutant)
     if entry.breach is None or event is None:
         return
-    here = but_here(run.frame.mutant) or ", which is against the rules"
+    here = but_here(run.context.mutant) or ", which is against the rules"
     device = witness_words(witness.kind).short if witness is not None else ""
     own = f"{agreeing(event.nodes, 'Its', 'Their')} configuration is outdated"
     match entry.breach:

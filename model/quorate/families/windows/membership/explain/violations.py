@@ -54,7 +54,7 @@ class Fact:
 
 def expected(run: Run) -> "Violation | None":
     """The violation that the claim of the run names."""
-    return run.frame.shown if isinstance(run.frame.shown, Violation) else None
+    return run.context.shown if isinstance(run.context.shown, Violation) else None
 
 
 def violated(run: Run, conclusion: Conclusion) -> Fact | None:

@@ -83,7 +83,7 @@ def part_in_words(run: Run, part: Part) -> str:
     """One sentence. Readers can check every number in it by hand."""
     tally, follows = part.tally, _follows(part)
     sum_ = f"{arithmetic(tally)}, quorum is {tally.needed}"
-    here = but_here(run.frame.mutant) or ", against the rules"
+    here = but_here(run.context.mutant) or ", against the rules"
     who, inside = _who(run.names, part)
     if part.stops:
         if not tally.enough:

@@ -19,7 +19,7 @@ from quorate.families.windows.membership.dynamic_votes import Changing
 from quorate.families.windows.membership.rules import versions
 from quorate.families.windows.membership.rules.quorum import InForce, Quorum
 from quorate.families.windows.membership.rules.step import (
-    Step,
+    MembershipAction,
     chosen_members,
     forced_at,
     new_holder,
@@ -127,7 +127,7 @@ def initial(state: SpecState) -> Iterator[Formula]:
         yield Target(state, changing.rule, state.first_members, holds).is_met(changing.in_force)
 
 
-def adjust_votes(step: Step, changing: Changing) -> None:
+def adjust_votes(step: MembershipAction, changing: Changing) -> None:
     """The new votes are those that the rules want for the chosen partition, and the old ones are
     not. Those who accept them also have a majority of them (rule Q11)."""
     state, members = step.state, chosen_members(step.state)
@@ -220,7 +220,7 @@ class Leaving:
         return versions.votes_of(self.state, self.members) or changing.in_force
 
 
-def planned_stop(step: Step, leaving: Leaving) -> None:
+def planned_stop(step: MembershipAction, leaving: Leaving) -> None:
     """If the votes change, this replaces what the regrouping does to the configuration: the whole
     partition has stored them, including the node that leaves, and so has the witness if one of them
     held it or holds it now."""

@@ -8,9 +8,9 @@ from quorate.families.windows.membership.rules.quorum import InForce, Quorum
 from quorate.families.windows.membership.rules.step import (
     FALSE,
     TRUE,
+    MembershipAction,
     Part,
     Regrouping,
-    Step,
     a_place_is_free,
     chosen_members,
     chosen_places,
@@ -32,7 +32,7 @@ def initial(state: SpecState) -> Iterator[Formula]:
         yield empty(state.prevented)
 
 
-def force(step: Step, state: SpecState) -> None:
+def force(step: MembershipAction, state: SpecState) -> None:
     """The operator starts a listening node with forced quorum, if it reaches no running node. It
     forms a cluster regardless of votes, and its configuration replaces all others (rules Q15, Q16,
     wsfc.md 2.5; pitfalls P2 and P3 are sides that do not see each other). If `prevents` is assumed,
@@ -64,7 +64,7 @@ def force(step: Step, state: SpecState) -> None:
     versions.force(step, node)
 
 
-def give_way(step: Step, state: SpecState) -> None:
+def give_way(step: MembershipAction, state: SpecState) -> None:
     """A partition without the forced configuration stops when a member reaches a partition that has
     it. Its nodes restart with prevent quorum, so that they can only join (rule Q18)."""
     marks = state.forced_marks
@@ -103,7 +103,7 @@ def _marks(state: SpecState) -> tuple[Variable, ...]:
     return () if state.forced_marks is None else state.forced_marks.variables
 
 
-def may_end_by_joining(step: Step, node: Members) -> None:
+def may_end_by_joining(step: MembershipAction, node: Members) -> None:
     state = step.state
     for place, mark in enumerate(_marks(state)):
         members, votes = state.partitions[place] | node, versions.votes_at(state, place)
@@ -111,7 +111,7 @@ def may_end_by_joining(step: Step, node: Members) -> None:
         step[mark] = And(mark.term, Not(And(state.partition.term == place, enough)))
 
 
-def may_end_by_witness(step: Step, node: Members, reader: Members) -> None:
+def may_end_by_witness(step: MembershipAction, node: Members, reader: Members) -> None:
     state = step.state
     for place, mark in enumerate(_marks(state)):
         members = state.partitions[place]
@@ -120,7 +120,7 @@ def may_end_by_witness(step: Step, node: Members, reader: Members) -> None:
         step[mark] = And(mark.term, Not(And(meets(members, node), enough)))
 
 
-def may_end_by_regrouping(step: Step, regrouping: Regrouping, reader: Members) -> None:
+def may_end_by_regrouping(step: MembershipAction, regrouping: Regrouping, reader: Members) -> None:
     state, parts = step.state, regrouping.parts
     if state.forced_marks is None:
         return
@@ -145,7 +145,7 @@ def may_end_by_regrouping(step: Step, regrouping: Regrouping, reader: Members) -
         step[mark] = If(is_hit, first, Or(second, mark.term))
 
 
-def power_failure(step: Step) -> None:
+def power_failure(step: MembershipAction) -> None:
     for mark in _marks(step.state):
         step[mark] = FALSE
 
@@ -160,13 +160,13 @@ def or_is_forced(state: SpecState, has_majority: Formula) -> Formula:
 # Who has the forced configuration, and who was started with prevent quorum.
 
 
-def take_over(step: Step, nodes: Members) -> None:
+def take_over(step: MembershipAction, nodes: Members) -> None:
     """The nodes get the forced configuration."""
     if marks := step.state.forced_marks:
         step[marks.authoritative] = marks.authoritative.term | nodes
 
 
-def regroup(step: Step, reader: Members) -> None:
+def regroup(step: MembershipAction, reader: Members) -> None:
     """A part without the forced configuration takes it over when it reads it from a disk."""
     state = step.state
     if state.forced_marks is not None:
@@ -174,13 +174,13 @@ def regroup(step: Step, reader: Members) -> None:
         take_over(step, union([state.sets.where(meets(reader, part), part) for part in after]))
 
 
-def may_form(step: Step, members: Members) -> None:
+def may_form(step: MembershipAction, members: Members) -> None:
     """None of them was started with prevent quorum (rule Q17)."""
     if step.state.forced_marks is not None:
         step.require(disjoint(members, step.state.prevented))
 
 
-def form(step: Step, members: Members, is_latest: Formula) -> None:
+def form(step: MembershipAction, members: Members, is_latest: Formula) -> None:
     """All members have the forced configuration if one of them had it."""
     state = step.state
     if state.forced_marks is not None:
@@ -188,7 +188,7 @@ def form(step: Step, members: Members, is_latest: Formula) -> None:
         take_over(step, state.sets.where(have_it, members))
 
 
-def join(step: Step, node: Members, members: Members) -> None:
+def join(step: MembershipAction, node: Members, members: Members) -> None:
     """The node has the forced configuration if the members do, and is no longer prevented."""
     if marks := step.state.forced_marks:
         known = marks.authoritative.term
@@ -196,7 +196,7 @@ def join(step: Step, node: Members, members: Members) -> None:
         step[marks.prevented] = marks.prevented.term & ~node
 
 
-def restart(step: Step, nodes: Members) -> None:
+def restart(step: MembershipAction, nodes: Members) -> None:
     """A node that comes back is started normally, unless the operator prevents it from forming a
     cluster. How long prevent quorum lasts for a node that gave way by itself is not documented."""
     state = step.state

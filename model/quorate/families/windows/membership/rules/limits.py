@@ -6,7 +6,7 @@ from itertools import combinations
 from quorate.families.windows.membership.assumptions import UNLIMITED
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.membership.rules.dynamic_quorum import unsettled
-from quorate.families.windows.membership.rules.step import Step
+from quorate.families.windows.membership.rules.step import MembershipAction
 from quorate.families.windows.membership.state import BOTH, SpecState
 from quorate.system import Formula, Variable
 from quorate.system.connectives import And, Not, Or
@@ -18,11 +18,12 @@ def initial(state: SpecState) -> Iterator[Formula]:
     """No fault has happened."""
     if state.isolated_variable is not None:
         yield empty(state.isolated)
-    for counter in state.spent.counters.values() if state.spent else ():
-        yield counter.term == 0
+    if state.spent:
+        for counter in state.spent.counters.values():
+            yield counter.term == 0
 
 
-def count(step: Step) -> None:
+def count(step: MembershipAction) -> None:
     """A fault must be below its own limit and the common one, come in its turn if the faults are
     ordered, and wait until the cluster has settled if that is assumed. If several faults are
     limited together, it happens only while some reachable node runs the cluster."""
@@ -44,7 +45,7 @@ def count(step: Step) -> None:
     step[counter] = one_mark_more(counter.term)
 
 
-def isolation(step: Step, node: Members) -> None:
+def isolation(step: MembershipAction, node: Members) -> None:
     if isolated := step.state.isolated_variable:
         step[isolated] = isolated.term | node
 

@@ -25,9 +25,9 @@ from quorate.families.windows.membership.rules.quorum import Quorum
 from quorate.families.windows.membership.rules.step import (
     FALSE,
     TRUE,
+    MembershipAction,
     Part,
     Regrouping,
-    Step,
     first_free,
     forced_at,
     members_at,
@@ -40,7 +40,7 @@ from quorate.system.counting.sets import Members, disjoint, empty, meets, some, 
 
 
 def regroup(
-    step: Step,
+    step: MembershipAction,
     concerned: Sequence[Formula],
     side: Members | None = None,
     *,
@@ -112,7 +112,7 @@ def arbitration(contenders: Members, winner: Members) -> list[Formula]:
 
 
 def _contenders(
-    step: Step, witness: WitnessVariables, quorum: Quorum, parts: Sequence[Part]
+    step: MembershipAction, witness: WitnessVariables, quorum: Quorum, parts: Sequence[Part]
 ) -> Members:
     """The nodes that may win the witness: only its holder, if that is alive and connected. A part
     that has no quorum even with the witness stops at once, long before an arbitration ends (20 to
@@ -126,7 +126,7 @@ def _contenders(
     return where(step.after(witness.up), open_to)
 
 
-def reader(step: Step, regrouping: Regrouping) -> Members:
+def reader(step: MembershipAction, regrouping: Regrouping) -> Members:
     """The holder, if it learns the newest configuration in this step: from the disk, or from a
     member that has the version in the tag of the share."""
     state, parts = step.state, regrouping.parts
@@ -140,7 +140,7 @@ def reader(step: Step, regrouping: Regrouping) -> Members:
     return state.sets.where(given, holder)
 
 
-def _record(step: Step, witness: WitnessVariables, reads: Members) -> None:
+def _record(step: MembershipAction, witness: WitnessVariables, reads: Members) -> None:
     """The holder records its configuration on the witness. If it reads the witness first, nothing
     recorded there is lost, and the holder knows it, too."""
     state, holder = step.state, new_holder(step)

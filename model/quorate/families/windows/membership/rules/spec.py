@@ -34,7 +34,7 @@ from quorate.families.windows.membership.rules.quorum import InForce, Quorum
 from quorate.families.windows.membership.rules.regroup import regroup
 from quorate.families.windows.membership.rules.step import (
     TRUE,
-    Step,
+    MembershipAction,
     a_place_is_free,
     chosen_members,
     chosen_places,
@@ -69,7 +69,7 @@ def initial(state: SpecState) -> Iterator[Formula]:
 # Faults. The partition that one hits regroups in the same step.
 
 
-def crash(step: Step, state: SpecState) -> None:
+def crash(step: MembershipAction, state: SpecState) -> None:
     """A node fails, with everything on it."""
     node = step.choose(state.node, subject=True)
     step.require(one(node), subset(node, state.up))
@@ -79,7 +79,7 @@ def crash(step: Step, state: SpecState) -> None:
     regroup(step, places_of(state, node | holder))
 
 
-def power_failure(step: Step, state: SpecState) -> None:
+def power_failure(step: MembershipAction, state: SpecState) -> None:
     """All nodes go down at once. The network stays as it was."""
     step.require(some(state.up))
 
@@ -90,7 +90,7 @@ def power_failure(step: Step, state: SpecState) -> None:
     limits.count(step)
 
 
-def site_failure(step: Step, state: SpecState) -> None:
+def site_failure(step: MembershipAction, state: SpecState) -> None:
     """Everything in a site fails at once: its nodes and, if it is there, the witness."""
     (site,) = (site for site in state.constants.sites if site.name == step.about)
     works, hit = meets(state.up, site.nodes), site.nodes
@@ -102,7 +102,7 @@ def site_failure(step: Step, state: SpecState) -> None:
     regroup(step, places_of(state, hit))
 
 
-def partition(step: Step, state: SpecState) -> None:
+def partition(step: MembershipAction, state: SpecState) -> None:
     """A set of nodes is cut off from all others."""
     side = step.choose(state.side, subject=True)
     step.require(some(side), some(~side))
@@ -112,7 +112,7 @@ def partition(step: Step, state: SpecState) -> None:
     regroup(step, places_of(state, hit), side)
 
 
-def isolation(step: Step, state: SpecState) -> None:
+def isolation(step: MembershipAction, state: SpecState) -> None:
     """One node is cut off from all others."""
     node = step.choose(state.node, subject=True)
     step.require(one(node), subset(node, state.up))
@@ -123,12 +123,12 @@ def isolation(step: Step, state: SpecState) -> None:
     regroup(step, places_of(state, hit), node)
 
 
-def _cut_off(step: Step, side: Members) -> None:
+def _cut_off(step: MembershipAction, side: Members) -> None:
     for node, reach in step.state.network:
         step[reach] = reach.term & If(has(side, node), side, ~side)
 
 
-def link_failure(step: Step, state: SpecState) -> None:
+def link_failure(step: MembershipAction, state: SpecState) -> None:
     """The connection between two nodes fails while both still reach the others. If they are in one
     partition, it drops `node`, which may be either of them (rule M2)."""
     node, peer = step.choose(state.node, subject=True), step.choose(state.peer)
@@ -145,7 +145,7 @@ def link_failure(step: Step, state: SpecState) -> None:
 # The operator.
 
 
-def planned_stop(step: Step, state: SpecState) -> None:
+def planned_stop(step: MembershipAction, state: SpecState) -> None:
     """The operator stops the cluster service of a node. Windows refuses this if the others need it
     (rule Q9). For maintenance, the operator may also switch the machine off, which is never
     refused; a witness on it then fails. A reboot is such a stop without the refusal."""
@@ -186,7 +186,7 @@ def rest_keeps_quorum(leaving: dynamic_quorum.Leaving) -> Formula:
 # Repairs. A repair alone changes no partition; nodes join or form in separate steps.
 
 
-def restart(step: Step, state: SpecState) -> None:
+def restart(step: MembershipAction, state: SpecState) -> None:
     """Nodes come back with the configuration that they had, and listen (rule Q8)."""
     nodes = step.choose(state.side, subject=True)
     step.require(some(nodes), disjoint(nodes, state.up))
@@ -195,7 +195,7 @@ def restart(step: Step, state: SpecState) -> None:
     forced_quorum.restart(step, nodes)
 
 
-def heal(step: Step, state: SpecState) -> None:
+def heal(step: MembershipAction, state: SpecState) -> None:
     """The connections among a set of nodes are whole again."""
     nodes = step.choose(state.side, subject=True)
     healed = {
@@ -210,7 +210,7 @@ def heal(step: Step, state: SpecState) -> None:
 # What the cluster does by itself.
 
 
-def form(step: Step, state: SpecState) -> None:
+def form(step: MembershipAction, state: SpecState) -> None:
     """Listening nodes that reach each other, but no running node (joining comes first, rule Q6),
     form a cluster once they have enough votes. They use the newest configuration among them."""
     members, free = step.choose(state.side, subject=True), first_free(state)
@@ -249,7 +249,7 @@ def enough_to_form(state: SpecState, quorum: Quorum) -> Formula:
     return versions.may_form(state, quorum, members, holds, is_latest)
 
 
-def join(step: Step, state: SpecState) -> None:
+def join(step: MembershipAction, state: SpecState) -> None:
     """A node that listens joins a running partition all of whose members it reaches (rule M2), and
     is given the newest configuration that they have (rules Q4, Q6)."""
     node, members = step.choose(state.node, subject=True), chosen_members(state)
@@ -274,14 +274,15 @@ def may_join(state: SpecState) -> Members:
     return state.up & ~state.running & state.may_belong
 
 
-def commit(step: Step, state: SpecState, votes: InForce | None = None) -> None:
+def commit(step: MembershipAction, state: SpecState, votes: InForce | None = None) -> None:
     """A running partition changes the configuration, perhaps to other `votes`. A majority accepts
     the change and stores it, and so does the witness if one of them holds it. In a partition that
     was started by force, any members may. The others do not have the change yet."""
     step.choose(state.partition, subject=True)
     members, acceptors = chosen_members(state), step.choose(state.side)
-    for variable in state.changing.remember if state.changing else ():
-        step.choose(variable)
+    if state.changing:
+        for variable in state.changing.remember:
+            step.choose(variable)
     step.require(some(acceptors))
     match state.assumptions.committed_by:
         case CommittedBy.MAJORITY:
@@ -301,7 +302,7 @@ def majority_accepts(state: SpecState, quorum: Quorum) -> Formula:
     return quorum.by(votes).may_commit(acceptors, state.holds(acceptors))
 
 
-def adjust_votes(step: Step, state: SpecState) -> None:
+def adjust_votes(step: MembershipAction, state: SpecState) -> None:
     """With dynamic quorum, a partition commits new votes that fit its members (rule Q11). In the
     forced state, votes are ignored (rule Q16)."""
     assert state.changing is not None
@@ -311,7 +312,7 @@ def adjust_votes(step: Step, state: SpecState) -> None:
     dynamic_quorum.adjust_votes(step, state.changing)
 
 
-def catch_up(step: Step, state: SpecState) -> None:
+def catch_up(step: MembershipAction, state: SpecState) -> None:
     """A member without the newest configuration of its partition receives it from one that has it.
     When this happens is not documented."""
     node = step.choose(state.node, subject=True)
@@ -330,7 +331,7 @@ def catch_up(step: Step, state: SpecState) -> None:
     versions.catch_up(step, node, members)
 
 
-NEXT: Mapping[ActionLabel, tuple[ActionKind, Callable[[Step, SpecState], None]]] = {
+NEXT: Mapping[ActionLabel, tuple[ActionKind, Callable[[MembershipAction, SpecState], None]]] = {
     ActionLabel.CRASH: (ActionKind.FAULT, crash),
     ActionLabel.POWER_FAILURE: (ActionKind.FAULT, power_failure),
     ActionLabel.SITE_FAILURE: (ActionKind.FAULT, site_failure),
@@ -356,13 +357,15 @@ NEXT: Mapping[ActionLabel, tuple[ActionKind, Callable[[Step, SpecState], None]]]
 """Each step of a run is one of these actions."""
 
 
-def steps(state: SpecState, quorum: Quorum, lacking: Container[ActionLabel]) -> Iterator[Step]:
+def steps(
+    state: SpecState, quorum: Quorum, lacking: Container[ActionLabel]
+) -> Iterator[MembershipAction]:
     """One step for each label that is not `lacking`, and one for each site that may fail."""
     lasting = state.assumptions.lasting_sites
     sites = [site.name for site in state.constants.sites if site.name not in lasting]
     for label in (label for label in ActionLabel if label not in lacking):
         kind, rule = NEXT[label]
         for about in sites if label is ActionLabel.SITE_FAILURE else [""]:
-            step = Step(state, quorum, label, kind, about)
+            step = MembershipAction(state, quorum, label, kind, about)
             rule(step, state)
             yield step

@@ -46,7 +46,7 @@ class Regrouping:
     second: Members
 
 
-class Step(ActionBuilder):
+class MembershipAction(ActionBuilder):
     """The builder that a rule and the features that extend it write to. `regrouping` is set if a
     partition regroups in the step, and `regrouped` names the variables that this assigns."""
 
@@ -130,6 +130,6 @@ def winner(state: SpecState) -> Members:
     return state.sets.nothing if state.witness is None else state.winner.term
 
 
-def new_holder(step: Step) -> Members:
+def new_holder(step: MembershipAction) -> Members:
     """The node that holds the witness after a regrouping: the winner, if its part goes on."""
     return winner(step.state) & union([*map(step.after, step.state.partition_variables)])

@@ -22,8 +22,8 @@ from quorate.families.windows.membership.dynamic_votes import Earlier, Ranks
 from quorate.families.windows.membership.rules.quorum import InForce, Quorum
 from quorate.families.windows.membership.rules.step import (
     FALSE,
+    MembershipAction,
     Regrouping,
-    Step,
     first_free,
     places_of,
 )
@@ -127,7 +127,7 @@ def may_form(
     return quorum.by(_found(state, state.ranks, members, is_latest).votes).may_form(members, holds)
 
 
-def form(step: Step, members: Members, is_latest: Formula) -> None:
+def form(step: MembershipAction, members: Members, is_latest: Formula) -> None:
     """All members store the version that they start from, and their partition counts its votes."""
     state = step.state
     if earlier := state.earlier:
@@ -141,7 +141,7 @@ def form(step: Step, members: Members, is_latest: Formula) -> None:
         step.assign(_counted_at(ranks, first_free(state), version.votes))
 
 
-def join(step: Step, node: Members, members: Members, is_latest: Formula) -> None:
+def join(step: MembershipAction, node: Members, members: Members, is_latest: Formula) -> None:
     """A node that joins a partition without the latest version receives the one from which the
     partition was formed."""
     if earlier := step.state.earlier:
@@ -152,13 +152,13 @@ def join(step: Step, node: Members, members: Members, is_latest: Formula) -> Non
         step.assign(_stored_by(ranks, node, newest(ranks, members)))
 
 
-def catch_up(step: Step, node: Members, members: Members) -> None:
+def catch_up(step: MembershipAction, node: Members, members: Members) -> None:
     learn(step)
     if ranks := step.state.ranks:
         step.assign(_stored_by(ranks, node, newest(ranks, members)))
 
 
-def read_witness(step: Step, reader: Members) -> None:
+def read_witness(step: MembershipAction, reader: Members) -> None:
     """The reader stores the latest version, and its partition counts the votes in it."""
     state = step.state
     if ranks := state.ranks:
@@ -166,7 +166,7 @@ def read_witness(step: Step, reader: Members) -> None:
         step.assign(_counted_at(ranks, places_of(state, reader), _latest(state).votes))
 
 
-def regroup(step: Step, regrouping: Regrouping, reader: Members) -> None:
+def regroup(step: MembershipAction, regrouping: Regrouping, reader: Members) -> None:
     """As `read_witness`; and a part that moves to a free place takes its votes along."""
     state = step.state
     if ranks := state.ranks:
@@ -180,7 +180,7 @@ def regroup(step: Step, regrouping: Regrouping, reader: Members) -> None:
             step.assign(ballot.become(_either(reads, latest.votes, kept)))
 
 
-def force(step: Step, node: Members) -> None:
+def force(step: MembershipAction, node: Members) -> None:
     """The version of the node becomes the newest, and its partition counts the votes in it."""
     state, nobody = step.state, step.state.sets.nothing
     if state.changing and (ranks := state.ranks):
@@ -193,7 +193,7 @@ def force(step: Step, node: Members) -> None:
 # One old version.
 
 
-def learn(step: Step) -> None:
+def learn(step: MembershipAction) -> None:
     """Whoever gets the latest version in this step has a newer one than the old one."""
     state = step.state
     if earlier := state.earlier:
@@ -204,7 +204,7 @@ def learn(step: Step) -> None:
         _witness_learns(step, earlier)
 
 
-def _witness_learns(step: Step, earlier: Earlier) -> None:
+def _witness_learns(step: MembershipAction, earlier: Earlier) -> None:
     if step.state.witness and earlier.on_witness:
         written = step.after(step.state.witness.current)
         step[earlier.on_witness.stored] = And(earlier.witness_stored, Not(written))

@@ -17,7 +17,7 @@ from quorate.families.windows.membership.rules.regroup import arbitration, regro
 from quorate.families.windows.membership.rules.step import (
     FALSE,
     TRUE,
-    Step,
+    MembershipAction,
     own_partition,
     places_of,
     reached_by,
@@ -47,7 +47,7 @@ def _variables(state: SpecState) -> WitnessVariables:
 # The actions of the witness.
 
 
-def failure(step: Step, state: SpecState) -> None:
+def failure(step: MembershipAction, state: SpecState) -> None:
     """The witness itself fails: for a disk, the disk is gone until it comes back."""
     step.require(state.witness_up)
 
@@ -55,7 +55,7 @@ def failure(step: Step, state: SpecState) -> None:
     regroup(step, places_of(state, holder))
 
 
-def path_failure(step: Step, state: SpecState) -> None:
+def path_failure(step: MembershipAction, state: SpecState) -> None:
     """One node loses its path to the witness."""
     node = step.choose(state.node, subject=True)
     step.require(one(node), subset(node, state.paths))
@@ -64,7 +64,7 @@ def path_failure(step: Step, state: SpecState) -> None:
     regroup(step, places_of(state, state.holder & node))
 
 
-def repair(step: Step, state: SpecState) -> None:
+def repair(step: MembershipAction, state: SpecState) -> None:
     """The witness works again, with what was last recorded on it. A witness on a node needs that
     node."""
     host_is_up = TRUE if state.host is None else subset(state.host, state.up)
@@ -73,7 +73,7 @@ def repair(step: Step, state: SpecState) -> None:
     step[_variables(state).up] = TRUE
 
 
-def path_return(step: Step, state: SpecState) -> None:
+def path_return(step: MembershipAction, state: SpecState) -> None:
     """Nodes reach the witness again."""
     nodes = step.choose(state.side, subject=True)
     step.require(some(nodes), subset(nodes, may_be_reached(state) & ~state.paths))
@@ -87,7 +87,7 @@ def may_be_reached(state: SpecState) -> Members:
     return state.cabled if state.host is None else state.cabled & reached_by(state, state.host)
 
 
-def take(step: Step, state: SpecState) -> None:
+def take(step: MembershipAction, state: SpecState) -> None:
     """A running node takes a witness that nobody holds, and records its configuration there. If it
     reads the witness first, nothing recorded there is lost: a disk gives the node that
     configuration, and with a file share it comes from a member of the partition that has it."""
@@ -114,12 +114,12 @@ def take(step: Step, state: SpecState) -> None:
 # What the witness adds to faults. Those that return nodes say whose partition has to regroup.
 
 
-def fails(step: Step) -> Members:
+def fails(step: MembershipAction) -> Members:
     step[_variables(step.state).up] = FALSE
     return step.state.holder
 
 
-def fails_with_host(step: Step, machines: Members) -> Members:
+def fails_with_host(step: MembershipAction, machines: Members) -> Members:
     """A witness on one of the `machines` that go off fails with it."""
     state = step.state
     if state.host is None:
@@ -128,7 +128,7 @@ def fails_with_host(step: Step, machines: Members) -> Members:
     return state.sets.where(meets(state.host, machines), state.holder)
 
 
-def switched_off(step: Step) -> Members:
+def switched_off(step: MembershipAction) -> Members:
     """The node of a planned stop, if its machine goes off. That matters only if it may be the
     host."""
     state = step.state
@@ -137,7 +137,7 @@ def switched_off(step: Step) -> Members:
     return state.sets.where(step.choose(state.off), state.node.term)
 
 
-def power_failure(step: Step) -> None:
+def power_failure(step: MembershipAction) -> None:
     """Nobody holds the witness. One that is on no node still works."""
     state = step.state
     if state.witness is not None:
@@ -145,7 +145,7 @@ def power_failure(step: Step) -> None:
         fails_with_host(step, state.sets.everything)
 
 
-def partition(step: Step, side: Members) -> Members:
+def partition(step: MembershipAction, side: Members) -> Members:
     """A witness on a node is on the side of that node. One on the same network may end up on either
     side or both. One with its own cables is not affected."""
     state, witness = step.state, step.state.witness
@@ -160,7 +160,7 @@ def partition(step: Step, side: Members) -> Members:
     return side | (state.holder & ~step.after(witness.paths))
 
 
-def isolation(step: Step, node: Members) -> Members:
+def isolation(step: MembershipAction, node: Members) -> Members:
     """The node is cut off from a witness on the network too, unless it hosts that witness. It may
     or may not still reach a cloud witness."""
     state, witness = step.state, step.state.witness
@@ -180,7 +180,7 @@ def isolation(step: Step, node: Members) -> Members:
 
 
 def link_failure(
-    step: Step, node: Members, peer: Members, together: Sequence[Formula]
+    step: MembershipAction, node: Members, peer: Members, together: Sequence[Formula]
 ) -> tuple[Sequence[Formula], Members]:
     """A node that loses its connection to the host loses the witness. If it held it, its partition
     regroups, and stays whole unless both ends are `together` in it. Returns the places that are
@@ -198,7 +198,7 @@ def link_failure(
 # What the witness adds to forming a cluster, and to catching up.
 
 
-def may_form(step: Step, members: Members) -> None:
+def may_form(step: MembershipAction, members: Members) -> None:
     """One of the members that reach a free witness gets it."""
     state = step.state
     if state.witness is not None:
@@ -225,7 +225,7 @@ def start_from_latest(state: SpecState, members: Members) -> Formula:
     return Or(have_it, And(some(winner(state)), state.witness_current))
 
 
-def form(step: Step, is_latest: Formula) -> None:
+def form(step: MembershipAction, is_latest: Formula) -> None:
     """The winner holds the witness, and records the configuration there."""
     state = step.state
     if state.witness is not None:
@@ -233,7 +233,7 @@ def form(step: Step, is_latest: Formula) -> None:
         step[state.witness.current] = If(some(winner(state)), is_latest, state.witness_current)
 
 
-def catch_up(step: Step, nodes: Members) -> None:
+def catch_up(step: MembershipAction, nodes: Members) -> None:
     """If a node that gets the latest configuration holds the witness, that records it, too."""
     state = step.state
     if state.witness is not None:

@@ -10,7 +10,8 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import chain
 
-from quorate.families.windows.availability.thresholds import (
+from quorate.families.windows.config import Failing
+from quorate.families.windows.counting.thresholds import (
     Losses,
     Threshold,
     at_once,
@@ -18,8 +19,7 @@ from quorate.families.windows.availability.thresholds import (
     of_pool,
     settled,
 )
-from quorate.families.windows.availability.wiring import NOTHING, Component, Demand, Wiring
-from quorate.families.windows.config import Failing
+from quorate.families.windows.counting.wiring import NOTHING, Component, Demand, Wiring
 
 
 class LostQuorum(enum.Enum):
@@ -76,7 +76,7 @@ class Situations:
             return ()
         return (self.lower_priority,) if self.lower_priority in left else left
 
-    def is_liveness(self, side: int, shared: int) -> Threshold:
+    def settled_threshold(self, side: int, shared: int) -> Threshold:
         """What a side needs after it has settled, if everything in `shared` was lost at once."""
         open_to = self.may_give_up(side, shared)
         known = open_to if len(open_to) == 1 else self._giving_up
@@ -97,7 +97,7 @@ class Situations:
                 if self.losses is Losses.IN_TURN and not self.wins(side, shared, first):
                     return False
                 at_once = self.losses is Losses.AT_ONCE
-                last = first if at_once else self.is_liveness(side, shared)
+                last = first if at_once else self.settled_threshold(side, shared)
                 if not (self.wins(side, down, last) and self._has(side, down, demand)):
                     return False
             if not able:
@@ -172,7 +172,7 @@ class Situations:
         at_once = self.losses is Losses.AT_ONCE
         for sides in wiring.sides(shared):
             able, _ = self.able(sides, down if at_once else shared)
-            stay = (at_once or self.wins(s, down, self.is_liveness(s, shared)) for s in able)
+            stay = (at_once or self.wins(s, down, self.settled_threshold(s, shared)) for s in able)
             if not able or not all(stay) or not all(self._has(s, down, demand) for s in able):
                 return False
         return True

@@ -1,0 +1,1 @@
+"""Whether a cluster keeps running, counted from its votes. This is quick, and proves nothing."""
