@@ -476,3 +476,29 @@ def test_a_mount_needs_the_volume_group_that_its_device_names(device, needed):
     )
     needs = ordering_of(config).needs_of(config.resource["app"])
     assert [need.provider.primitive for need in needs] == needed
+
+
+def star(count, *more):
+    """So many resources that each start after `app`."""
+    lines = [f"primitive r{n} Dummy\norder o{n} Mandatory: app r{n}" for n in range(count)]
+    return cluster("ab", PDU, APP, *lines, *more)
+
+
+def test_200_ordered_resources_are_proved_acyclic_with_one_task_for_each_depth():
+    config = star(200)
+    assert claim_of(config, "acyclic").scenario.problem.sizes == {"Task": ["t1", "t0"]}
+    assert_cause(config, "acyclic", "")
+
+
+def test_a_loop_among_many_ordered_resources_is_named():
+    assert_cause(star(110, "order back Mandatory: r7 app"), "acyclic", "through back and o7")
+
+
+def test_acyclic_with_a_task_for_each_operation_is_still_decoded_for_many_resources():
+    today = claim_of(star(110), "acyclic").scenario
+    for scenario in (today, replace(today, by_depth=False)):
+        decoded = Pacemaker().decode(Pacemaker().encode(scenario))
+        assert [(c.name, c.scenario) for c in Pacemaker().claims_under(decoded)] == [
+            ("acyclic", scenario)
+        ]
+    assert "by_depth" not in Pacemaker().encode(scenario)["pacemaker"]

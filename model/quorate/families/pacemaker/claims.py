@@ -33,6 +33,9 @@ _FAILS = "Do resources leave a node on which they keep failing?"
 _ORDER = "Do resources start and stop in the right order, beside what they use?"
 _STAYS = "Do resources stay where they are when a crashed node returns?"
 _RANKS = {_BACK: -2, _FAILS: 19, _ORDER: 20, _STAYS: 21}
+_MOST_TASKS = 200
+"""The time to compile a transition grows with the square of its tasks, and at some 300 its formula
+is nested too deeply. A lower limit would change the systems of more released certificates."""
 
 
 @lru_cache(maxsize=4)
@@ -219,17 +222,32 @@ def _leaves(config: Config, resource: Resource) -> Claim:
 
 def _acyclic(config: Config) -> Iterator[Claim]:
     scenario = PacemakerScenario(config, "all")
+    if len(scenario.tasks) > _MOST_TASKS and not ordering_of(config).stuck:
+        scenario = replace(scenario, by_depth=True)
     if scenario.tasks:
-        yield _claim(
-            scenario,
-            "goes_on",
-            _ORDER,
-            name="acyclic",
-            sentence="no action waits for itself",
-            why="the scheduler drops a transition with such a loop",
-            violation="actions wait for each other",
-            depth_bound=len(scenario.tasks) + 1,
-        )
+        yield _no_loop(scenario)
+
+
+def _no_loop(scenario: PacemakerScenario) -> Claim:
+    return _claim(
+        scenario,
+        "goes_on",
+        _ORDER,
+        name="acyclic",
+        sentence="no action waits for itself",
+        why="the scheduler drops a transition with such a loop",
+        violation="actions wait for each other",
+        depth_bound=len({*scenario.tasks.values()}) + 1,
+    )
+
+
+def claims_under(scenario: PacemakerScenario) -> Sequence[Claim]:
+    """Those with this very scenario. Earlier releases proved `acyclic` without `by_depth` at any
+    size, and their certificates must still open."""
+    claims = [claim for claim in claims_of(scenario.subject) if claim.scenario == scenario]
+    if not claims and scenario == PacemakerScenario(scenario.subject, "all") and scenario.tasks:
+        return [_doubted(_no_loop(scenario))]
+    return claims
 
 
 def _order_claims(config: Config, resource: Resource) -> Iterator[Claim]:

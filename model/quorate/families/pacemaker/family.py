@@ -15,7 +15,7 @@ from quorate.errors import InputError, Place
 from quorate.families.corosync.cluster import Cluster
 from quorate.families.corosync.family import QuorumFamily
 from quorate.families.kit import stored
-from quorate.families.pacemaker.claims import claims_of, place_of, why_unknown
+from quorate.families.pacemaker.claims import claims_of, claims_under, place_of, why_unknown
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.notes import some_of
 from quorate.families.pacemaker.fencing.rules import fencing_of
@@ -92,9 +92,13 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
     def decode(self, data: Mapping[str, Any]) -> Scenario:
         """A scenario that no claim has may not even have a model."""
         scenario = stored.read(self.name, PacemakerScenario, data)
-        if all(claim.scenario != scenario for claim in claims_of(scenario.subject)):
+        if not claims_under(scenario):
             raise ValueError("no claim has this scenario")
         return scenario
+
+    def claims_under(self, scenario: Scenario) -> Iterable[Claim]:
+        assert isinstance(scenario, PacemakerScenario)
+        return claims_under(scenario)
 
     def edits(self, config: Config) -> Iterable[Edit[Config]]:
         from quorate.families.pacemaker.edits import edits_of  # noqa: PLC0415

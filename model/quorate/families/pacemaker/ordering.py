@@ -99,13 +99,20 @@ class Ordering:
         return [wait.first for wait in self.waits.get(operation, ())]
 
     @cached_property
+    def depths(self) -> Mapping[Operation, int]:
+        """For each operation that waits and is not `stuck`, the longest chain before it."""
+        left, depths, depth = dict.fromkeys(self.waits), dict[Operation, int](), 0
+        while ready := [o for o in left if left.keys().isdisjoint(self.before(o))]:
+            depth += 1
+            for operation in ready:
+                depths[operation] = depth
+                del left[operation]
+        return depths
+
+    @cached_property
     def stuck(self) -> Collection[Operation]:
         """Those in a loop, and those that wait for one."""
-        left = dict.fromkeys(self.waits)
-        while ready := [o for o in left if left.keys().isdisjoint(self.before(o))]:
-            for operation in ready:
-                del left[operation]
-        return left.keys()
+        return dict.fromkeys(o for o in self.waits if o not in self.depths)
 
     def is_in_loop(self, operation: Operation) -> bool:
         return operation in closure(self.before(operation), self.before)

@@ -6,6 +6,7 @@ from functools import cached_property
 from typing import Literal, TypeAlias, assert_never
 
 from quorate.families.kit.scenario import SpecProblem
+from quorate.families.kit.stored import optional
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config, Resource, add_scores
 from quorate.families.pacemaker.cut import Cut, cut_for
@@ -22,11 +23,14 @@ Kind: TypeAlias = Literal[
 
 @dataclass(frozen=True)
 class Subsystem:
-    """`about` is a resource, or for a race the kind of fault."""
+    """`about` is a resource, or for a race the kind of fault. With `by_depth`, the operations that
+    have equally long chains before them are one task. Any loop of operations is then a loop of
+    tasks, so a proof that there is none still holds, and is much smaller."""
 
     subject: Config
     kind: Kind
     about: str = ""
+    by_depth: bool = optional(False)
 
     @property
     def resource(self) -> Resource:
@@ -84,6 +88,8 @@ class Subsystem:
             operations = closure([first] if first else ordered, ordering.before)
         else:
             operations = ordering.between(self.demands)
+        if self.by_depth:
+            return {operation: f"t{ordering.depths.get(operation, 0)}" for operation in operations}
         return {operation: f"t{number}" for number, operation in enumerate(operations)}
 
     @cached_property
@@ -125,14 +131,11 @@ class Subsystem:
 
     def _transition(self) -> SpecProblem:
         tasks, ordering = self.tasks, ordering_of(self.subject)
-        needs: dict[str, set[str]] = {task: set() for task in tasks.values()}
+        waits_for: dict[str, set[str]] = {task: set() for task in tasks.values()}
+        needs: dict[str, set[str]] = {task: set() for task in waits_for}
+        for then, task in tasks.items():
+            waits_for[task] |= {tasks[first] for first in ordering.before(then) if first in tasks}
         for first, then in self.demands:
             needs[tasks[then]].add(tasks[first])
-        constants = {
-            "waits_for": {
-                task: {tasks[first] for first in ordering.before(then) if first in tasks}
-                for then, task in tasks.items()
-            },
-            "needs": needs,
-        }
-        return SpecProblem((spec.Transition,), {"Task": [*tasks.values()]}, constants)
+        constants = {"waits_for": waits_for, "needs": needs}
+        return SpecProblem((spec.Transition,), {"Task": [*waits_for]}, constants)
