@@ -176,7 +176,9 @@ class _Search:
                     yield self._checked(_Reading(step, reading, reading.violating), [before, after])
 
     def _checked(self, reading: _Reading, states: Sequence[SpecState]) -> _Reading:
-        for method in () if reading.violating else self.properties:
+        if reading.violating:
+            return reading
+        for method in self.properties:
             if violation := self.debugger.violation(method, states):
                 return replace(reading, violating=(reading, violation))
         return reading

@@ -24,6 +24,6 @@ def reproduce(trace: AnyPath, *, progress: Callable[[str], None] = lambda _: Non
             "programs; use quorate show for this one"
         )
     run = Replayed(line, Families())
-    if run.objection:
+    if run.why_outdated:
         raise InputError("today's rules do not allow this run; check the cluster again")
     return family.reproduce(run, progress)

@@ -45,12 +45,12 @@ class ShownTrace:
         run = self.replayed
         end = "and its end breaks the claim" if run.judged else "its end was not checked"
         replayed = f"Replayed on the plain interpreter: every step is possible, {end}."
-        lines = (self.explanation.text(), run.notice, None if run.objection else replayed)
+        lines = (self.explanation.text(), run.notice, None if run.why_outdated else replayed)
         return "".join(f"{line}\n" for line in lines if line)
 
     def to_json(self) -> dict[str, Any]:
-        trace, objection = self.replayed.trace.to_json(), self.replayed.objection
-        return {"story": self.explanation.data(), "trace": trace, "objection": objection}
+        trace, why = self.replayed.trace.to_json(), self.replayed.why_outdated
+        return {"story": self.explanation.data(), "trace": trace, "objection": why}
 
 
 def show(trace: str, claims: Path | None = None) -> ShownTrace:
@@ -60,7 +60,7 @@ def show(trace: str, claims: Path | None = None) -> ShownTrace:
     own = tuple(load_claims(claims, _settings(line))) if claims is not None else ()
     replayed = Replayed(line, Families(own))
     return ShownTrace(
-        replayed, OutdatedRun(replayed) if replayed.objection else replayed.explained()
+        replayed, OutdatedRun(replayed) if replayed.why_outdated else replayed.explained()
     )
 
 
@@ -108,7 +108,7 @@ class OutdatedRun:
         except Exception:  # A family need not be able to explain what its rules do not allow.
             data = {}
         explained = _steps_in(data, run)
-        ending = [f"When it was stored, it ended with: {run.violation}.", str(run.objection)]
+        ending = [f"When it was stored, it ended with: {run.violation}.", str(run.why_outdated)]
         if run.stored_loop_start is not None:
             ending.insert(0, f"The steps after step {run.stored_loop_start} repeated for ever.")
         conclusion = data.get("conclusion")

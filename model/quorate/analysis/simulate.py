@@ -38,7 +38,8 @@ class Simulation:
 
     def lines(self, *, quiet: bool = False) -> Iterator[str]:
         for run in self.runs:
-            yield from (run.text(), "") if run.violation or not quiet else ()
+            if run.violation or not quiet:
+                yield from (run.text(), "")
         if self.violation:
             yield f"FAIL: {self.violation.name} fails in run {len(self.runs)} of seed {self.seed}."
         else:

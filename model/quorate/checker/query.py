@@ -148,14 +148,13 @@ def _model(scenario: Scenario, mutant: Mutant | None) -> Model:
 
 def queries_about(claim: Claim, *, thorough: bool) -> tuple[Query, ...]:
     """The claim itself and its cover, and with `thorough` its mutants."""
-    mutants = claim.mutants if thorough else ()
+    queries = [Query(claim, QueryKind.CLAIM)]
+    if thorough:
+        queries += (Query(claim, QueryKind.MUTANT, mutant) for mutant in claim.mutants)
     # The trace of a refuted claim already shows that its situation can happen.
-    cover = claim.expectation is not Expectation.REFUTED and claim.make_cover is not None
-    return (
-        Query(claim, QueryKind.CLAIM),
-        *(Query(claim, QueryKind.MUTANT, mutant) for mutant in mutants),
-        *((Query(claim, QueryKind.COVER),) if cover else ()),
-    )
+    if claim.expectation is not Expectation.REFUTED and claim.make_cover is not None:
+        queries.append(Query(claim, QueryKind.COVER))
+    return tuple(queries)
 
 
 @dataclass(frozen=True)

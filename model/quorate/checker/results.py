@@ -15,7 +15,14 @@ from quorate.checker.failures import Failed, attempted
 from quorate.checker.model import Causes, Context, Explanation
 from quorate.checker.query import Answer, NeverHappens, ProofFound, Query, QueryKind
 from quorate.checker.trace_lines import trace_line
-from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, SAYS_NOTHING, UNDECIDED, Place
+from quorate.errors import (
+    ALL_AS_EXPECTED,
+    NOT_AS_EXPECTED,
+    SAYS_NOTHING,
+    UNDECIDED,
+    Place,
+    worst_exit_code,
+)
 from quorate.system import HoldsTo, Refuted, Trace, Unknown
 from quorate.text import number_of
 
@@ -336,7 +343,7 @@ def exit_code(results: Iterable[Result]) -> int:
             return UNDECIDED
         return SAYS_NOTHING if result.is_claim else ALL_AS_EXPECTED
 
-    return min({*map(code, results)} - {ALL_AS_EXPECTED}, default=ALL_AS_EXPECTED)
+    return worst_exit_code(map(code, results))
 
 
 @dataclass(frozen=True)

@@ -156,7 +156,7 @@ class Replayed:
     `judged` says whether the end was also checked against the claim. That is only possible for
     claims that the archive knows; for others, the line itself says what its end violates.
 
-    If today's rules do not allow the run, `objection` is a sentence that says so, and `trace` has
+    If today's rules do not allow the run, `why_outdated` is a sentence that says so, and `trace` has
     the first of the stored `choices`, as far as they are possible. `notice` says that the line was
     translated.
 
@@ -164,7 +164,7 @@ class Replayed:
     `InputError` if the archive does not know its scenario.
     """
 
-    objection: str | None = None
+    why_outdated: str | None = None
     notice: str | None = None
 
     def __init__(self, line: str, archive: Families) -> None:
@@ -180,7 +180,8 @@ class Replayed:
     def _open(self, data: Mapping[str, Any], archive: Families) -> None:
         older = None if _CHECKSUM in data else first_release.translated(data)
         # The lines of the releases do not say who wrote them, so each is first taken as it is.
-        with suppress(*((InputError, EvidenceError, *_MALFORMED) if older else ())):
+        tolerated = (InputError, EvidenceError, *_MALFORMED) if older else ()
+        with suppress(*tolerated):
             self._read(data, archive)
             if is_python_trace(self._initial):
                 self._replay_in_python()
@@ -246,7 +247,7 @@ class Replayed:
         if len(longest) < len(self.choices):
             reasons.append(f"step {len(longest) + 1} is not possible")
         why = ", and ".join(reasons) or "every step is possible, but they do not lead to that end"
-        self.objection = (
+        self.why_outdated = (
             f"Today's rules do not allow this run: {why}. Check the cluster again for today's "
             "verdict."
         )
@@ -268,7 +269,7 @@ class Replayed:
         return Query(self._known, asked, self.mutant)
 
     def frame(self, because: Causes | None = None) -> Context:
-        if self._known is not None and self.objection is None:
+        if self._known is not None and self.why_outdated is None:
             return replace(self._known.frame(self.mutant, because), violation=self.violation)
         broken = self.mutant.sentence if self.mutant is not None else None
         return Context(self.title, self.violation, broken, self.about)

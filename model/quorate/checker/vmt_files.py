@@ -75,7 +75,8 @@ class VmtScenario:
         return f"Does {name} hold{f' for {self._sizes_in_words}' if self.sizes else ''}?"
 
     def sentences(self) -> Iterator[str]:
-        yield from [f"there are {self._sizes_in_words}"] if self.sizes else []
+        if self.sizes:
+            yield f"there are {self._sizes_in_words}"
 
     def model(self) -> Model:
         problem = self.problem

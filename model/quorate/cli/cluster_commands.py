@@ -68,15 +68,16 @@ def compare(before: Path, after: Path, limits: Limits, *, as_json: bool) -> None
 @click.command()
 @file_argument
 @click.argument("steps", nargs=-1, metavar="STEP...")
-@click.option("--now", is_flag=True, help="Start from the state in a Windows export.")
+@click.option("--now", is_flag=True, help="Start from the state that FILE records.")
 @path_option("-o", "--output", text="Folder for a picture of each outcome.")
 @supplement_option
 @json_option
 def what_if(file: Path, steps: Sequence[str], *, as_json: bool, **options: Any) -> None:
     """Show every outcome of some steps, such as crashes, for the cluster in FILE.
 
-    Each STEP is one argument, so put it in quotation marks. The cluster settles after each. The
-    answer ends with the smallest further failure that would stop the cluster.
+    Each STEP is one argument, so put it in quotation marks. The cluster settles after each. For
+    Windows and corosync, the answer ends with the smallest further failure that would stop
+    the cluster.
 
     \b
     "crash A"  "crash A,B"  "shutdown A"  "stop A"  "start A,B"  "force A"

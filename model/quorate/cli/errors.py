@@ -45,7 +45,8 @@ def exit_code(work: Callable[[], object]) -> int:
             error.show()
         return error.exit_code
     except QuorateError as error:
-        for mistake in (error, *(error.others if isinstance(error, InputError) else ())):
+        others = error.others if isinstance(error, InputError) else ()
+        for mistake in (error, *others):
             complain(str(mistake))
         return NOT_USABLE
     except KeyboardInterrupt:

@@ -117,8 +117,10 @@ class Printer:
 
     def lines(self, lines: Iterable[str]) -> None:
         """Raises `OSError` if a line cannot be written and the command leaves no files."""
+        if self.error is not None:
+            return
         try:
-            for line in lines if self.error is None else ():
+            for line in lines:
                 click.echo(line)
         except OSError as error:
             if not self.leaves_files:

@@ -46,8 +46,8 @@ def show(trace: str, form: str, claims: Path | None, driver: str | None) -> None
     """
     shown = show_trace(trace, claims)
     replayed, explanation = shown.replayed, shown.explanation
-    if form != "text" and replayed.objection:
-        complain(replayed.objection)
+    if form != "text" and replayed.why_outdated:
+        complain(replayed.why_outdated)
     forms: dict[str, Callable[[], str]] = {
         "svg": lambda: svg(explanation.picture()),
         "dot": explanation.picture,

@@ -44,7 +44,8 @@ def stamped(paths: Sequence[Path]) -> Stamp:
     stamps = list[tuple[str, int, int, int]]()
     try:
         for path in paths:
-            for file in (path, *(sorted(path.iterdir()) if path.is_dir() else ())):
+            inside = sorted(path.iterdir()) if path.is_dir() else []
+            for file in (path, *inside):
                 status = os.stat(file)
                 stamps.append((str(file), status.st_mtime_ns, status.st_size, status.st_ino))
     except OSError:

@@ -37,7 +37,8 @@ class Heading:
             if self.mutant not in self.title:
                 yield "broken on purpose", written(self.mutant)
         elif self.kind != "cluster":
-            yield from [("assumed", escaped(self.assuming))] if self.assuming else ()
+            if self.assuming:
+                yield "assumed", escaped(self.assuming)
         else:
             assumption = f", assuming that {escaped(self.assuming)}" if self.assuming else ""
             yield "rules", f"unchanged{assumption}"

@@ -250,7 +250,8 @@ def aiger(circuit: Circuit, bad: Signal, assumed: Signal = TRUE, *, named: bool 
     inputs, bad = list(circuit.inputs), aig.both(bad, assumed)
     latches = {latch: aig.ite(assumed, after, latch) for latch, after in circuit.next.items()}
     names = [
-        f"{'not ' * (x in fixed)}{name}[{index}]" for (name, index), x in circuit.latch.items()
+        f"not {name}[{index}]" if x in fixed else f"{name}[{index}]"
+        for (name, index), x in circuit.latch.items()
     ]
     if len(fixed) != len(latches):
         loaded, started = {latch: aig.free() for latch in latches}, aig.free()

@@ -51,7 +51,9 @@ class Debugger(Interpreter):
     def violation(self, method: Method, states: Sequence[SpecState]) -> Violation | None:
         """Of a safety property in the last of the states, or in the step to it."""
         needed = 2 if method.role is Role.EACH_STEP else 1
-        for arguments in self.choices(method) if len(states) >= needed else ():
+        if len(states) < needed:
+            return None
+        for arguments in self.choices(method):
             try:
                 if not self.evaluate(method, arguments, *states[-needed:]):
                     return Violation(method, arguments)
@@ -97,7 +99,9 @@ class Debugger(Interpreter):
                     self.evaluate(method, arguments, states[-1], step.state)
                 except SpecError as error:
                     return Violation(method, arguments, error)
-        for method in self.instance.with_role(Role.INIT) if len(states) == 1 else ():
+        if len(states) != 1:
+            return None
+        for method in self.instance.with_role(Role.INIT):
             try:
                 for _ in self.initial_states():
                     pass

@@ -246,11 +246,12 @@ class SpecInstance:
 
     def _listed(self, method: Method) -> Method:
         endless, sources = _endless(method), {}
-        for required in required_in(method.function) if endless else ():
-            if required.parameter in endless and required.attribute in self._annotations:
-                type_ = dict(method.parameters)[required.parameter]
-                if not (isinstance(type_, OtherType) and self._may_be_text(required)):
-                    sources[required.parameter] = required.attribute
+        if endless:
+            for required in required_in(method.function):
+                if required.parameter in endless and required.attribute in self._annotations:
+                    type_ = dict(method.parameters)[required.parameter]
+                    if not (isinstance(type_, OtherType) and self._may_be_text(required)):
+                        sources[required.parameter] = required.attribute
         tried = dict.fromkeys(endless - sources.keys(), self._ints) if endless else {}
         types = (type_ for name, type_ in method.parameters if name in tried)
         if [part for type_ in types for part in parts(type_)].count(IntType()) > 2:
@@ -291,8 +292,11 @@ class SpecInstance:
     def ends(self) -> tuple[Method, ...]:
         """Where a run may end: as the spec says, or when all its processes have."""
         names = [method.name for method in self.methods if method.is_process]
-        ended = Method("ended", Role.END, None, (), partial(processes.have_ended, names=names))
-        return (*self.with_role(Role.END), *([ended] if names else []))
+        ends = [*self.with_role(Role.END)]
+        if names:
+            have_ended = partial(processes.have_ended, names=names)
+            ends.append(Method("ended", Role.END, None, (), have_ended))
+        return tuple(ends)
 
     @cached_property
     def sorts(self) -> tuple[type[Sort], ...]:
@@ -374,7 +378,8 @@ def _late_starts(cls: type) -> Mapping[str, Late]:
     tree, first = tree_of(cls), place_of(cls).line or 1
     lines, late = {line - first + 1 for line in vars(cls)[LATE]}, {}
     scope = {**vars(sys.modules[cls.__module__]), **vars(cls)}
-    for statement in tree.body if isinstance(tree, ast.ClassDef) else ():
+    body = tree.body if isinstance(tree, ast.ClassDef) else []
+    for statement in body:
         match statement:
             case ast.AnnAssign(ast.Name(name), _, ast.expr() as value):
                 own = set(range(statement.lineno, (statement.end_lineno or 0) + 1))

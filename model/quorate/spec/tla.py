@@ -95,7 +95,9 @@ def _definition(
     empty = "TRUE" if bullet == "/\\ " else "FALSE"
     body = [_item(item, bullet if len(items) > 1 else "") for item in items or [empty]]
     lets = [_item(text, "    " if n else "LET ") for n, text in enumerate(shared)]
-    return "\n".join([*lines, f"{head} ==", *lets, *(["    IN"] if lets else []), *body])
+    if lets:
+        lets.append("    IN")
+    return "\n".join([*lines, f"{head} ==", *lets, *body])
 
 
 def _conjuncts(term: Term) -> tuple[Term, ...]:

@@ -251,7 +251,9 @@ def _read(data: Any, type_: Type, member: MemberNamed) -> Any:
             return data
         case EnumType(values), _:
             for value in values:
-                forms = [to_json(value), *([value.value] if isinstance(value, enum.Enum) else [])]
+                forms = [to_json(value)]
+                if isinstance(value, enum.Enum):
+                    forms.append(value.value)
                 if any(type(data) is type(form) and data == form for form in forms):
                     return value
         case SortType(sort), str() | int() if not isinstance(data, bool):

@@ -148,6 +148,6 @@ def _fairness_in_words(instance: SpecInstance) -> str:
         if names := [_fair_action(a) for a in instance.actions if a.fair == strength]:
             parts.append(f"{enumerated(names)} {agreeing(names, 'is', 'are')} {strength}ly fair")
     parts = parts or ['a run may stop at any time, since no action has fair="weak" or "strong"']
-    return "; ".join(
-        [*parts, *(["faults stop in the end"] if instance.with_role(Role.FAULT) else [])]
-    )
+    if instance.with_role(Role.FAULT):
+        parts.append("faults stop in the end")
+    return "; ".join(parts)

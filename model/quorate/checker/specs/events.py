@@ -177,8 +177,9 @@ def _actor(step: SpecStep, changed: Sequence[Change], nodes: set[type]) -> str:
     own += ends([item for change in changed for item in change.removed], RECEIVERS)
     if own and all(end is None for end in own):
         return ""
+    sole_owner = owners if len(set(owners)) == 1 else []
     candidates = [
-        *(owners if len(set(owners)) == 1 else ()),
+        *sole_owner,
         *own,
         *(argument for argument in arguments if type(argument) in nodes),
         *ends(arguments, RECEIVERS),

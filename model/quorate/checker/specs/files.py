@@ -235,9 +235,11 @@ class SpecScenario:
         return "with-errors" if self.errors else "spec"
 
     def sentences(self) -> Iterator[str]:
-        yield from [f"there are {sizes_in_words(self.sizes)}"] if self.sizes else []
+        if self.sizes:
+            yield f"there are {sizes_in_words(self.sizes)}"
         yield from (f"{name} is {value}" for name, value in self.constants.items())
-        yield from self._python.tried if self.not_compiled else ()
+        if self.not_compiled:
+            yield from self._python.tried
         yield from (f"{requirement.text} is not required" for requirement in self.without)
 
     def stored(self) -> Mapping[str, Any]:
@@ -398,14 +400,15 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
         opposite = {True: Expectation.HOLDS, False: Expectation.REFUTED}
         return [replace(known[n], expectation=opposite[known[n].is_sometimes]) for n in violated]
     condition = _NO_ERRORS_NEEDED if may_fail else None
-    return [
-        *(
-            spec_claim(scenario, m.name, provided=None if m.role is Role.SOMETIMES else condition)
-            for m in methods
-        ),
-        *(ends if instance.with_role(Role.END) else []),
-        *([spec_claim(with_errors, NO_ERRORS)] if may_fail else []),
+    claims = [
+        spec_claim(scenario, m.name, provided=None if m.role is Role.SOMETIMES else condition)
+        for m in methods
     ]
+    if instance.with_role(Role.END):
+        claims += ends
+    if may_fail:
+        claims.append(spec_claim(with_errors, NO_ERRORS))
+    return claims
 
 
 def _refuse_unusable(scenario: SpecScenario) -> None:

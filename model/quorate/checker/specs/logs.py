@@ -193,7 +193,9 @@ def _entry(
             inside = "arguments" if key in parameters else "state"
             raise InputError(f'this would not be checked; move it into "{inside}"', at(key))
         meant = difflib.get_close_matches(key.lower(), KEYS, 1, 0.85)
-        if meant := meant or ["arguments"] * (key.lower() in ("args", "params", "parameters")):
+        if not meant and key.lower() in ("args", "params", "parameters"):
+            meant = ["arguments"]
+        if meant:
             raise InputError(f'this would not be checked; call it "{meant[0]}"', at(key))
     given, observed = (_object(record.get(key, {}), at(key)) for key in KEYS[1:])
     if name is None and (given or not observed):

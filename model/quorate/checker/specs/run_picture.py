@@ -125,7 +125,8 @@ def _loop(run: SpecRun, tops: Sequence[float], bottom: float, right: float) -> I
         yield Words("loop", right + 23, middle, 48, ("for ever",), SIZE, True, WRONG, left=True)
 
 
-_LOOP_WIDTH = 72.0
+def _loop_width(run: SpecRun) -> float:
+    return 0.0 if run.loop_start is None else 72.0
 
 
 def _table(run: SpecRun, names: Sequence[str], read: Collection[Path]) -> Block:
@@ -184,7 +185,7 @@ def _table(run: SpecRun, names: Sequence[str], read: Collection[Path]) -> Block:
             put(x, y, height, words, fill)
         y += height
     shapes += _loop(run, tops[1:], y, xs[-1])
-    return Block(xs[-1] + _LOOP_WIDTH * (run.loop_start is not None), y, tuple(shapes))
+    return Block(xs[-1] + _loop_width(run), y, tuple(shapes))
 
 
 def _cell(state: Mapping[str, Any], path: Path) -> str:
@@ -314,11 +315,12 @@ def _chart(run: SpecRun, events: Sequence[Event]) -> Block:
     for source, target, message, gutter, track in arrows:
         x = xs[gutter] - gutters[gutter] + 11 + TRACK * (track + 0.5)
         start, end = (
-            xs[lane] + widths[lane] * (gutter > lane) for lane in (lane_of[source], lane_of[target])
+            xs[lane] + widths[lane] if gutter > lane else xs[lane]
+            for lane in (lane_of[source], lane_of[target])
         )
         out, into = ports[source, message, None], ports[target, None, message]
         points = (start, out), (x, out), (x, into), (end, into)
         shapes.append(_line(*points, stroke=colors[type(message)], pen=1.3, arrow=True))
     right = xs[-1] + widths[-1]
     shapes += _loop(run, tops, y + GAP, right)
-    return Block(right + _LOOP_WIDTH * (run.loop_start is not None), y + GAP, tuple(shapes))
+    return Block(right + _loop_width(run), y + GAP, tuple(shapes))

@@ -9,6 +9,7 @@ from quorate.drawing.dot import plain
 from quorate.drawing.shapes import FAINT, FRAME, TEXT, WRONG
 from quorate.spec.interpreter import SpecState, SpecStep
 from quorate.spec.values import shown
+from quorate.text import abridged
 
 
 def state_graph_picture(
@@ -45,8 +46,7 @@ def state_graph_picture(
         graph.node(str(number), _label(lines), **look)
     for (source, target), steps in edges.items():
         calls = [f" {s.action}({', '.join(map(shown, s.arguments.values()))}) " for s in steps]
-        more = [f" and {len(calls) - 3} more"] if len(calls) > 3 else []
-        graph.edge(str(source), str(target), _label([*calls[:3], *more]))
+        graph.edge(str(source), str(target), _label(abridged(calls, 3)))
     return str(graph.source)
 
 

@@ -113,7 +113,9 @@ class _Action:
             redrawn = [x.bit_length() - 1 for x in bits(inputs) if readers[x] <= 2 * fewest]
             self._conjuncts.append((redrawn, signals))
         self._groups = groups
-        self._tries = 1 + min(3 * len(step.scalars), 8) + 6 * bool(step.entries)
+        self._tries = 1 + min(3 * len(step.scalars), 8)
+        if step.entries:
+            self._tries += 6
 
     def possible(self, values: Values, wanted: Lanes, random: Random) -> Lanes:
         """Sets the inputs, and returns the lanes of `wanted` in which the guard then holds."""

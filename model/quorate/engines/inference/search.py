@@ -130,7 +130,9 @@ class Inference:
         has_wide_numbers = any(is_wide(d) for s in symbols for d in (s.result, *s.arguments))
 
         def sizes(size: int, largest: str = "", more: int = 0) -> tuple[int, ...]:
-            free = {sort.name: size + more * (sort.name == largest) for sort in self.system.sorts}
+            free = {sort.name: size for sort in self.system.sorts}
+            if largest in free:
+                free[largest] += more
             return *{**free, **fixed}.values(), max(size, 3) if has_wide_numbers else 0
 
         names = [sort.name for sort in self.system.sorts if sort.name not in fixed]
@@ -169,7 +171,9 @@ class _Attempt:
     def __init__(self, inference: Inference, goal: Goal, level: int, longest: int) -> None:
         self._inference, self._goal, self._longest = inference, goal, longest
         self._atoms = inference.atoms(level)
-        self._given = [*inference.axioms, *([goal] if isinstance(goal, Cube) else ())]
+        self._given = [*inference.axioms]
+        if isinstance(goal, Cube):
+            self._given.append(goal)
         self._lemmas = list(dict.fromkeys([*self._given, *inference.lemmas]))
         self._sizes: dict[_Size, None] = {}
         self._separators: dict[_Size, Separator] = {}

@@ -333,8 +333,9 @@ class Calls:
     def _object(self, reader: _Reader, offset: int) -> Any:
         spec: Any = object.__new__(self._tracked)
         spec.__source__ = reader, offset
-        for name in self.fields if self._reads_all else ():
-            getattr(spec, name)
+        if self._reads_all:
+            for name in self.fields:
+                getattr(spec, name)
         return spec
 
     def _truth(self, call: Call, result: Any) -> Leaf:

@@ -168,9 +168,10 @@ class Search:
             while True:
                 try:
                     self._explore(may_go_on)
-                    for method in self._responses if self.is_complete else ():
-                        if method.name not in self._answered:
-                            self._look_for_lasso(method, may_go_on)
+                    if self.is_complete:
+                        for method in self._responses:
+                            if method.name not in self._answered:
+                                self._look_for_lasso(method, may_go_on)
                     break
                 except KeysChange as change:
                     self._whole.add(change.attribute)

@@ -47,8 +47,8 @@ def _subject(suite: Suite, *, runs: bool, table: bool) -> Iterator[str]:
     shown = [result for result in suite.cases if result.outcome is not Outcome.AS_EXPECTED]
     if shown:
         yield from _table(shown)
-    for result in shown if runs else ():
-        if result.run is not None:
+    for result in shown:
+        if runs and result.run is not None:
             body = ["```text", *_fenced(result.run.text)]
             body += result.run.replay
             yield from _folded(f"{result.title}: {result.verdict_text}", [*body, "```"])

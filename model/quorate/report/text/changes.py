@@ -58,7 +58,8 @@ def _opening(advice: Advice) -> Iterator[str]:
     if not advice.failing:
         decided = " that was decided" if advice.undecided else ""
         is_done = not (advice.forgotten or advice.undecided or advice.never_happen)
-        yield f"{name}: no claim{decided} fails{', so there is nothing to change' * is_done}."
+        so = ", so there is nothing to change" if is_done else ""
+        yield f"{name}: no claim{decided} fails{so}."
     else:
         yield f"{name}: these claims fail: {listed(advice.failing)}."
     for reason, titles in advice.undecided.items():

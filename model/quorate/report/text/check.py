@@ -66,11 +66,15 @@ def lines(checked: Checked, *, quiet: bool = False) -> Iterator[str]:
     yield flowing(checked.description)
     if not quiet:
         yield from _paragraph(known_first(loaded))
-        yield from _paragraph(map(flowing, _overview(found, checked)) if complete else ())
+        if complete:
+            yield from _paragraph(map(flowing, _overview(found, checked)))
         yield from _paragraph(remaining_notes(loaded, every=complete))
     yield from _table(shown, checked)
-    yield from () if complete else _paragraph(map(flowing, _proved(shown)))
-    yield from _runs(found, shown) if complete else _every_run(shown)
+    if complete:
+        yield from _runs(found, shown)
+    else:
+        yield from _paragraph(map(flowing, _proved(shown)))
+        yield from _every_run(shown)
     if quiet or not complete:
         # Otherwise they are in the overview.
         yield from reason_lines(shown)

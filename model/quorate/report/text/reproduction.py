@@ -50,7 +50,8 @@ class Reproduction:
             for row in step.comparisons:
                 yield escaped(f"   {row.label}")
                 yield escaped(f"      model: {row.model}")
-                yield escaped(f"      real:  {row.real}{'  <- differs' * (row.real != row.model)}")
+                mark = "" if row.real == row.model else "  <- differs"
+                yield escaped(f"      real:  {row.real}{mark}")
         yield ""
         verdict = "REPRODUCED" if self.is_reproduced else "NOT REPRODUCED"
         yield escaped(f"{verdict}: {' '.join(self.conclusion)}")

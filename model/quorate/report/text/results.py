@@ -226,5 +226,6 @@ def _named(results: Sequence[Result]) -> str:
         written(result.title) + (f" ({written(result.claim.subject.name)})" if several else "")
         for result in results[:NAMED]
     ]
-    more = len(results) - len(names)
-    return enumerated([*names, *([number_of(more, "other")] if more else [])])
+    if more := len(results) - len(names):
+        names.append(number_of(more, "other"))
+    return enumerated(names)

@@ -67,7 +67,8 @@ def lines(
         if lemmas and not inferred and not spec.__violates__:
             inferred = [escaped(f"No lemmas were inferred for {spec.__name__}."), ""]
         if quiet and not shown:
-            yield from inferred if lemmas else ()
+            if lemmas:
+                yield from inferred
             continue
         constants = ", ".join(f"{n} = {value}" for n, value in _scenario(own[0]).constants.items())
         broken = f", broken on purpose{summary(spec) and ': '}{summary(spec)}"
@@ -109,8 +110,9 @@ def _run(result: Result, *, with_line: bool) -> Iterator[str]:
     if result.run is not None:
         yield from (flowing(result.run.text), "")
         file = escaped(result.place.source) if result.place else "FILE"
-        for line in result.run.replay if with_line else ():
-            yield from (f'{line} --claims "{file}"', "")
+        if with_line:
+            for line in result.run.replay:
+                yield from (f'{line} --claims "{file}"', "")
 
 
 def _sizes(results: Sequence[Result]) -> str:

@@ -1,9 +1,9 @@
 """Compiles the syntax tree of a spec to a first-order system.
 
 `system` puts the result together. It runs each method on symbolic `values`: `statements` and
-`expressions` walk the tree, `library` has Python's operators and functions, `lists` those of
-lists, `execution` the variables and the path, and `loops` the loops without order. `layout` maps
-values to symbols.
+`expressions` walk the tree, `library` has Python's operators, `functions` its built-in functions,
+`methods` and `lists` the methods of collections, `execution` the variables and the path, and
+`loops` the loops without order. `layout` maps values to symbols.
 """
 
 from quorate.spec.compiler.source import NotCompiled

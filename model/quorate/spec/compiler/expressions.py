@@ -14,7 +14,7 @@ from typing import Any
 
 from quorate.errors import Place
 from quorate.spec import language
-from quorate.spec.compiler import library, logic, values
+from quorate.spec.compiler import functions, library, logic, values
 from quorate.spec.compiler.constants import Constants
 from quorate.spec.compiler.execution import (
     Execution,
@@ -24,8 +24,10 @@ from quorate.spec.compiler.execution import (
     Write,
     immutable,
 )
+from quorate.spec.compiler.functions import Functions
 from quorate.spec.compiler.library import Library
 from quorate.spec.compiler.loops import DependsOnOrder, FromAnyIteration
+from quorate.spec.compiler.methods import Methods
 from quorate.spec.compiler.source import Source
 from quorate.spec.compiler.values import (
     NONE,
@@ -94,6 +96,8 @@ class Expressions(ABC):
         self.execution = execution
         self.constants = constants
         self.library = Library(execution, constants)
+        self.functions = Functions(self.library)
+        self.methods = Methods(self.library, self.functions)
         self.without = without
         self.requirements: dict[Place, str] = {}
         self.frames: list[Frame] = []
@@ -449,7 +453,7 @@ class Expressions(ABC):
             case _, keywords if function in (min, max) and any(k.arg == "key" for k in keywords):
                 return self._extreme_by_key(Op.MIN if function is min else Op.MAX, node)
             case [operand, classes], [] if function is isinstance:
-                return self.library.call(
+                return self.functions.call(
                     function, [self.expression(operand), self._union(classes)], {}
                 )
         arguments = [value for argument in node.args for value in self._argument(callee, argument)]
@@ -485,7 +489,7 @@ class Expressions(ABC):
         otherwise = self.expression(default) if default else None
         if any(isinstance(access, Write) for access in self.execution.log[logged:]):
             raise Refusal("the default may change the items; compute it in a line of its own")
-        return self.library.extreme(op, keyed, otherwise, has_key=True)
+        return self.functions.extreme(op, keyed, otherwise, has_key=True)
 
     def _union(self, node: ast.expr) -> Value:
         """Classes, which `|` may join."""
@@ -506,7 +510,7 @@ class Expressions(ABC):
         if function in (enumerate, zip):
             raise Refusal("a generator runs later; write [...] around it")
         logged = len(self.execution.log)
-        items = self._listed(node, may_repeat=function in library.IGNORE_REPEATS)
+        items = self._listed(node, may_repeat=function in functions.IGNORE_REPEATS)
         read = {a.root for a in self.execution.log[logged:] if isinstance(a, Read)}
         for _, method in values.branches(callee):
             if (
@@ -521,18 +525,18 @@ class Expressions(ABC):
     def _apply(self, callee: Value, arguments: list[Value], named: dict[str, Value]) -> Value:
         match callee:
             case BoundMethod(Product() as receiver, "_replace") if not arguments:
-                return self.library.changed(receiver, named)
+                return self.functions.changed(receiver, named)
             case BoundMethod(Product(), str()):
                 raise Refusal("_replace takes keywords; name each field")
             case BoundMethod(receiver, str(name)):
                 if named:
                     raise Refusal(f"{name} takes no keywords here; pass the arguments by position")
-                return self.library.method(receiver, name, arguments)
+                return self.methods.call(receiver, name, arguments)
             case BoundMethod(receiver, function):
                 return self.call(function, [receiver, *arguments], named)
         assert isinstance(callee, Known)
-        if library.is_built_in(callee.value) or callee.value is language.require:
-            return self.library.call(callee.value, arguments, named)
+        if functions.is_built_in(callee.value) or callee.value is language.require:
+            return self.functions.call(callee.value, arguments, named)
         return self.call(callee.value, arguments, named)
 
     def _require(self, node: ast.Call, condition: ast.expr) -> Value:

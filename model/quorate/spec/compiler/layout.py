@@ -68,7 +68,8 @@ def alternatives(type_: Type) -> list[Type]:
     has_none = NoneType() in options or any(label is None for label in labels)
     labels = [*{(type(label), label): label for label in labels if label is not None}.values()]
     merged = [EnumType(tuple(labels))] if labels else []
-    return [*others, *merged, *([NoneType()] if has_none else [])]
+    none = [NoneType()] if has_none else []
+    return [*others, *merged, *none]
 
 
 def scalar(type_: Type) -> tuple[Kind, fo.Domain] | None:
@@ -123,13 +124,11 @@ def _overlap(first: Type, second: Type) -> bool:
     (one, own), (other, theirs) = fields_of(first), fields_of(second)
     if len(own) != len(theirs) or one is other:
         return len(own) == len(theirs)
-    return (
-        issubclass(one, tuple)
-        and issubclass(other, tuple)
-        and all(
-            any(_overlap(*pair) for pair in itertools.product(alternatives(a), alternatives(b)))
-            for a, b in zip(own.values(), theirs.values(), strict=True)
-        )
+    if not (issubclass(one, tuple) and issubclass(other, tuple)):
+        return False
+    return all(
+        any(_overlap(*pair) for pair in itertools.product(alternatives(a), alternatives(b)))
+        for a, b in zip(own.values(), theirs.values(), strict=True)
     )
 
 
@@ -700,7 +699,7 @@ def _item_text(item: Value, positions: Iterator[int]) -> str:
         return "None" if item is NONE else f"{{{next(positions)}}}"
     texts = [_item_text(part, positions) for part in item.items]
     if item.cls is tuple:
-        return f"({', '.join(texts)}{',' * (len(texts) == 1)})"
+        return f"({texts[0]},)" if len(texts) == 1 else f"({', '.join(texts)})"
     if not dataclasses.is_dataclass(item.cls):
         return f"{item.cls.__name__}({', '.join(texts)})"
     fields = dataclasses.fields(item.cls)

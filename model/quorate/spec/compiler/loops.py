@@ -159,13 +159,11 @@ def _is_set_on_exit(accesses: Accesses, exits: set[Term]) -> bool:
     writes = [(case, access) for case, access in accesses if isinstance(access, Write)]
     first = writes[0][1]
     cell = Product(tuple, first.keys)
-    return (
-        first.change is Change.ASSIGN
-        and _commute(accesses)
-        and {write.condition for _, write in writes} == exits
-        and all(
-            _is_same(Product(tuple, w.keys), cell, c.variables + w.variables) for c, w in writes
-        )
+    if first.change is not Change.ASSIGN or not _commute(accesses):
+        return False
+    is_at_exits = {write.condition for _, write in writes} == exits
+    return is_at_exits and all(
+        _is_same(Product(tuple, w.keys), cell, c.variables + w.variables) for c, w in writes
     )
 
 

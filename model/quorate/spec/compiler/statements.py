@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from quorate.errors import Place
-from quorate.spec.compiler import library, logic, values
+from quorate.spec.compiler import functions, library, logic, values
 from quorate.spec.compiler.constants import Constants
 from quorate.spec.compiler.execution import Change, Execution, Read, Reference, Root, Write
 from quorate.spec.compiler.expressions import (
@@ -70,8 +70,8 @@ class Statements(Expressions):
         )
         if source.tree.args.kwarg:
             raise Refusal(f"** is not compiled; name each parameter of {function.__name__}")
-        signature = library.signature_of(function)
-        given = library.bind(signature, arguments, named)
+        signature = functions.signature_of(function)
+        given = functions.bind(signature, arguments, named)
         names = {name: Root(name) for name in (*code.co_varnames, *code.co_cellvars)}
         store = dict.fromkeys(names.values(), UNBOUND)
         for name, parameter in signature.parameters.items():
@@ -227,7 +227,7 @@ class Statements(Expressions):
         def delete(option: Value) -> Value:
             if self.library.is_list(option):
                 return self.library.lists.pop(option, self.library.number(key))
-            return self.library.method(option, "pop", [key])
+            return self.methods.call(option, "pop", [key])
 
         self.execution.each(container, self._has_items, _ONLY_DICTS, delete)
 
@@ -261,7 +261,7 @@ class Statements(Expressions):
             if not isinstance(option, Reference):
                 store(self.library.binary(node.op, option, operand))
                 return
-            self.library.in_place(node.op, option, operand)
+            self.methods.in_place(node.op, option, operand)
             if isinstance(target, ast.Subscript):  # Python stores it again, which a tuple refuses.
                 execution.each(container, self._is_dict, _ONLY_DICTS, lambda _: None)
 

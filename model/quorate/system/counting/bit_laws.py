@@ -123,7 +123,9 @@ class Counts:
                 for members in sets
                 for bits in [value(members).as_long()]
             ]
-            for violated in violations(observed) if observed else ():
+            if not observed:
+                continue
+            for violated in violations(observed):
                 uses = (
                     Use(index, rule, *(tuple(i for s, i in parts if s == sign) for sign in (1, -1)))
                     for rule, parts in violated

@@ -349,7 +349,8 @@ class Grounding:
             if not sort.ordered and size > 1 and sort.name not in named:
                 for order in dict.fromkeys([(1, 0, *range(2, size)), (*range(1, size), 0)]):
                     moved = {old: new for old, new in self._moved(sort, order) if old != new}
-                    yield from [moved] if moved else []
+                    if moved:
+                        yield moved
 
     def _moved(self, sort: fo.Members, order: Sequence[int]) -> Iterator[tuple[Bit, Bit]]:
         def renamed(value: Scalar, domain: Domain) -> Scalar:

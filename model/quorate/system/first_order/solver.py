@@ -206,16 +206,21 @@ class Solver:
     ) -> Unsatisfiable | None:
         """Without waiting for a model: subsets are no larger, and disjoint sets fit into all."""
         sums = self.translation.needs(formulas)[1]
+        if len(sums) > _FEW_SUMS:
+            return None
         laws = list[Law]()
-        for left, right in combinations_with_replacement(sums if len(sums) <= _FEW_SUMS else (), 2):
+        for left, right in combinations_with_replacement(sums, 2):
             member, summand = left.arguments
             if member.domain == right.arguments[0].domain and summand.op is Op.IF:
                 everybody = fo.bind(Op.SUM, member, summand.arguments[1])
-                shapes = [[(1, left), (-1, right)], [(1, right), (-1, left)]] * (left is not right)
-                shapes += [[(1, everybody), (-1, left), (-1, right)]] * (everybody in sums)
-                laws += (
-                    _law(Rule.NOT_NEGATIVE, parts) for parts in shapes if right is not everybody
-                )
+                if right is everybody:
+                    continue
+                shapes = []
+                if left is not right:
+                    shapes += [[(1, left), (-1, right)], [(1, right), (-1, left)]]
+                if everybody in sums:
+                    shapes.append([(1, everybody), (-1, left), (-1, right)])
+                laws += (_law(Rule.NOT_NEGATIVE, parts) for parts in shapes)
         answer = self._attempt(formulas, laws, attempt, deadline) if laws else None
         return answer if isinstance(answer, Unsatisfiable) else None
 

@@ -1,0 +1,472 @@
+"""Python's built-in functions and the constructors of records, on symbolic values."""
+
+import ast
+import dataclasses
+import inspect
+import itertools
+import typing
+from collections import deque
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import lru_cache
+from typing import Any
+
+from quorate.spec import language, processes, types
+from quorate.spec import refinement as relations
+from quorate.spec.compiler import logic, values
+from quorate.spec.compiler.execution import (
+    entry,
+    immutable,
+    labels_in,
+)
+from quorate.spec.compiler.library import (
+    LONGEST_RANGE,
+    Library,
+    Sorted,
+    View,
+    copied,
+    each_once,
+    fields,
+    fixed_items,
+    identical,
+    is_subclass,
+    short_range,
+    unpacked,
+)
+from quorate.spec.compiler.lists import list_of
+from quorate.spec.compiler.source import check_class
+from quorate.spec.compiler.values import (
+    INT,
+    NONE,
+    Atom,
+    Case,
+    Container,
+    Known,
+    ListValue,
+    Product,
+    Refusal,
+    Value,
+    boolean,
+    integer,
+    is_a,
+)
+from quorate.spec.language import OrderedSort, Sort
+from quorate.spec.types import OtherType, RecordType, SortType, UnsupportedType, type_of
+from quorate.system.first_order import terms as fo
+from quorate.system.first_order.terms import FALSE, TRUE, Op, Term, and_, not_, or_
+
+
+class Functions:
+    def __init__(self, library: Library) -> None:
+        self.library = library
+        self.execution = library.execution
+        self.constants = library.constants
+
+    def call(self, function: Any, arguments: Sequence[Value], named: Mapping[str, Value]) -> Value:
+        """Of a built-in function or a record class."""
+        is_named_tuple = is_subclass(function, tuple) and hasattr(function, "_fields")
+        if is_named_tuple or (inspect.isclass(function) and dataclasses.is_dataclass(function)):
+            return self._record(function, arguments, named)
+        compiled = _FUNCTIONS.get(function)
+        if compiled is None:
+            name = getattr(function, "__name__", function)
+            advice = _REMEDIES.get(
+                name, "see docs/protocols/language.md for the functions that are"
+            )
+            raise Refusal(f"{name} is not compiled; {advice}")
+        bind(signature_of(compiled), [NONE, *arguments], named)
+        return compiled(self, *arguments, **named)
+
+    def _record(self, cls: Any, arguments: Sequence[Value], named: Mapping[str, Value]) -> Value:
+        if issubclass(cls, Sort):
+            raise Refusal("members of a sort cannot be made; take one as a parameter or a q.Const")
+        check_class(cls)
+        signature = signature_of(cls)
+        given = bind(signature, arguments, named)
+        items = {
+            name: immutable(given.get(name) or self._default(cls, signature.parameters[name]))
+            for name in types.field_names(cls)
+        }
+        try:
+            type_ = self.constants.finite(type_of(cls, self.constants.written))
+        except (UnsupportedType, NameError):  # No attribute or parameter can hold this record.
+            type_ = RecordType(cls, ())
+        for name, field_type in getattr(type_, "fields", ()):
+            if not any(isinstance(part, OtherType) for part in types.parts(field_type)):
+                values.check_labels(items[name], labels_in(field_type))
+        return Product(cls, tuple(items.values()))
+
+    def _default(self, cls: Any, parameter: inspect.Parameter) -> Value:
+        field = getattr(cls, "__dataclass_fields__", {}).get(parameter.name)
+        if field is None or field.default_factory is dataclasses.MISSING:
+            return self.constants.lift(parameter.default)
+        if field.default_factory is not frozenset:
+            raise Refusal(f"the default of {field.name} is computed; pass a value")
+        return self.constants.lift(frozenset())
+
+    def changed(self, record: Value, changes: Mapping[str, Value]) -> Value:
+        assert isinstance(record, Product)
+        return self._record(record.cls, (), fields(record) | dict(changes))
+
+    def _replace(self, record: Value, /, **changes: Value) -> Value:
+        return self.execution.each(
+            record,
+            lambda option: fields(option) and not is_a(option, tuple),
+            "replace takes a frozen dataclass",
+            lambda option: self.changed(option, changes),
+        )
+
+    def as_set(self, items: Value | None = None, /) -> Container:
+        cases = self.library.collection(items).cases if items else ()
+        return values.container(set, (replace(c, item=immutable(c.item)) for c in cases))
+
+    def _frozenset(self, items: Value | None = None, /) -> Value:
+        return replace(self.as_set(items), cls=frozenset)
+
+    def _new_list(self, items: Value | None = None, /) -> Value:
+        if items is not None and self.library.is_list(items):
+            return replace(self.library.sequence(items), cls=list)
+        return self.library.new_list(
+            values.listing(list, ()) if items is None else self.library.as_list(items)
+        )
+
+    def _new_deque(self, items: Value | None = None, /) -> Value:
+        return (
+            list_of(deque, ())
+            if items is None
+            else replace(self.library.sequence(items), cls=deque)
+        )
+
+    def _tuple(self, items: Value, /) -> Value:
+        listed = self.library.as_list(items)
+        is_fixed = listed.ordered and all(case.condition is TRUE for case in listed.cases)
+        return Product(tuple, fixed_items(listed)) if is_fixed else listed
+
+    def as_dict(self, pairs: Value | None = None, /) -> Container:
+        if pairs is None:
+            return Container(dict, ())
+        content = self.library.resolved(pairs)
+        if isinstance(content, Container) and content.cls is dict:
+            return copied(content) if content is not pairs else content
+        if any(is_a(part, dict) for _, part in values.branches(content)):
+            raise Refusal("this is not always a dict; copy it with a dict comprehension")
+        listed, cases = self.library.as_list(pairs), []
+        for case in listed.cases:
+            if not (isinstance(case.item, Product) and is_a(case.item, tuple)):
+                raise Refusal("dict takes a dict or pairs; write a dict comprehension")
+            cases.append(Case(case.variables, case.condition, *unpacked(case.item, 2)))
+        return self.library.dictionary(listed.with_cases(cases))
+
+    def _from_keys(self, keys: Value, value: Value = NONE, /) -> Value:
+        cases = (replace(case, value=immutable(value)) for case in self.as_set(keys).cases)
+        return values.container(dict, map(entry, cases))
+
+    def length(self, items: Value, /) -> Value:
+        if is_a(items, Iterator):
+            raise Refusal("an iterator has no length; write sum(1 for ...)")
+        if self.library.is_list(items):
+            return integer(self.library.sequence(items).length)
+        return integer(_size(self.library.collection(items)))
+
+    def _sum(self, items: Value, /, start: Value | None = None) -> Value:
+        totals = []
+        for case in each_once(self.library.collection(items)):
+            with self.execution.for_each(case):
+                weight = self.library.number(case.item)
+            condition = case.condition
+            if isinstance(case.item, Atom) and case.item.term.domain == fo.Truth():
+                condition, weight = and_(condition, case.item.term), fo.number(1)
+            totals.append(logic.total(case.variables, condition, weight))
+        return integer(fo.add(*totals, self.library.number(start) if start else fo.number(0)))
+
+    def _all(self, items: Value, /) -> Value:
+        return boolean(values.for_all(self.library.collection(items), values.truth))
+
+    def _any(self, items: Value, /) -> Value:
+        return boolean(values.truth(values.filtered(self.library.collection(items), values.truth)))
+
+    def _min(self, first: Value, /, *more: Value, default: Value | None = None) -> Value:
+        items = self.library.collection(Product(tuple, (first, *more)) if more else first)
+        return self.extreme(Op.MIN, items, default)
+
+    def _max(self, first: Value, /, *more: Value, default: Value | None = None) -> Value:
+        items = self.library.collection(Product(tuple, (first, *more)) if more else first)
+        return self.extreme(Op.MAX, items, default)
+
+    def extreme(
+        self, op: Op, items: Container, default: Value | None, *, has_key: bool = False
+    ) -> Value:
+        """If it `has_key`, the item of a case is the key, and its value is what is returned."""
+        if has_key and not items.ordered and _may_tie(items):
+            raise Refusal("the order of a set would break ties; add the item to the key")
+        operator = ast.Lt() if op is Op.MIN else ast.Gt()
+        found, best = FALSE, typing.cast(Value, values.NOTHING)
+        result = best
+        for case in (case.substituted({}) for case in items.cases):
+            exists, candidate = self._extreme_of(op, case, default is not None)
+
+            def is_better(new: Value = candidate, old: Value = best) -> Value:
+                return boolean(self.library.compare(operator, new, old))
+
+            better = values.truth(self.execution.branch(and_(found, exists), is_better))
+            is_taken = and_(exists, or_(not_(found), better))
+            best = values.merge(is_taken, candidate, best)
+            if has_key:
+                chosen = case.only_if(values.equal(case.item, candidate))
+                result = values.merge(is_taken, self._only(chosen, case.value), result)
+            found = or_(found, exists)
+        if default is None:
+            self.execution.fail(not_(self.constants.folded(found)))
+        return values.merge(found, result if has_key else best, default or values.NOTHING)
+
+    def _only(self, case: Case, value: Value) -> Value:
+        """A value that is the same for all items of the case, without its variables."""
+        if not values.mentions(value, case.variables):
+            return value
+        if isinstance(value, Product):
+            return Product(value.cls, tuple(self._only(case, part) for part in value.items))
+        return self._extreme_of(Op.MIN, replace(case, item=value), has_default=False)[1]
+
+    def _extreme_of(self, op: Op, case: Case, has_default: bool) -> tuple[Term, Value]:
+        """Whether the case has an item, and its least or greatest."""
+        exists, item = logic.exists(case.variables, case.condition), immutable(case.item)
+        if not values.mentions(item, case.variables):
+            with self.execution.for_each(case):
+                if case.variables:
+                    self.library.compare(ast.Lt(), item, item)
+            return exists, item
+        if isinstance(item, Product) and is_a(item, tuple):
+            best = []
+            for part in item.items:
+                best.append(self._extreme_of(op, replace(case, item=part), has_default)[1])
+                case = case.only_if(values.equal(part, best[-1]))
+            return exists, Product(item.cls, tuple(best))
+        if not (isinstance(item, Atom) and _is_ordered(item)):
+            raise Refusal(
+                "min and max are for numbers, members of an ordered sort and their tuples"
+            )
+        with self.execution.for_each(case):
+            if self.execution.simplified(logic.is_none(item.term)) is not FALSE:
+                raise Refusal("None has no order; leave it out with `if ... is not None`")
+        maybe = logic.extreme(op, case.variables, case.condition, item.term)
+        maybe = self.constants.folded(maybe)
+        if has_default and exists is not TRUE:
+            exists = not_(logic.is_none(maybe))
+        return exists, Atom(logic.unwrapped(maybe), item.kind)
+
+    def _sorted(self, items: Value, /, *, reverse: Value = NONE) -> Value:
+        collection, descending = self.library.collection(items), self.library.truth(reverse)
+        atoms = [case.item for case in collection.cases if isinstance(case.item, Atom)]
+        is_sortable = len(atoms) == len(collection.cases) and all(
+            _is_ordered(atom) and atom.kind == atoms[0].kind and logic.is_none(atom.term) is FALSE
+            for atom in atoms
+        )
+        if collection.cls is list or not is_sortable or descending not in (TRUE, FALSE):
+            raise Refusal("sorted takes a set of numbers or of ordered members; else leave it out")
+        return Sorted(collection, descending is TRUE)
+
+    def _range(
+        self, first: Value, second: Value | None = None, by: Value | None = None, /
+    ) -> Value:
+        start, stop = (
+            (self.library.number(first), self.library.number(second)) if second else (None, None)
+        )
+        start, stop = start or fo.number(0), stop or self.library.number(first)
+        step = self.library.number(by) if by else fo.number(1)
+        if start.op is stop.op is step.op is Op.LITERAL and step.data:
+            numbers = range(start.data, stop.data, step.data)
+            if len(numbers) <= LONGEST_RANGE:
+                return self.constants.lift(numbers)
+        if step is not fo.number(1):
+            raise Refusal(f"a range with a step has at most {LONGEST_RANGE} fixed items; use an if")
+        facts = self.execution.facts
+        low, high = logic.bounds(start, facts)[0], logic.bounds(stop, facts)[1] - 1
+        span = short_range(low, high)
+        variables = () if span is not None else (fo.fresh(logic.numbers(low, high)),)
+        cases = (
+            Case(variables, and_(not_(fo.less(n, start)), fo.less(n, stop)), integer(n))
+            for n in variables or map(fo.number, span or ())
+        )
+        return values.container(list, cases, ordered=not variables)
+
+    def _enumerate(self, items: Value, /, start: Value | None = None) -> Value:
+        first = self.library.number(start) if start else fo.number(0)
+        sequence = self.library.sequence(items)
+        numbers = (integer(fo.add(first, fo.number(n))) for n in range(len(sequence.items)))
+        return _rows(sequence.length, [tuple(numbers), sequence.items])
+
+    def _zip(self, first: Value, /, *others: Value, strict: Value = NONE) -> Value:
+        columns = [self.library.sequence(column) for column in (first, *others)]
+        length = columns[0].length
+        for column in columns[1:]:
+            self.execution.fail(
+                and_(self.library.truth(strict), not_(fo.equal(column.length, length)))
+            )
+            length = fo.if_(fo.less(column.length, length), column.length, length)
+        return _rows(length, [column.items for column in columns])
+
+    def _reversed(self, items: Value, /) -> Value:
+        is_sequence = self.library.is_list(items) or is_a(items, tuple, list)
+        if not (is_sequence and self.library.as_list(items).ordered):
+            raise Refusal("reversed takes a list, tuple or range; write sorted(..., reverse=True)")
+        return values.container(Iterator, self.library.as_list(items).cases[::-1], ordered=True)
+
+    def _abs(self, value: Value, /) -> Value:
+        term = self.library.number(value)
+        return integer(fo.if_(fo.less(term, fo.number(0)), logic.negative(term), term))
+
+    def _int(self, value: Value, /) -> Value:
+        return integer(self.library.number(value))
+
+    def _bool(self, value: Value, /) -> Value:
+        return boolean(self.library.truth(value))
+
+    def _isinstance(self, value: Value, classes: Value, /) -> Value:
+        listed = [*values.leaves(classes)]
+        known = tuple(part.value for part in listed if isinstance(part, Known))
+        if len(known) < len(listed) or not all(is_subclass(cls, object) for cls in known):
+            raise Refusal("isinstance takes classes; name them here")
+        options = values.options(value)
+        return boolean(
+            or_(*(c for c, option in options if issubclass(self.library.class_of(option), known)))
+        )
+
+    def _assert_never(self, _: Value, /) -> Value:
+        self.execution.fail(TRUE)
+        return values.NOTHING
+
+    def _cast(self, _: Value, value: Value, /) -> Value:
+        return value
+
+    def _majority(self, members: Value, weights: Value = NONE) -> Value:
+        if is_a(members, Iterator):
+            raise Refusal("q.majority takes a set; write {...} around the generator")
+        items = self.library.collection(members)
+
+        def unweighted() -> Value:
+            kinds = set()
+            for case in items.cases:
+                with self.execution.for_each(case):
+                    refusal = "q.majority takes members of one sort; pass weights for other items"
+                    self.execution.each(
+                        case.item, _sort_of, refusal, lambda m: kinds.add(_sort_of(m))
+                    )
+            if len(kinds) > 1:
+                raise Refusal("q.majority takes members of one sort; count the others with len")
+            sizes = [_size(self.library.collection(Known(sort))) for sort in kinds]
+            return boolean(or_(*(_exceeds_half(_size(items), size) for size in sizes)))
+
+        def weighted() -> Value:
+            cases = []
+            for case in each_once(items):
+                with self.execution.for_each(case):
+                    cases.append(replace(case, item=self.library.subscript(weights, case.item)))
+            every = self.execution.each(
+                weights,
+                lambda option: is_a(self.execution.peek(option), dict),
+                "the weights are a dict from members to numbers",
+                lambda option: self._sum(View("values", option)),
+            )
+            part = self._sum(values.container(list, cases))
+            return boolean(_exceeds_half(self.library.number(part), self.library.number(every)))
+
+        return self.execution.branch(identical(weights, NONE), unweighted, weighted)
+
+
+_FUNCTIONS: Mapping[Any, Callable[..., Value]] = {
+    abs: Functions._abs,
+    all: Functions._all,
+    any: Functions._any,
+    bool: Functions._bool,
+    deque: Functions._new_deque,
+    dict: Functions.as_dict,
+    dict.fromkeys: Functions._from_keys,
+    enumerate: Functions._enumerate,
+    frozenset: Functions._frozenset,
+    int: Functions._int,
+    isinstance: Functions._isinstance,
+    len: Functions.length,
+    list: Functions._new_list,
+    max: Functions._max,
+    min: Functions._min,
+    range: Functions._range,
+    reversed: Functions._reversed,
+    set: Functions.as_set,
+    sorted: Functions._sorted,
+    sum: Functions._sum,
+    tuple: Functions._tuple,
+    zip: Functions._zip,
+    dataclasses.replace: Functions._replace,
+    language.majority: Functions._majority,
+    typing.assert_never: Functions._assert_never,
+    typing.cast: Functions._cast,
+}
+
+
+IGNORE_REPEATS = (all, any, set, frozenset, min, max)
+
+
+_CHOOSE = "make the item a parameter of the action, and require what it must satisfy"
+
+
+_REMEDIES = {
+    "next": _CHOOSE,
+    "iter": _CHOOSE,
+    "print": "remove it, and look at runs with `quorate simulate`",
+    "enabled": "write out the condition of the action",
+    "type": "use isinstance",
+    "map": "write a comprehension",
+    "filter": "write a comprehension",
+    "each": "it is for starting values; write {key: value for key in Sort}",
+}
+
+
+def is_built_in(function: Any) -> bool:
+    words = (language.each, processes.at, relations.enabled)
+    return function in _FUNCTIONS or function in words or not inspect.isfunction(function)
+
+
+@lru_cache(maxsize=1024)
+def signature_of(function: Callable[..., Any]) -> inspect.Signature:
+    return inspect.signature(function, follow_wrapped=False)
+
+
+def bind(
+    signature: inspect.Signature, arguments: Sequence[Value], named: Mapping[str, Value]
+) -> dict[str, Any]:
+    try:
+        return dict(signature.bind(*arguments, **named).arguments)
+    except TypeError as error:
+        raise Refusal(f"the arguments do not fit ({error}); correct the call") from None
+
+
+def _sort_of(option: Value) -> type | None:
+    is_member = isinstance(option, Atom) and isinstance(option.kind, SortType)
+    return option.kind.sort if is_member else None  # type: ignore[attr-defined]
+
+
+def _is_ordered(atom: Atom) -> bool:
+    return atom.kind == INT or is_subclass(_sort_of(atom), OrderedSort)
+
+
+def _size(items: Container) -> Term:
+    return fo.add(*(logic.total(c.variables, c.condition, fo.number(1)) for c in each_once(items)))
+
+
+def _exceeds_half(part: Term, whole: Term) -> Term:
+    return fo.less(whole, fo.multiply(fo.number(2), part))
+
+
+def _rows(length: Term, columns: Sequence[Sequence[Value]]) -> Container:
+    rows = tuple(Product(tuple, row) for row in zip(*columns, strict=False))
+    return replace(values.as_container(ListValue(list, length, rows)), cls=Iterator)
+
+
+def _may_tie(keyed: Container) -> bool:
+    """Unless its form shows that equal keys belong to equal values."""
+    for first, other in itertools.combinations_with_replacement(keyed.cases, 2):
+        second = other.substituted({})
+        differ = not_(values.equal(first.value, second.value))
+        if logic.conjunction(values.equal(first.item, second.item), differ) is not FALSE:
+            return True
+    return False
