@@ -2,19 +2,26 @@
 written."""
 
 import os
+import pkgutil
+from importlib import import_module
 from pathlib import Path
 
 import click
 import pytest
 
-from quorate import __version__
-from quorate.cli import COMMANDS, commands, main, spec_commands
+from quorate import __version__, cli
+from quorate.cli import COMMANDS, main
 from quorate.cli.setup_commands import SHELLS
 from quorate.errors import InputError
 from quorate.report.files.writing import write
 from tests.cli.running import in_a_process
 
-DEFINED = vars(commands) | vars(spec_commands)
+DEFINED = {
+    name: value
+    for module in pkgutil.iter_modules(cli.__path__, "quorate.cli.")
+    for name, value in vars(import_module(module.name)).items()
+    if isinstance(value, click.Command)
+}
 PAGE = Path(__file__).parents[2] / "docs" / "reference/cli.md"
 
 
@@ -25,7 +32,6 @@ def test_the_version_is_the_packages():
 @pytest.mark.parametrize("name", COMMANDS)
 def test_the_help_lists_a_command_as_it_says_itself(name):
     command = DEFINED[name.replace("-", "_")]
-    assert isinstance(command, click.Command)
     said = " ".join((command.help or "").split())
     assert said.startswith(COMMANDS[name].rstrip("."))
 
@@ -42,7 +48,7 @@ def test_every_command_and_option_is_documented(name):
 
 
 def test_every_command_is_listed():
-    defined = {value.name for value in DEFINED.values() if isinstance(value, click.Command)}
+    defined = {command.name for command in DEFINED.values()}
     assert defined == set(COMMANDS)
 
 

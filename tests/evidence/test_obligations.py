@@ -1,5 +1,9 @@
 """Every obligation of a proof is asked, however often and by whomever."""
 
+from pathlib import Path
+
+import quorate
+from quorate.evidence.certificates import manifest
 from quorate.evidence.certificates.making import certificate
 from quorate.evidence.certificates.systems import Obligations, StoredSystem
 from quorate.evidence.liveness import shrinking
@@ -71,3 +75,10 @@ def test_a_second_certificate_of_one_system_is_as_whole_as_the_first(tmp_path) -
         files = certificate(stored, SUBJECT, CLAIM, proof, f"toy/{name}.json")
         texts = {path.removeprefix("toy/"): text.encode() for path, text in files.items()}
         assert {n: t for n, t in texts.items() if n.endswith(".smt2")} == alone
+
+
+def test_the_digest_of_a_build_covers_every_source_file(monkeypatch):
+    read = []
+    monkeypatch.setattr(manifest, "file_sha256", lambda path: read.append(path) or "")
+    manifest.build_digest.__wrapped__()
+    assert set(read) == set(Path(quorate.__file__).parent.rglob("*.py"))

@@ -39,7 +39,7 @@ class ShownTrace:
         run = self.replayed
         if isinstance(self.explanation, Outlined):
             return self.explanation.outline()
-        return outline_of(run.model, run.scenario.subject.name, run.trace, run.frame())
+        return outline_of(run.model, run.scenario.subject.name, run.trace, run.context())
 
     def text(self) -> str:
         run = self.replayed

@@ -176,7 +176,7 @@ class Claim(ClaimKind, ClaimWording, ClaimSearch, ClaimDependencies, ClaimExplan
             raise ValueError(f"{self.title} has no cover")
         return self.make_cover(model)
 
-    def frame(self, mutant: Mutant | None, because: Causes | None = None) -> Context:
+    def context(self, mutant: Mutant | None, because: Causes | None = None) -> Context:
         """Everything in the explanation of a run that is not about the run itself."""
         return Context(
             title=self.title,

@@ -33,11 +33,11 @@ _WIDTH = 70
 """Of a line in the default picture, in characters."""
 
 
-def heading(frame: Context, subject: str, steps: int, loop_start: int | None) -> Heading:
+def heading(context: Context, subject: str, steps: int, loop_start: int | None) -> Heading:
     """The claim, and in how many steps it is refuted."""
     for_ever = "" if loop_start is None else " and for ever"
-    title = f"{written(frame.title)}: REFUTED in {number_of(steps, 'step')}{for_ever}"
-    return Heading(title, subject, frame.sentence, frame.why, frame.mutant, frame.assuming)
+    title = f"{written(context.title)}: REFUTED in {number_of(steps, 'step')}{for_ever}"
+    return Heading(title, subject, context.sentence, context.why, context.mutant, context.assuming)
 
 
 @dataclass(frozen=True)
@@ -106,7 +106,7 @@ class TraceExplanation:
     system: System
     subject: str
     trace: Trace
-    frame: Context
+    context: Context
 
     def outline(self) -> Outline:
         states = list(self.trace.states)
@@ -119,9 +119,9 @@ class TraceExplanation:
             steps.append(OutlineStep(f"{self._call(number)}: {changes}.", tuple(actors)))
         loop_start = self.trace.loop_start
         outline = Outline(
-            heading(self.frame, self.subject, len(self.trace), loop_start),
+            heading(self.context, self.subject, len(self.trace), loop_start),
             tuple(steps),
-            (f"{capital(escaped(self.frame.violation))}.",),
+            (f"{capital(escaped(self.context.violation))}.",),
             loop_start,
             tuple(dict.fromkeys(actor for step in steps for actor in step.actors)),
         )
@@ -134,7 +134,7 @@ class TraceExplanation:
         outline = self.outline()
         actions = [None, *(step.action for step in self.trace.steps)]
         return {
-            "title": self.frame.title,
+            "title": self.context.title,
             "loop_start": outline.loop_start,
             "steps": [
                 {"number": number, "action": action, "sentences": [step.text]}
@@ -176,18 +176,18 @@ class TraceExplanation:
         return _assignments(changed, after)
 
 
-def explanation_of(model: Model, subject: str, trace: Trace, frame: Context) -> Explanation:
+def explanation_of(model: Model, subject: str, trace: Trace, context: Context) -> Explanation:
     """The model's own explanation of the trace, or else the default one."""
     own = protocol_method(model, "explanation", optional=True)
-    return own(trace, frame) if own else TraceExplanation(model.system, subject, trace, frame)
+    return own(trace, context) if own else TraceExplanation(model.system, subject, trace, context)
 
 
-def outline_of(model: Model, subject: str, trace: Trace, frame: Context) -> Outline:
+def outline_of(model: Model, subject: str, trace: Trace, context: Context) -> Outline:
     """The outline of the model's own explanation, or else the default one."""
-    explanation = explanation_of(model, subject, trace, frame)
+    explanation = explanation_of(model, subject, trace, context)
     if isinstance(explanation, Outlined):
         return explanation.outline()
-    return TraceExplanation(model.system, subject, trace, frame).outline()
+    return TraceExplanation(model.system, subject, trace, context).outline()
 
 
 def _assignments(variables: Sequence[Variable], values: Mapping[str, Value]) -> list[str]:

@@ -58,8 +58,9 @@ class Causes:
 
 
 class Model(Protocol):
-    """A system. If it also has a method `explanation(trace, frame)` that returns an `Explanation`,
-    that explains its runs; otherwise they are explained by their actions and variables."""
+    """A system. If it also has a method `explanation(trace, context)` that returns an
+    `Explanation`, that explains its runs; otherwise they are explained by their actions and
+    variables."""
 
     @property
     def system(self) -> System:

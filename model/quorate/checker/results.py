@@ -244,10 +244,10 @@ class Result:
 
     def explanation(self, because: Causes | None = None) -> Explanation | None:
         """The model's explanation of the counterexample, with only the causes that are given."""
-        trace, frame = self.counterexample, self.claim.frame(self.query.mutant, because)
+        trace, context = self.counterexample, self.claim.context(self.query.mutant, because)
         if trace is None:
             return None
-        return explanation_of(self.query.model(), self.claim.subject.name, trace, frame)
+        return explanation_of(self.query.model(), self.claim.subject.name, trace, context)
 
     def answering(self, query: Query) -> "Result":
         """The result as that of the same query in other names."""
@@ -283,26 +283,26 @@ class Run:
     with_causes: bool = True
 
     @cached_property
-    def frame(self) -> Context:
+    def context(self) -> Context:
         """Raises `EvidenceError` if the trace was found in other names and fails in these."""
         query, because = self.result.query, self.result.because
         if because is None and self.with_causes:
             if self.result.decided_as is not None:
                 replay_query(query, self.trace)
             because = causes(query, relax(query, self.trace))
-        return query.claim.frame(query.mutant, because)
+        return query.claim.context(query.mutant, because)
 
     @cached_property
     def explanation(self) -> Explanation:
         """Raises whatever the model raises."""
         query = self.result.query
-        return explanation_of(query.model(), query.claim.subject.name, self.trace, self.frame)
+        return explanation_of(query.model(), query.claim.subject.name, self.trace, self.context)
 
     @cached_property
     def outline(self) -> Outline | None:
         query = self.result.query
         subject = query.claim.subject.name
-        return _or_none(lambda: outline_of(query.model(), subject, self.trace, self.frame))
+        return _or_none(lambda: outline_of(query.model(), subject, self.trace, self.context))
 
     @cached_property
     def text(self) -> str:

@@ -156,9 +156,9 @@ class Replayed:
     `judged` says whether the end was also checked against the claim. That is only possible for
     claims that the archive knows; for others, the line itself says what its end violates.
 
-    If today's rules do not allow the run, `why_outdated` is a sentence that says so, and `trace` has
-    the first of the stored `choices`, as far as they are possible. `notice` says that the line was
-    translated.
+    If today's rules do not allow the run, `why_outdated` is a sentence that says so, and `trace`
+    has the first of the stored `choices`, as far as they are possible. `notice` says that the line
+    was translated.
 
     Raises `EvidenceError` if the line is damaged or too large, or was edited and is not a run, and
     `InputError` if the archive does not know its scenario.
@@ -268,16 +268,16 @@ class Replayed:
         asked = QueryKind.CLAIM if self.mutant is None else QueryKind.MUTANT
         return Query(self._known, asked, self.mutant)
 
-    def frame(self, because: Causes | None = None) -> Context:
+    def context(self, because: Causes | None = None) -> Context:
         if self._known is not None and self.why_outdated is None:
-            return replace(self._known.frame(self.mutant, because), violation=self.violation)
+            return replace(self._known.context(self.mutant, because), violation=self.violation)
         broken = self.mutant.sentence if self.mutant is not None else None
         return Context(self.title, self.violation, broken, self.about)
 
     def explanation(self, because: Causes | None = None) -> Explanation:
         """The run as people see it; `because` is what was found to make it a counterexample."""
         subject = self.scenario.subject.name
-        return explanation_of(self.model, subject, self.trace, self.frame(because))
+        return explanation_of(self.model, subject, self.trace, self.context(because))
 
     def explained(self) -> Explanation:
         """The explanation with its causes, if its claim is known."""

@@ -106,7 +106,7 @@ class Debugger(Interpreter):
                 for _ in self.initial_states():
                     pass
             except SpecError as error:
-                if str(error).startswith(f"{method.name} "):
+                if error.subject == method.name:
                     return Violation(method, {}, error)
         return None
 

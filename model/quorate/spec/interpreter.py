@@ -44,6 +44,14 @@ RUNNING: ContextVar[SpecInstance] = ContextVar("running")
 class SpecError(QuorateError):
     """A method of the spec raised an exception, or gave an attribute a value outside its type."""
 
+    def __init__(self, subject: str, problem: str) -> None:
+        """`subject` is the name of the method, or else says what was running."""
+        super().__init__(subject, problem)
+        self.subject, self.problem = subject, problem
+
+    def __str__(self) -> str:
+        return f"{self.subject} {self.problem}"
+
 
 @dataclass(frozen=True)
 class SpecStep:
@@ -168,7 +176,7 @@ class Interpreter:
             value = vars(spec)[attribute.name]
             if not has_type(value, attribute.type, self.members):
                 raise SpecError(
-                    f"{method.name} sets {attribute.name} to {value!r}, which is outside its type"
+                    method.name, f"sets {attribute.name} to {value!r}, which is outside its type"
                 )
         return {name: vars(spec)[name] for name in state}
 
@@ -208,7 +216,7 @@ class Interpreter:
         try:
             yield
         except (Exception, SystemExit) as error:
-            raise SpecError(f"{what} raises {error!r}") from error
+            raise SpecError(what, f"raises {error!r}") from error
         finally:
             MEMBERS.reset(token)
             RUNNING.reset(running)

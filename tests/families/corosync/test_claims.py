@@ -46,7 +46,7 @@ def holds(config, name):
     assert isinstance(verdict, Proved | Refuted)
     if isinstance(verdict, Refuted):
         model.confirm(verdict.trace, asked)
-        assert model.explanation(verdict.trace, claim.frame(None)).picture()
+        assert model.explanation(verdict.trace, claim.context(None)).picture()
     return isinstance(verdict, Proved)
 
 

@@ -84,7 +84,7 @@ def cause(config, title):
     if isinstance(verdict, Proved):
         return ""
     model.confirm(verdict.trace, asked)
-    explanation = model.explanation(verdict.trace, claim.frame(None))
+    explanation = model.explanation(verdict.trace, claim.context(None))
     assert explanation.picture()
     return " ".join(explanation.data()["conclusion"]["sentences"])
 

@@ -48,7 +48,7 @@ def ending(config, title):
         return "PROVED"
     assert isinstance(verdict, Refuted)
     model.confirm(verdict.trace, asked)
-    explanation = model.explanation(verdict.trace, claim.frame(None))
+    explanation = model.explanation(verdict.trace, claim.context(None))
     assert "node1" not in explanation.text() + explanation.picture() + json.dumps(
         explanation.data()
     )
@@ -270,5 +270,5 @@ def test_a_guest_without_quorum_is_told_with_the_armed_node_that_resets_itself()
     model = claim.scenario.model()
     checker = Checker(model.system, lambda: 300)
     verdict = checker.decide(claim.make_property(model), claim.depth_bound, claim.shown_along)
-    conclusion = model.explanation(verdict.trace, claim.frame(None)).conclusion
+    conclusion = model.explanation(verdict.trace, claim.context(None)).conclusion
     assert conclusion[-1] == "After 60 s, b resets itself, with all its guests (rule W8)."

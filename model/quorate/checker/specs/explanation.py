@@ -114,7 +114,7 @@ class SpecExplanation:
         if violation.error:
             if violation.method in self.instance.actions:
                 called = f"In step {len(self.run.steps) + 1}, {called}"
-            yield f"{called}{escaped(str(violation.error).removeprefix(violation.method.name))}."
+            yield f"{called} {escaped(violation.error.problem)}."
             if where := raised_at(violation.error):
                 yield f"It happens at {escaped(str(where))}."
         elif violation.method.role is Role.LEADS_TO:
