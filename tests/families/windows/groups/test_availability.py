@@ -443,7 +443,7 @@ def test_a_group_waits_for_one_that_lost_the_path_to_its_volume() -> None:
     assert explanation is not None
     told = explanation.data()["conclusion"]["hindrances"]
     assert [one["sentence"] for one in told] == [
-        "Group G waits to start after H, which is not online.",
+        "Role G waits to start after H, which is not online.",
         "No remaining node has a path to V, where role H keeps data.",
     ]
 

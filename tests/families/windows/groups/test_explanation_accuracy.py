@@ -145,7 +145,7 @@ def test_a_transfer_with_no_other_place_stays() -> None:
         paused={"HV1"},
     )
     life.step(Event(ActionLabel.TRANSFER, "SQL", node="HV1"), {"SQL": {"phase": Phase.SERVING}})
-    said = "Group SQL stays on HV1. All its resources are offline. No other node may take it."
+    said = "Role SQL stays on HV1. All its resources are offline. No other node may take it."
     assert told(life) == said
 
 

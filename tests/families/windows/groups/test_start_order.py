@@ -117,7 +117,7 @@ def test_a_group_waits_for_one_that_does_not_come_back_and_the_run_says_so():
     explanation = asked(claim_of(first_on_a, "comes-back-after-crash")).explanation()
     assert explanation is not None
     assert explanation.stands_still
-    assert "Group Ledger waits to start after Directory, which is not online." in explanation.text()
+    assert "Role Ledger waits to start after Directory, which is not online." in explanation.text()
 
 
 @pytest.mark.parametrize("resources", [1, 8])
@@ -131,7 +131,7 @@ def test_a_group_waits_for_ever_for_one_that_failed_and_that_nothing_restarts(re
     assert "or in a group that it waits for at its start (Directory)" in claim.sentence
     assert explanation is not None
     assert explanation.stands_still
-    assert "Group Ledger waits to start after Directory, which is not online." in explanation.text()
+    assert "Role Ledger waits to start after Directory, which is not online." in explanation.text()
 
 
 NEVER = Resource("directory", restart=RestartAction.NONE)

@@ -63,7 +63,7 @@ WITH_DISK = Cluster(
             {
                 "add a file share witness outside all sites",
                 "let something beside the cluster confirm that a lost node is off before its "
-                "groups start elsewhere",
+                "roles start elsewhere",
                 "let share depend on F:",
             },
         ),
@@ -87,7 +87,7 @@ WITH_DISK = Cluster(
                 "let server depend on D:",
                 "keep the files of machine on Cluster Shared Volume, and say so",
                 "let something beside the cluster confirm that a lost node is off before its "
-                "groups start elsewhere",
+                "roles start elsewhere",
             },
         ),
     ],
