@@ -173,12 +173,8 @@ def test_a_folder_without_clusters_is_refused(tmp_path):
 
 
 def test_a_cluster_that_passes_shows_the_warnings_of_check(tmp_path):
-    file, out = tmp_path / "two.toml", tmp_path / "out"
-    _write(
-        file,
-        'version = "2022"\nnodes = ["A", "B"]\nquorum.mode = "node-and-cloud-majority"\n'
-        'witness.name = "w"\n',
-    )
+    file, out = tmp_path / "three.toml", tmp_path / "out"
+    _write(file, SOUND.format(name="First", a="A").replace("survives.any_two = false\n", ""))
     warned = re.findall(r"^warning +(.*?\?)", quorate("check", file).stdout, re.M)
     assert warned
     for _ in ("decided", "stored"):

@@ -7,6 +7,8 @@ import pytest
 
 from tests.cli.running import quorate, refused
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 RACKS = """\
 name = "Five in two rooms"
 version = "2008"

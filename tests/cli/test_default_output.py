@@ -17,6 +17,9 @@ from quorate.report.reports import Checked, CheckReport
 from quorate.report.text.questions import questions, verdict_line
 from quorate.system import Unknown
 from tests.cli.running import CLUSTERS, quorate, refused
+from tests.sweeping import more
+
+pytestmark = pytest.mark.usefixtures("asked_once")
 
 THREE = 'version = "2008"\nnodes = ["A", "B", "C"]\n[quorum]\nmode = "node-majority"\n'
 TWO_CRASHES = THREE + "[survives]\ncrash = 2\n"
@@ -80,7 +83,7 @@ def test_two_files_end_in_one_verdict_that_names_the_failing_one(tmp_path):
     assert last_line(run).startswith("FAIL: 1 of 2 files, first bad.toml: ")
 
 
-@pytest.mark.parametrize("name", ["two-nodes", "small/one-home"])
+@pytest.mark.parametrize("name", ["two-nodes", *more(["small/one-home"])])
 def test_shipped_cluster_has_the_same_verdict_with_and_without_v(name):
     plain, verbose = (quorate("check", CLUSTERS / f"{name}.toml", *v) for v in ([], ["-v"]))
     assert (plain.returncode, last_line(plain)) == (verbose.returncode, last_line(verbose))

@@ -8,6 +8,7 @@ import pytest
 from tests.cli.running import quorate, refused
 from tests.cli.test_default_output import height
 from tests.spec_examples import FOLDER
+from tests.sweeping import more
 
 DESIGNS = (
     "availability-group",
@@ -22,6 +23,12 @@ DESIGNS = (
     "proxmox-ceph",
     "proxmox-pair",
     "stretched-cluster",
+)
+ONE_OF_EACH_FAMILY = (
+    "availability-group",
+    "corosync-three-nodes",
+    "pacemaker-drbd",
+    "proxmox-pair",
 )
 SPECS = tuple(file.stem.replace("_", "-") for file in sorted(FOLDER.glob("*.py")))
 
@@ -63,7 +70,9 @@ def test_an_existing_file_is_kept(tmp_path):
     assert (tmp_path / "other.toml").is_file()
 
 
-@pytest.mark.parametrize("name", DESIGNS)
+@pytest.mark.parametrize(
+    "name", [*ONE_OF_EACH_FAMILY, *more(name for name in DESIGNS if name not in ONE_OF_EACH_FAMILY)]
+)
 def test_each_design_passes_the_command_that_init_prints(tmp_path, name):
     written = quorate("init", name, cwd=tmp_path)
     program, *arguments = shlex.split(written.stdout.splitlines()[-1])

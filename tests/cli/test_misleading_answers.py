@@ -1,8 +1,11 @@
 """Designs for which an answer could look better than it is, or tell what did not happen."""
 
+from itertools import product
+
 import pytest
 
 from tests.cli.running import quorate
+from tests.sweeping import one_in
 
 pytestmark = pytest.mark.usefixtures("asked_once")
 
@@ -85,8 +88,12 @@ def test_a_file_with_the_name_of_a_picture_is_not_removed(check, tmp_path, suffi
     assert own.read_text(encoding="utf-8") == "mine"
 
 
-@pytest.mark.parametrize("node", ["n1", "N1.corp.example"])
-@pytest.mark.parametrize("server", ["N1", "n1.corp.example", "n1.alias.example."])
+@pytest.mark.parametrize(
+    ("node", "server"),
+    one_in(
+        5, [*product(["n1", "N1.corp.example"], ["N1", "n1.corp.example", "n1.alias.example."])]
+    ),
+)
 def test_a_witness_on_a_node_is_found_with_or_without_domains(check, node, server):
     pair = rf"""
     nodes = ["{node}", "n2"]

@@ -42,6 +42,12 @@ def certificates(tmp_path_factory) -> Path:
     return folder / "certificates"
 
 
+@pytest.fixture(scope="module")
+def confirmed(certificates) -> str:
+    """What recheck prints for the unchanged certificates."""
+    return quorate("recheck", certificates, "--jobs", 1).stdout
+
+
 @pytest.fixture
 def copied(certificates, tmp_path) -> Path:
     return Path(shutil.copytree(certificates, tmp_path / "copied"))
@@ -62,10 +68,9 @@ def test_certificates_are_confirmed_by_every_solver_that_is_installed(certificat
     assert all(one["obligations"] > 10 for one in json.loads(run.stdout))
 
 
-def test_the_order_does_not_depend_on_who_was_faster(certificates):
-    runs = [quorate("recheck", certificates, "--jobs", jobs) for jobs in (1, 3)]
-    assert runs[0].stdout == runs[1].stdout
-    assert "2 certificates, asked of z3 and cvc5" in runs[0].stdout
+def test_the_order_does_not_depend_on_who_was_faster(certificates, confirmed):
+    assert quorate("recheck", certificates, "--jobs", 3).stdout == confirmed
+    assert "2 certificates, asked of z3 and cvc5" in confirmed
 
 
 def test_processes_that_inherit_nothing_say_the_same(certificates, monkeypatch):
@@ -226,8 +231,8 @@ def test_a_changed_manifest_is_not_called_confirmed(copied):
     assert {claim for (claim, _), confirmed in found.items() if confirmed} == {CLAIMS[1]}
 
 
-def test_it_says_that_titles_were_not_checked_unless_they_were(certificates):
-    assert "add --against" in quorate("recheck", certificates).stdout
+def test_it_says_that_titles_were_not_checked_unless_they_were(certificates, confirmed):
+    assert "add --against" in confirmed
     assert "add --against" not in quorate("recheck", certificates, "--against", SHARE).stdout
 
 
@@ -279,7 +284,7 @@ def test_an_export_of_any_name_is_read_with_its_supplement(tmp_path):
     export = shutil.copy(exports / "exchange-dag.json", tmp_path / "export.out")
     more = tmp_path / "more.toml"
     more.write_text("failover.fencing = true", encoding="utf-8")
-    quorate("check", export, "--with", more, "--claim", "no-split-brain", "-o", tmp_path)
+    quorate("check", export, "--with", more, "--claim", "survives-crash(1)", "-o", tmp_path)
     against = ("recheck", tmp_path / "certificates", "--against", export)
     assert [quorate(*against, *beside).returncode for beside in ((), ("--with", more))] == [1, 0]
 
@@ -304,8 +309,10 @@ def test_no_solver_reads_a_file_that_was_not_rebuilt(copied, tmp_path):
         ({"also": ("survives-crash(2)",)}, "differ only in names is not confirmed"),
     ],
 )
-def test_what_only_the_cluster_file_could_confirm_is_stated_beside_the_claim(copied, forged, said):
-    assert said not in quorate("recheck", copied).stdout
+def test_what_only_the_cluster_file_could_confirm_is_stated_beside_the_claim(
+    copied, confirmed, forged, said
+):
+    assert said not in confirmed
     (path,) = copied.rglob("survives-crash-1.json")
     manifest = manifest_of(path.read_text(encoding="utf-8"))
     path.write_bytes(

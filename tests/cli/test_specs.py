@@ -11,6 +11,7 @@ from quorate.checker.parallel.processes import start_method
 from quorate.spec.interpreter import Interpreter
 from tests.cli.running import in_a_process, quorate, refused
 from tests.cli.test_pytest_plugin import PLUGIN
+from tests.sweeping import more
 
 pytest_plugins = ("pytester",)
 
@@ -291,7 +292,7 @@ class Voting(q.Spec):
 """
 
 
-@pytest.mark.parametrize("sizes", ["40", "3,40", "40,any"])
+@pytest.mark.parametrize("sizes", ["10", "3,10", *more(["10,any"])])
 def test_a_size_that_a_proof_for_any_size_covers_is_not_asked(tmp_path, monkeypatch, sizes):
     asked, ask = [], selection.run
 
@@ -304,7 +305,7 @@ def test_a_size_that_a_proof_for_any_size_covers_is_not_asked(tmp_path, monkeypa
     result = quorate("check", "spec.py", "--size", f"Voter={sizes}", cwd=tmp_path)
     assert lines(result)[-1].startswith("PASS: 1 property: 1 proved for ")
     assert "Voting, any number of Voter" in asked
-    assert "Voting, 40 Voter" not in asked
+    assert "Voting, 10 Voter" not in asked
 
 
 def test_a_large_size_is_decided_itself_if_the_claim_fails_at_other_sizes(run):

@@ -10,6 +10,9 @@ import quorate as api
 from quorate.report.formats.schema import results_schema
 from tests.cli.running import quorate
 from tests.families.windows.what_if.clusters import cluster_file, running
+from tests.sweeping import one_in
+
+pytestmark = pytest.mark.usefixtures("asked_once")
 
 ODD_NAMES = 'nodes = ["Node 1", "Node 2", "x,y", "x", "y"]\n[quorum]\nmode = "node-majority"\n'
 
@@ -214,12 +217,15 @@ def test_a_setting_that_is_not_modelled_leaves_a_promise_unknown(saved):
 
 @pytest.mark.parametrize(
     "text",
-    [
-        cluster_file("A B"),
-        cluster_file("AB CD", "share", on='site = "East"'),
-        cluster_file("AB CD", "cloud"),
-        cluster_file("AB C", "disk", "2008"),
-    ],
+    one_in(
+        2,
+        [
+            cluster_file("A B"),
+            cluster_file("AB CD", "share", on='site = "East"'),
+            cluster_file("AB CD", "cloud"),
+            cluster_file("AB C", "disk", "2008"),
+        ],
+    ),
 )
 def test_steps_stop_the_cluster_exactly_if_check_refutes_that_it_survives(saved, text):
     path = saved(text)

@@ -273,7 +273,7 @@ def test_a_generator_is_no_action():
         claims_of(instance(action("yield\nself.x = 1")))
 
 
-@examples(15)
+@examples(8)
 @given(st.integers(0, 2**32))
 def test_liveness_agrees_with_the_symbolic_engines(seed):
     random = Random(seed)

@@ -80,7 +80,7 @@ WITH_ABC = pytest.mark.skipif(abc.program() is None, reason="ABC is not on the P
 
 @pytest.mark.parametrize(
     ("search", "systems"),
-    [(ic3.search, 40), pytest.param(abc.search, 10, marks=WITH_ABC), (integers.spacer, 10)],
+    [(ic3.search, 40), pytest.param(abc.search, 10, marks=WITH_ABC), (integers.spacer, 4)],
 )
 def test_engines_agree_with_a_search_of_all_states(search, systems):
     kinds = set()

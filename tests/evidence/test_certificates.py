@@ -203,7 +203,7 @@ def test_the_proofs_of_the_real_rules_pass(rule):
 
 
 @pytest.mark.parametrize(
-    "name", [lemma.name for lemma in Membership(cluster(2, DISK), run()).system.lemmas]
+    "name", one_in(3, [lemma.name for lemma in Membership(cluster(2, DISK), run()).system.lemmas])
 )
 def test_a_proof_without_one_of_its_lemmas_fails_unless_the_rest_is_a_proof_too(name):
     """The proof checker and the prover must agree about the rest."""

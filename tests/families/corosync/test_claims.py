@@ -32,6 +32,9 @@ from quorate.spec.interpreter import Interpreter
 from quorate.system import Proved, Refuted
 from tests.cli import running
 from tests.families.corosync.clusters import FFSPLIT, LMS, cluster, status, write
+from tests.sweeping import one_in
+
+pytestmark = pytest.mark.usefixtures("asked_once")
 
 TIE, STANDING = {"auto_tie_breaker": True}, {"last_man_standing": True}
 
@@ -80,25 +83,28 @@ def test_options_that_can_split_a_cluster_are_found_and_the_others_proved(config
 
 @pytest.mark.parametrize(
     ("config", "name", "expected"),
-    [
-        (cluster([2, 1]), "survives-crash(1)", False),
-        (cluster([2, 1]), "survives-partition(1)", True),
-        (cluster(4), "survives-crash(2)", False),
-        (cluster(4, **STANDING), "survives-crash(2)", True),
-        (cluster(3, expected_votes=7), "survives-crash(1)", False),
-        (cluster(2, device=Device(on_node="a")), "survives-crash(1)", False),
-        (cluster(2, device=Device(votes=None)), "survives-crash(1)", False),
-        (cluster(2, device=FFSPLIT), "survives-witness-then-reboot", False),
-        (cluster(3, device=LMS), "survives-crash(2)", True),
-        (rooms("East"), "survives-site(1)", False),
-        (cluster(12, device=FFSPLIT), "survives-partition(1)", True),
-        (cluster(12, device=Device(reached_by=("a",))), "survives-partition(1)", False),
-        (
-            cluster(3, promises=Promises(what_if=(("x", ("crash a", "crash b")),))),
-            "survives-steps(x)",
-            False,
-        ),
-    ],
+    one_in(
+        2,
+        [
+            (cluster([2, 1]), "survives-crash(1)", False),
+            (cluster([2, 1]), "survives-partition(1)", True),
+            (cluster(4), "survives-crash(2)", False),
+            (cluster(4, **STANDING), "survives-crash(2)", True),
+            (cluster(3, expected_votes=7), "survives-crash(1)", False),
+            (cluster(2, device=Device(on_node="a")), "survives-crash(1)", False),
+            (cluster(2, device=Device(votes=None)), "survives-crash(1)", False),
+            (cluster(2, device=FFSPLIT), "survives-witness-then-reboot", False),
+            (cluster(3, device=LMS), "survives-crash(2)", True),
+            (rooms("East"), "survives-site(1)", False),
+            (cluster(12, device=FFSPLIT), "survives-partition(1)", True),
+            (cluster(12, device=Device(reached_by=("a",))), "survives-partition(1)", False),
+            (
+                cluster(3, promises=Promises(what_if=(("x", ("crash a", "crash b")),))),
+                "survives-steps(x)",
+                False,
+            ),
+        ],
+    ),
     ids=lambda value: getattr(value, "description", value),
 )
 def test_faults_are_survived_as_the_votes_say(config, name, expected):

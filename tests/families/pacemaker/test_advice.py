@@ -14,6 +14,8 @@ from quorate.families.pacemaker.fencing.doubts import doubts_of
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from tests.families.pacemaker.test_claims import APP, MOUNT, cluster, text
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 SHARED = "primitive pdu stonith:fence_apc params pcmk_host_list='a b'"
 OF_A = "primitive of-a stonith:fence_virsh params pcmk_host_list=a"
 OF_B = "primitive of-b stonith:fence_virsh params pcmk_host_list=b"

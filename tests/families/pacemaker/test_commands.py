@@ -1,6 +1,10 @@
 """Commands on a cluster in several files."""
 
+import pytest
+
 from tests.cli.running import quorate
+
+pytestmark = pytest.mark.usefixtures("asked_once")
 
 CRM = """\
 node 1: a
