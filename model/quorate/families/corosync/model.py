@@ -11,10 +11,9 @@ from quorate.families.corosync import spec
 from quorate.families.corosync.cluster import Cluster
 from quorate.families.corosync.steps import Event, QuorumStep
 from quorate.families.kit.cluster import Nodes, Outage
-from quorate.families.kit.scenario import SpecProblem, combined
-from quorate.spec.instance import Method, SpecInstance
+from quorate.families.kit.scenario import SpecProblem, ask, combined
+from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecState, SpecStep, key
-from quorate.spec.language import Role
 
 MOST_STATES = 2000
 
@@ -187,9 +186,7 @@ def standings(instance: SpecInstance, state: SpecState) -> dict[str, Standing]:
             for node in sorted(rules.running)
         }
 
-    method = Method("standings", Role.ALWAYS, None, (), read)
-    result: dict[str, Standing] = Interpreter(instance).evaluate(method, {}, state)
-    return result
+    return ask(instance, state, read)
 
 
 class TooManyStates(Exception):

@@ -1,21 +1,24 @@
 """Scenarios whose model is a spec: their cache, symmetry class, mutants and stored form."""
 
-from collections.abc import Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, cached_property, lru_cache
-from typing import Any, ClassVar, Protocol, Self
+from typing import Any, ClassVar, Protocol, Self, TypeVar
 
 from quorate.checker.claim import Claim
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import SpecMutant
 from quorate.checker.specs.model import SpecModel
 from quorate.families.kit import stored
-from quorate.spec.instance import SpecInstance
-from quorate.spec.interpreter import SpecRun
-from quorate.spec.language import Spec
+from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.interpreter import Interpreter, SpecRun, SpecState
+from quorate.spec.language import Role, Sort, Spec
 from quorate.spec.types import exact
 from quorate.system import Trace
 from quorate.system.first_order.grounding import Grounding
+from quorate.text import LISTED, abridged, enumerated, quoted, written
+
+_T = TypeVar("_T")
 
 
 class Problem(Hashable, Protocol):
@@ -53,6 +56,22 @@ class SpecProblem:
 def built(problem: Problem) -> SpecInstance:
     """The same object for equal problems, since compiled specs are cached by their instance."""
     return problem.build()
+
+
+def ask(instance: SpecInstance, state: SpecState, question: Callable[[Any], _T]) -> _T:
+    """What `question` returns for the spec in this state. It may call the spec's methods."""
+    method = Method("ask", Role.ALWAYS, None, (), question)
+    answer: _T = Interpreter(instance).evaluate(method, {}, state)
+    return answer
+
+
+def listed(value: Any, last: str = "and") -> str:
+    """A value of the spec in a sentence, such as a node or a set of nodes."""
+    if isinstance(value, Sort):
+        return quoted(written(value.name))
+    if not isinstance(value, set | frozenset | list):
+        return written(str(value))
+    return enumerated(abridged(sorted(map(listed, value)), LISTED), last) or "none"
 
 
 @lru_cache(maxsize=16)

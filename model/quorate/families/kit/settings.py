@@ -13,6 +13,7 @@ from typing import Generic, TypeAlias, TypeVar
 
 from quorate.checker.claim import Claim
 from quorate.errors import Place
+from quorate.families.kit.origin import shortened
 from quorate.families.kit.stored import optional, unstored_place
 from quorate.text import escaped
 
@@ -115,3 +116,16 @@ class SettingsTable(Generic[S]):
     @cached_property
     def _patterns(self) -> Sequence[tuple[str, Entry[S]]]:
         return [(name, entry) for name, entry in self.names() if set(name) & set("*?[")]
+
+
+def unmodelled(
+    table: SettingsTable[tuple[str, ...]], name: str, value: str, place: Place
+) -> Unmodelled | None:
+    """For a table whose sets of claims are those of `Unmodelled.claims`. The value is not told,
+    since it may be a password."""
+    claims = table.touched(name, value)
+    if claims is None:
+        return None
+    verb = "know" if table.entry(name) is None else "model"
+    reason = f"quorate does not {verb} the {table.kind} {shortened(name)}"
+    return Unmodelled(reason, claims=claims, place=place)

@@ -1,5 +1,5 @@
 """Reads the file of `--with`: sites, links, shared risks, the place of the witness, promises and
-acceptances. Its keys are those of the Windows cluster file."""
+acceptances. Its keys are in docs/reference/promises.md."""
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

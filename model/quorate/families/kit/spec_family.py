@@ -1,0 +1,291 @@
+"""A family that writes only a reader, a spec, its claims, its words and its remedies."""
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property, partial
+from pathlib import Path
+from typing import Any, ClassVar, TypeVar
+
+from quorate.checker.claim import Claim
+from quorate.checker.family import Loaded
+from quorate.checker.files import shown
+from quorate.checker.model import Context
+from quorate.checker.notes import Note, NoteKind
+from quorate.checker.specs.claims import spec_claim, summary
+from quorate.errors import InputError, Place
+from quorate.families.kit import promises, stored
+from quorate.families.kit.cluster import MOST_FAULTS, MOST_NODES, Cluster
+from quorate.families.kit.family import ClusterFamily
+from quorate.families.kit.names import StepError
+from quorate.families.kit.promises import Faults, Promise
+from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
+from quorate.families.kit.scenario import SpecProblem, SpecScenario, ask, listed
+from quorate.families.kit.simulation import START, Simulation, Undecided
+from quorate.families.kit.spec import ClusterSpec, NeedsEveryNode, Node
+from quorate.families.kit.spec_model import (
+    MODELLED_FAULTS,
+    ClusterModel,
+    HoldsOnceSettled,
+    ReachedOnceSettled,
+    problem_of,
+)
+from quorate.families.kit.steps import read_steps, titles_of
+from quorate.families.kit.supplement import KEYS, Table, supplemented
+from quorate.families.kit.what_if import starting
+from quorate.report.text.what_if import WhatIf
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
+from quorate.text import capital
+
+_C = TypeVar("_C", bound=Cluster)
+
+
+class SpecFamily(ClusterFamily[_C]):
+    """Set `name`, `config_type` and `spec`, and write `recognises`, `parse`, `constants`, `cell`,
+    `describe` and `dump`. The family needs no arguments to be made, and keeps no state."""
+
+    config_type: ClassVar[type[Cluster]]
+    spec: ClassVar[type[ClusterSpec]]
+    service: ClassVar[str] = "in service"
+    """What the nodes of `ClusterSpec.serving` are, after "some node is"."""
+    style: ClassVar[Style] = Style()
+
+    def parse(self, paths: Sequence[Path]) -> tuple[_C, Iterable[Note]]:
+        """Raises `InputError`, with the place and a remedy, for input that cannot be used. What is
+        `unmodelled` gets its notes from the kit."""
+        raise NotImplementedError
+
+    def constants(self, config: _C) -> Mapping[str, Any]:
+        """Those of the spec. Nodes are given by their names."""
+        raise NotImplementedError
+
+    def sizes(self, config: _C) -> Mapping[str, Sequence[str]]:
+        """The members of the spec's other sorts than `Node`."""
+        return {}
+
+    def assumptions(self, config: _C) -> Iterable[str]:
+        """What the spec takes for granted."""
+        return ()
+
+    def cell(self, rules: Any, node: Node) -> Cell:
+        """How a node that is up fares. `rules` is the spec in one state."""
+        raise NotImplementedError
+
+    def reasons(self, config: _C, rules: Any) -> Iterable[str]:
+        """Sentences that say why a counterexample ends as it does."""
+        return ()
+
+    def claims(self, config: _C) -> Iterator[Claim]:
+        """Those of the promises. Extend it with the results of `claim`."""
+        return (self._survives(config, promise) for promise in promises.promised(config))
+
+    def claim(
+        self,
+        config: _C,
+        method: str,
+        *,
+        cover: str = "has_fault",
+        once_settled: bool = False,
+        mutants: Sequence[type] = (),
+        faults: Faults | None = None,
+        **parts: Any,
+    ) -> Claim:
+        """The claim of a property of the spec, under any faults unless `faults` are given. Its
+        sentence is the docstring of the method, and those of the `mutants`, which are subclasses
+        of the spec, say what they break. `parts` are those of `Claim`."""
+        scenario = ClusterScenario(type(self), config, faults or Faults())
+        broken = tuple(
+            scenario.mutant(_in_capitals(rule.__name__), _as_clause(summary(rule)), rule)
+            for rule in mutants
+        )
+        claim = spec_claim(scenario, method, cover, mutants=broken, **parts)
+        claim = replace(claim, sentence=_as_clause(claim.sentence))
+        if not once_settled:
+            return claim
+        return replace(
+            claim,
+            sentence=f"once the cluster has settled, {claim.sentence}",
+            make_property=HoldsOnceSettled(method),
+            make_cover=ReachedOnceSettled(cover),
+        )
+
+    def _survives(self, config: _C, promise: Promise) -> Claim:
+        faults = promise.faults
+        starts_with_crash = faults.kinds[:1] == (("crash",),)
+        return self.claim(
+            config,
+            "survives",
+            cover="all_faults",
+            once_settled=True,
+            mutants=[NeedsEveryNode] if starts_with_crash else [],
+            faults=faults,
+            sentence=f"some node is {self.service} after {promise.what}",
+            why="otherwise the service is down until somebody steps in",
+            violation=f"no node that clients reach is {self.service}",
+            depth_bound=12 * len(faults.kinds or faults.steps),
+            **promise.claim_parts,
+        )
+
+    def claims_on_request(self, config: _C) -> Iterable[Claim]:
+        return (self._survives(config, promise) for promise in promises.on_request(config))
+
+    def why_unknown(self, config: _C, claim: Claim) -> str | None:
+        for setting in config.unmodelled:
+            if setting.affects(claim):
+                return setting.reason
+        if not isinstance(claim.scenario, ClusterScenario):
+            return None
+        faults = claim.scenario.faults
+        for kind in (kind for kinds in faults.kinds for kind in kinds):
+            if kind not in MODELLED_FAULTS:
+                return f'the fault "{kind}" is not modelled for {self.name}'
+        return promises.why_unmodelled(config, faults.risk)
+
+    def read_files(self, paths: Sequence[Path], supplement: Path | None) -> tuple[_C, list[Note]]:
+        config, own = self.parse(paths)
+        source, notes = Place(shown(paths[0])), [*own]
+        if reason := _why_unusable(config):
+            raise InputError(reason, source)
+        for setting in config.unmodelled:
+            place = setting.place or source
+            notes.append(Note(NoteKind.UNSUPPORTED, place, setting.reason, is_reason=True))
+        if supplement is not None:
+            config, more = supplemented(config, Table.read(supplement).only(*KEYS))
+            notes += more
+        return config, notes
+
+    def encode(self, scenario: Any) -> Mapping[str, Any]:
+        return stored.stored(self.name, (scenario.subject, scenario.faults))
+
+    def decode(self, data: Mapping[str, Any]) -> "ClusterScenario":
+        pair: Any = tuple[self.config_type, Faults]  # type: ignore[name-defined]
+        config, faults = stored.read(self.name, pair, data)
+        if _why_unusable(config) or len(faults.kinds) > MOST_FAULTS:
+            raise ValueError("no cluster has these nodes or faults")
+        scenario = ClusterScenario(type(self), config, faults)
+        scenario.validate()
+        return scenario
+
+    def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
+        return starting(loaded, loaded.config, steps, partial(self._from_healthy, loaded), now=now)
+
+    def _from_healthy(self, loaded: Loaded[_C], texts: Sequence[str]) -> WhatIf:
+        config = loaded.config
+        try:
+            read_steps(texts, config)
+        except StepError as error:
+            raise InputError(str(error)) from None
+        if config.unmodelled:
+            return WhatIf(loaded, texts, reason=config.unmodelled[0].reason)
+        scenario = ClusterScenario(type(self), config, Faults(steps=tuple(texts)))
+        simulation = Simulation(scenario.instance, self.service, scenario.table)
+        try:
+            return replace(simulation.answer(loaded, texts), assumptions=[*scenario.settling()])
+        except Undecided as error:
+            return WhatIf(loaded, texts, reason=str(error))
+
+
+@dataclass(frozen=True)
+class ClusterScenario(SpecScenario):
+    family_type: type[SpecFamily[Any]]
+    subject: Cluster
+    faults: Faults
+
+    @property
+    def family(self) -> str:  # type: ignore[override]
+        return self._family.name
+
+    @property
+    def _family(self) -> SpecFamily[Any]:
+        return self.family_type()
+
+    def sentences(self) -> Iterator[str]:
+        yield "at first, all nodes run and reach each other"
+        if self.faults.are_any:
+            yield "nodes crash and start, and the network divides and joins them, in any way"
+            yield from self._always()
+        else:
+            yield from self.settling()
+
+    def settling(self) -> Iterator[str]:
+        """The assumptions where faults are given."""
+        kinds, steps = self.faults.kinds, read_steps(self.faults.steps, self.subject)
+        yield "the cluster settles after each fault, and nothing else fails or is repaired"
+        has_stop = any("planned-stop" in turn for turn in kinds)
+        if has_stop or any(step.kind in {"shutdown", "stop"} for step in steps):
+            yield "a node that is shut down stops as if it had crashed"
+        if any("partition" in turn for turn in kinds[1:]):
+            yield "a split divides only one side of an earlier one"
+        yield from self._always()
+
+    def _always(self) -> Iterator[str]:
+        yield "nodes on one side of a split all reach each other"
+        yield from self._family.assumptions(self.subject)
+
+    @cached_property
+    def problem(self) -> SpecProblem:
+        family, config = self._family, self.subject
+        sizes, constants = family.sizes(config), family.constants(config)
+        return problem_of(family.spec, config, self.faults, sizes, constants)
+
+    def model(self) -> ClusterModel:
+        return ClusterModel(self.instance, adders=self.adders, scenario=self)
+
+    def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Counterexample:
+        rows = [self._row(instance, START, run.initial)]
+        for step in run.steps:
+            row = self._row(instance, self._event(instance, step), step.state)
+            rows.append(replace(row, action=step.action))
+        last = run.steps[-1].state if run.steps else run.initial
+        reasons = ask(instance, last, lambda rules: [*self._family.reasons(self.subject, rules)])
+        conclusion = (f"{capital(context.violation)}.", *reasons)
+        table = RunTable(self.subject.names, rows, self._family.style)
+        return Counterexample(table, self.subject.name, conclusion, context)
+
+    def table(self, events: Sequence[str], states: Sequence[SpecState]) -> RunTable:
+        rows = [self._row(self.instance, *pair) for pair in zip(events, states, strict=True)]
+        return RunTable(self.subject.names, rows, self._family.style)
+
+    def _event(self, instance: SpecInstance, step: SpecStep) -> str:
+        """The docstring of the action, with its arguments in place of {name}."""
+        if step.action == "take_step":
+            return titles_of(self.faults.steps, START)[step.state["turn"]]
+        words = {name: listed(value) for name, value in step.arguments.items()}
+        for base in instance.spec.__mro__:
+            if step.action in vars(base) and (sentence := summary(vars(base)[step.action])):
+                return re.sub(r"\{(\w+)\}", lambda name: words.get(name[1], name[0]), sentence)
+        return f"{step.action}({', '.join(words.values())})."
+
+    def _row(self, instance: SpecInstance, event: str, state: SpecState) -> Row:
+        cells = ask(instance, state, lambda rules: [self._cell(rules, node) for node in Node])
+        pairs = zip(self.subject.names, cells, strict=True)
+        nodes = {name: [*cell.lines, *cell.roles] for name, cell in pairs}
+        return Row(event, cells, data={"nodes": nodes})
+
+    def _cell(self, rules: ClusterSpec, node: Node) -> Cell:
+        if node not in rules.up:
+            return Cell(("down",), Look.DOWN)
+        cell, near = self._family.cell(rules, node), rules.reaches(node)
+        if near == rules.up and node not in rules.isolated:
+            return cell
+        side = f"with {listed(near - {node})}" if len(near) > 1 else "cut off"
+        return replace(cell, lines=(*cell.lines, side), partition=frozenset(n.name for n in near))
+
+
+def _why_unusable(cluster: Cluster) -> str | None:
+    if not 1 <= len(cluster.nodes) <= MOST_NODES:
+        return f"there are {len(cluster.nodes)} nodes; quorate checks 1 to {MOST_NODES}"
+    if len({name.casefold() for name in cluster.names}) < len(cluster.nodes):
+        return "two nodes have the same name; give each its own"
+    return None
+
+
+def _in_capitals(name: str) -> str:
+    return re.sub(r"(?<=[a-z])(?=[A-Z])", "_", name).upper()
+
+
+def _as_clause(sentence: str) -> str:
+    """Without its full stop, and in lower case unless it begins with an abbreviation."""
+    sentence = sentence.removesuffix(".")
+    return sentence if sentence[1:2].isupper() else sentence[:1].lower() + sentence[1:]

@@ -1,0 +1,159 @@
+"""The model of a `ClusterSpec` under given faults, and what it means that a cluster has settled."""
+
+import inspect
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any, get_args
+
+from quorate.checker.portfolio import Engines
+from quorate.checker.specs.model import _for_some
+from quorate.families.kit import spec
+from quorate.families.kit.cluster import Cluster, Outage
+from quorate.families.kit.promises import Faults
+from quorate.families.kit.scenario import ScenarioModel, SpecProblem
+from quorate.families.kit.steps import Situation, read_steps
+from quorate.spec.language import Role
+from quorate.system import Always, Formula, Property, Sometimes, System, Trace
+from quorate.system.connectives import And, Not, Or
+
+MODELLED_FAULTS: Sequence[str] = get_args(spec.Kind)
+
+_WITH_FAULTS = (spec.AnyFaults, spec.CountedFaults, spec.GivenSteps)
+_SETTLED = "_once_settled"
+
+
+def problem_of(
+    own: type[spec.ClusterSpec],
+    cluster: Cluster,
+    faults: Faults,
+    sizes: Mapping[str, Sequence[str]],
+    constants: Mapping[str, Any],
+) -> SpecProblem:
+    """A family's `own` spec, sizes and constants with those of the cluster and its faults."""
+    if cluster.witness is not None:
+        raise TypeError("a ClusterSpec has no witness; make it a node")
+    _refuse_mistakes(own, constants)
+    sizes = {**sizes, "Node": cluster.names}
+    constants = {**constants, "most_splits": max(1, len(cluster.nodes) - 1)}
+    if faults.are_any:
+        return SpecProblem((spec.AnyFaults, own), sizes, constants)
+    if faults.steps:
+        constants |= _step_constants(cluster, faults.steps)
+        return SpecProblem((spec.GivenSteps, own), sizes, constants)
+    outages = cluster.outages(faults.risk)
+    allowed = {
+        (turn, kind)
+        for turn, kinds in enumerate(faults.kinds)
+        for kind in kinds
+        if kind in MODELLED_FAULTS and (outages or kind != "site")
+    }
+    # A sort has at least one member.
+    outages = outages or {"nothing": Outage(frozenset())}
+    constants |= {
+        "turns": len(faults.kinds),
+        "allowed_faults": allowed,
+        "faults_differ": faults.different,
+        "takes_down": {name: set(outage.takes_down) for name, outage in outages.items()},
+        "cuts_off": {name: set(outage.cuts_off) for name, outage in outages.items()},
+    }
+    return SpecProblem((spec.CountedFaults, own), {**sizes, "Outage": [*outages]}, constants)
+
+
+def _step_constants(cluster: Cluster, texts: Sequence[str]) -> dict[str, Any]:
+    after = [Situation.healthy(cluster), *(step.after for step in read_steps(texts, cluster))]
+    return {
+        "turns": len(texts),
+        "up_after": {turn: set(now.running) for turn, now in enumerate(after)},
+        "isolated_after": {turn: set(now.isolated) for turn, now in enumerate(after)},
+        "partition_after": {
+            (turn, node): number
+            for turn, now in enumerate(after)
+            for number, nodes in enumerate(sorted(now.networks, key=sorted))
+            for node in sorted(nodes)
+        },
+    }
+
+
+def _names_in(classes: Sequence[type]) -> set[str]:
+    """What they and their bases add to `ClusterSpec`."""
+    bases = {base for cls in classes for base in cls.__mro__} - {*spec.ClusterSpec.__mro__}
+    names = (name for base in bases for name in (*vars(base), *inspect.get_annotations(base)))
+    return {name for name in names if not name.startswith("__")}
+
+
+def _refuse_mistakes(own: type, constants: Mapping[str, Any]) -> None:
+    """Either would go unnoticed, and a proof would be about another spec than was meant."""
+    names = _names_in([own])
+    if taken := sorted(names & _names_in(_WITH_FAULTS)):
+        raise TypeError(f"{taken[0]} is a name of the kit's faults; rename it in {own.__name__}")
+    if unknown := sorted(constants.keys() - names):
+        raise TypeError(f"{own.__name__} has no constant {unknown[0]}")
+
+
+@dataclass(frozen=True, eq=False)
+class ClusterModel(ScenarioModel):
+    """The cluster has settled if none of the spec's actions is possible. That is computed from
+    their guards, since a condition that is written by hand could miss a cluster that is stuck."""
+
+    @cached_property
+    def is_busy(self) -> Formula:
+        own = {method.name for method in self.instance.with_role(Role.ACTION)}
+        possible = []
+        for action in self.compiled.system.actions:
+            if action.name in own:
+                guard = action.guard
+                for parameter in action.parameters:
+                    guard = _for_some(parameter, guard, self.grounding.sizes)
+                possible.append(self.grounding.formula(guard))
+        return Or(*possible)
+
+    @property
+    def has_any_faults(self) -> bool:
+        return issubclass(self.instance.spec, spec.AnyFaults)
+
+    @cached_property
+    def system(self) -> System:
+        """Given faults wait until the cluster has settled, and a family's own do not happen."""
+        system = self.grounding.system
+        if self.has_any_faults:
+            return system
+        faults = {method.name for method in self.instance.with_role(Role.FAULT)}
+        given, actions = _names_in(_WITH_FAULTS), []
+        for action in system.actions:
+            if action.name not in faults:
+                actions.append(action)
+            elif action.name in given:
+                actions.append(replace(action, guard=(Not(self.is_busy), *action.guard)))
+        return replace(system, actions=tuple(actions))
+
+    def engines(self, default: Engines) -> Engines:
+        """Lemmas are inferred from the spec, in which faults do not wait."""
+        return super().engines(default) if self.has_any_faults else default
+
+    def confirm(self, trace: Trace, claim: Property) -> None:
+        super().confirm(trace, replace(claim, name=claim.name.removesuffix(_SETTLED)))
+
+
+@dataclass(frozen=True)
+class HoldsOnceSettled:
+    """`Claim.make_property` for an `@q.always` method that is asked of settled states only."""
+
+    method: str
+
+    def __call__(self, model: ClusterModel) -> Always:
+        always = model.property_of(self.method)
+        if not isinstance(always, Always):
+            raise TypeError(f"{self.method} is not marked with @q.always")
+        return Always(self.method + _SETTLED, Or(model.is_busy, always.formula))
+
+
+@dataclass(frozen=True)
+class ReachedOnceSettled:
+    """`Claim.make_cover` for such a claim."""
+
+    method: str
+
+    def __call__(self, model: ClusterModel) -> Sometimes:
+        reached = model.cover(self.method).formula
+        return Sometimes(self.method + _SETTLED, And(Not(model.is_busy), reached))

@@ -1,0 +1,177 @@
+"""The family that docs/extending/families.md builds, and variants of it."""
+
+import importlib
+import json
+import re
+import shlex
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+import quorate as q
+from quorate.families.kit.spec import Node
+from tests.cli.running import in_a_process, quorate, refused
+
+PAGE = (Path(__file__).parents[2] / "docs/extending/families.md").read_text(encoding="utf-8")
+THREE = "node ash\nnode elm\nnode oak\n"
+SITES = """
+sites = ["east", "west"]
+nodes = [
+    { name = "ash", site = "east" },
+    { name = "elm", site = "east" },
+    { name = "oak", site = "west" },
+]
+links = [{ name = "Fibre", sites = ["east", "west"] }]
+risks = [{ name = "Digger", links = ["Fibre"] }, { name = "Rack", nodes = ["ash", "oak"] }]
+[survives]
+in_order = [{ faults = ["planned-stop", "crash"] }, { faults = ["reboot"] }]
+what_if = [
+    { name = "patch", steps = ["stop ash", "start ash", "stop elm"] },
+    { name = "apart", steps = ["split ash elm oak"] },
+]
+[[accept]]
+claim = "survives-risk(Rack)"
+reason = "it is replaced soon"
+"""
+
+
+def blocks(language):
+    return re.findall(rf"```{language}\n(.*?)```", PAGE, re.DOTALL)
+
+
+def write(name, text):
+    Path(name).write_text(text, encoding="utf-8")
+
+
+@pytest.fixture(autouse=True)
+def page(install, tmp_path, monkeypatch):
+    """The module that the page's blocks of Python make."""
+    install("ministore = plugin:MiniStore", plugin="\n\n".join(blocks("python")))
+    monkeypatch.chdir(tmp_path)
+    write("shop.ministore", *blocks("text"))
+    write("safe.ministore", THREE + "min-replicas 1\n")
+    return importlib.import_module("plugin")
+
+
+def outcomes(file, *claims, **options):
+    report = q.check(file, claims=claims, **options)
+    return {result.title: result.outcome for result in report.results if result.is_claim}
+
+
+def test_the_five_commands_of_the_page_do_what_it_says():
+    (script,) = blocks("sh")
+    commands = [shlex.split(line, comments=True)[1:] for line in script.splitlines()]
+    check, what_if, advise, review, recheck = (quorate(*command) for command in commands)
+    assert [run.returncode for run in (check, what_if, advise, recheck)] == [1, 0, 0, 0]
+    assert "1. The network splits, with ash on one side.\n  2. A majority elects" in check.stdout
+    assert "End: Two masters accept writes. min-replicas is 0 for ash and" in check.stdout
+    assert Path("proofs/one-writer--shop.dot").exists()
+    assert re.findall(r"Outcome \d: accepting writes: (\w+)", what_if.stdout) == ["elm", "oak"]
+    assert "a crash of elm or oak can leave no node accepting writes" in what_if.stdout
+    assert "ministore set min-replicas 1" in advise.stdout
+    assert review.stderr == ""
+    assert "Does only one master accept writes?" in Path("review/shop.html").read_text("utf-8")
+    assert "survives-partition(1)" in recheck.stdout
+
+
+def test_certificates_are_confirmed_only_for_their_own_cluster():
+    assert quorate("check", "safe.ministore", "-o", "out", "--claim", "one-writer").returncode == 0
+    assert quorate("recheck", "out", "--against", "safe.ministore").returncode == 0
+    write("safe.ministore", THREE)
+    assert quorate("recheck", "out", "--against", "safe.ministore").returncode == 1
+
+
+def test_sites_risks_steps_and_acceptances_of_a_supplement_are_asked():
+    write("with.toml", SITES)
+    found = outcomes("safe.ministore", supplement="with.toml")
+    expected = {
+        "survives-site(1)": q.Outcome.NOT_AS_EXPECTED,
+        "survives-risk(Digger)": q.Outcome.AS_EXPECTED,
+        "survives-risk(Rack)": q.Outcome.ACCEPTED,
+        "survives-planned-stop-then-crash": q.Outcome.NOT_AS_EXPECTED,
+        "survives-reboot": q.Outcome.UNDECIDED,
+        "survives-steps(patch)": q.Outcome.AS_EXPECTED,
+        "survives-steps(apart)": q.Outcome.NOT_AS_EXPECTED,
+    }
+    assert {title: found[title] for title in expected} == expected
+    for steps, is_served in (
+        (["lose-site east"], False),
+        (["split east west"], True),
+        (["stop ash", "start ash", "stop elm"], True),
+        (["split ash elm oak"], False),
+    ):
+        answer = q.what_if("safe.ministore", steps, supplement="with.toml")
+        assert all(outcome.running for outcome in answer.outcomes) == is_served
+
+
+def test_a_master_that_is_cut_off_does_not_count_as_surviving():
+    write("pair.ministore", "node ash\nnode elm\n")
+    claim = "survives-isolation(1)"
+    assert outcomes("pair.ministore", claim) == {claim: q.Outcome.NOT_AS_EXPECTED}
+    (outcome,) = q.what_if("pair.ministore", "isolate ash").outcomes
+    assert outcome.summary == "accepting writes: ash (cut off)"
+
+
+def test_mutants_are_refuted_and_their_lines_are_replayed():
+    claims = "import quorate\nstore = quorate.load('safe.ministore')\n"
+    write("claims.py", claims + "CLAIMS = tuple(store.family.claims(store.config))[:2]\n")
+    run = in_a_process("verify", "claims.py", "--json", env={"QUORATE_START_METHOD": "spawn"})
+    assert (run.returncode, run.stderr) == (0, "")
+    mutants = [result for result in json.loads(run.stdout) if result["deviation"]]
+    assert [mutant["verdict"] for mutant in mutants] == ["refuted", "refuted"]
+    shown = quorate("show", mutants[0]["trace_line"], "--text").stdout
+    assert "a master accepts writes without any replica" in shown
+
+
+@pytest.mark.parametrize(("line", "code"), [("log-level debug", 0), ("password hunter2", 3)])
+def test_a_setting_that_the_table_lacks_gives_unknown_and_its_value_is_not_told(line, code):
+    write("other.ministore", f"{THREE}{line}\n")
+    for command in (("check", "--claim", "survives-crash(1)"), ("what-if", "crash ash")):
+        run = quorate(command[0], "other.ministore", *command[1:])
+        assert run.returncode == code
+        assert "hunter2" not in run.stdout
+
+
+@pytest.mark.parametrize(
+    ("text", "why"), [("", "there are 0 nodes"), ("node a\nnode A\n", "the same name")]
+)
+def test_a_cluster_without_nodes_or_with_a_name_twice_is_refused(text, why):
+    write("bad.ministore", text)
+    assert why in refused(quorate("check", "bad.ministore"))
+
+
+def test_what_if_is_unknown_for_a_cluster_that_may_never_settle(page, monkeypatch):
+    class Restless(page.Failover):
+        @q.action
+        def hand_over(self, node: Node) -> None:
+            q.require(node in self.up and self.up != set(Node))
+            self.newest = node
+
+    monkeypatch.setattr(page.MiniStore, "spec", Restless)
+    assert q.what_if("safe.ministore", "crash ash").reason == "the cluster may never settle"
+
+
+def test_a_spec_with_a_name_of_the_faults_or_without_a_given_constant_is_refused(page, monkeypatch):
+    class Clashing(page.Failover):
+        def restart(self) -> None:
+            pass
+
+    loaded = q.load("safe.ministore")
+    monkeypatch.setattr(page.MiniStore, "constants", lambda *_: {"min_replica": 1})
+    with pytest.raises(TypeError, match="Failover has no constant min_replica"):
+        [*loaded.family.claims(loaded.config)]
+    monkeypatch.setattr(page.MiniStore, "spec", Clashing)
+    with pytest.raises(TypeError, match="restart is a name of the kit's faults"):
+        [*loaded.family.claims(loaded.config)]
+
+
+def test_a_setting_that_touches_one_claim_leaves_the_others_decided(page):
+    loaded = q.load("safe.ministore")
+    setting = page.unmodelled(replace(page.SETTINGS, unknown=("survives-crash",)), "x", "", None)
+    config = replace(loaded.config, unmodelled=(setting,))
+    claims = [*loaded.family.claims(config)]
+    unknown = [claim.name for claim in claims if loaded.family.why_unknown(config, claim)]
+    assert unknown == ["survives-crash(1)"]
+    stored = json.loads(json.dumps(loaded.family.encode(claims[0].scenario)))
+    assert loaded.family.decode(stored) == claims[0].scenario
