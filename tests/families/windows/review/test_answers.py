@@ -9,7 +9,12 @@ from quorate.checker.results import Outcome, Result
 from quorate.families.windows.family import Windows
 from quorate.families.windows.importers import parse_native
 from quorate.families.windows.membership.claims.crashes import stops_after, survives_in_a_row
-from quorate.families.windows.review.answers import _stopped, of_faults, of_two_owners
+from quorate.families.windows.review.answers import (
+    _stopped,
+    of_faults,
+    of_turned_off,
+    of_two_owners,
+)
 from quorate.families.windows.review.matrix import Fate, Matrix, MatrixCell, MatrixRow, PairCell
 from quorate.report.html.answers import Answer, completed
 from quorate.report.text.questions import Mark, questions
@@ -125,6 +130,17 @@ def test_a_review_asks_the_questions_of_check_which_name_the_roles_left_out(othe
     asked = [answer.question for answer in completed([], results, lambda _: None)]
     assert asked == [question.text for question in questions(results)]
     assert "Do the cluster and its roles come back by themselves (not asked of B)?" in asked
+
+
+@pytest.mark.parametrize(
+    ("action", "said"), [("turn-off", ["B is turned off without a shutdown."]), ("save", [])]
+)
+def test_only_a_machine_that_is_turned_off_gets_a_warning_about_its_data(action, said):
+    machine = f'{{ name = "vm", kind = "virtual-machine", offline_action = "{action}" }}'
+    role = f'{{ name = "B", resources = [{machine}] }}'
+    text = f'nodes = ["N1", "N2"]\nquorum.mode = "node-majority"\ngroups = [{role}]'
+    answers = of_turned_off(parse_native(text, "c.toml").cluster)
+    assert [answer.sentence for answer in answers if answer.mark is Mark.WARNING] == said
 
 
 def test_where_no_sites_are_named_the_smallest_fault_may_be_the_loss_of_one():

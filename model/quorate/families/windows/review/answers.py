@@ -4,11 +4,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.checker.results import Outcome, Result
+from quorate.families.windows.config import Cluster, OfflineAction, ResourceKind
 from quorate.families.windows.review.matrix import Matrix
 from quorate.families.windows.topics import SITE, UNNOTICED
 from quorate.report.html.answers import Anchor, Answer, Link
 from quorate.report.text.results import some
-from quorate.text import capital, written
+from quorate.text import agreeing, capital, written
 
 ONE_FAULT = Link("one-fault", "Every fault")
 TWO_FAULTS = Link("two-faults", "Every two faults")
@@ -36,6 +37,19 @@ def of_two_owners(results: Sequence[Result], anchor: Anchor) -> Iterator[Answer]
     place = next(filter(None, map(anchor, refuted)), None)
     link = Link(place, "How it happens") if place else None
     yield Answer(question, "For seconds", Outcome.OPEN, sentence, link, is_note=True)
+
+
+def of_turned_off(cluster: Cluster) -> Iterator[Answer]:
+    """No claim covers what a guest has not written when its machine is turned off."""
+    roles = [
+        written(group.name)
+        for group in cluster.groups
+        for machine in group.of_kind(ResourceKind.VIRTUAL_MACHINE)
+        if machine.offline_action is OfflineAction.TURN_OFF
+    ]
+    if names := [*dict.fromkeys(roles)]:
+        sentence = f"{some(names)} {agreeing(names, 'is', 'are')} turned off without a shutdown."
+        yield Answer("Can a planned stop lose data?", "It can", Outcome.OPEN, sentence, None)
 
 
 def _without_sites(answer: Answer) -> Answer:

@@ -23,7 +23,7 @@ from quorate.families.windows.groups.explain.support import chosen, supporting_f
 from quorate.families.windows.groups.explain.violations import violated
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.situation import ResourceState
-from quorate.text import agreeing, written
+from quorate.text import agreeing, capital, written
 
 
 def caveat_in_words(names: GroupNames, caveat: Caveat) -> str:
@@ -159,7 +159,7 @@ def hindrance_in_words(names: GroupNames, hindrance: Hindrance) -> str:
         case HindranceKind.WAITS:
             first = names.groups_listed(hindrance.names)
             which = agreeing(hindrance.names, "which is", "which are")
-            return f"G{group[1:]} waits to start after {first}, {which} not online."
+            return f"{capital(group)} waits to start after {first}, {which} not online."
         case HindranceKind.NO_PATH:
             volumes = names.things_listed(hindrance.names)
             return f"No remaining node has a path to {volumes}, where {group} keeps data."
