@@ -236,8 +236,9 @@ class Simulation:
             counts = state.get("expected", {})
             for teacher in {counts.get(n): n for n in sorted(teachers or nodes)}.values():
                 # Where all or none were quorate, with equal counts, the order has no effect.
-                is_open = teachers and len({(n in teachers, counts.get(n)) for n in nodes}) > 1
-                is_open = is_open or len({state.get("needed", {}).get(n) for n in teachers}) > 1
+                kinds = {(node in teachers, counts.get(node)) for node in nodes}
+                quorums = {state.get("needed", {}).get(node) for node in teachers}
+                is_open = bool(teachers) and (len(kinds) > 1 or len(quorums) > 1)
                 steps += _orders(take, teacher, sorted(nodes) if is_open else [])
         return [*{key(step.state): step for step in steps if step}.values()]
 

@@ -162,21 +162,24 @@ def has_at_most_two_rings(faults: Sequence[Collection[str]]) -> bool:
     return sum(not DIVIDING.isdisjoint(kinds) for kinds in faults) <= 1
 
 
+def _ties_are_open(cluster: Cluster) -> bool:
+    """Whether auto_tie_breaker can favour other rings than the exact half with one fixed node."""
+    listed = cluster.tie_breaker
+    if not listed:
+        return False
+    if isinstance(listed, str):
+        return True
+    return sum(node.id in listed for node in cluster.nodes) > 1 or cluster.all_votes % 2 == 1
+
+
 def membership_with_lemmas(cluster: Cluster) -> list[type[spec.Membership]]:
     """With the lemmas about majorities if they can hold. Where they cannot, finding that out would
     only delay the search for a counterexample."""
     device, listed = cluster.device, cluster.tie_breaker
-    has_one_listed = (
-        sum(node.id in listed for node in cluster.nodes if isinstance(listed, tuple)) <= 1
-    )
-    if (
-        cluster.is_two_node
-        or cluster.stands_last
-        or cluster.starting_votes < cluster.node_votes
-        or not cluster.has_provider
-        or (device and device.algorithm != "ffsplit")
-        or (listed and (isinstance(listed, str) or not has_one_listed or cluster.all_votes % 2))
-    ):
+    needs_no_majority = cluster.is_two_node or cluster.stands_last or not cluster.has_provider
+    expects_too_few = cluster.starting_votes < cluster.node_votes
+    has_other_device = device is not None and device.algorithm != "ffsplit"
+    if needs_no_majority or expects_too_few or has_other_device or _ties_are_open(cluster):
         return [spec.Membership]
     extras = {
         MajorityWithCounts: has_own_counts(cluster),

@@ -1,5 +1,5 @@
 """corosync's votequorum, as of corosync 3.1.7 and corosync-qdevice 3.0.3. The rules V1 to V12 and
-D1 to D4 are listed in docs/linux/corosync.md.
+D1 to D4 are listed in docs/sources/corosync.md.
 
 `Votequorum` has the rules and no action. Each option that needs state is a subclass, so that a
 cluster without the option has no such state. `Membership` adds every fault and repair, and
@@ -89,38 +89,45 @@ class Votequorum(q.Spec):
             self.ring[n] = set(members)
 
     def count(self, members: set[Node], order: Order) -> None:
-        """The members exchange their counts, and decide."""
+        """The members exchange their counts, and decide. The teachers are those who are quorate."""
         teachers = members & self.quorate
-        # V7: the message of a quorate member ends the wait, but it begins again with a later one
-        # if the senders so far have too few votes. A new vote of a QDevice comes later still.
         excused = {
-            n
-            for n in members
-            if teachers
-            and (
-                n not in order.keep_waiting
-                or (
-                    members - teachers <= {n}
-                    and (n in teachers or self.total_votes(n, members) == self.votes_of(members))
-                )
-                or self.votes_of(teachers) + (0 if n in teachers else self.votes[n])
-                >= self.quorum(n, members)
-            )
+            n for n in members if teachers and self.stops_waiting(n, members, teachers, order)
         }
         self.decide(members, excused)
 
+    def stops_waiting(
+        self, node: Node, members: set[Node], teachers: set[Node], order: Order
+    ) -> bool:
+        """V7: the message of a quorate member ends the wait, but it begins again with a later one
+        if the senders so far have too few votes."""
+        return (
+            node not in order.keep_waiting
+            or self.hears_nothing_later(node, members, teachers)
+            or self.first_votes(node, teachers) >= self.quorum(node, members)
+        )
+
+    def hears_nothing_later(self, node: Node, members: set[Node], teachers: set[Node]) -> bool:
+        """All other members are quorate, and no new vote of a QDevice follows their messages."""
+        return members - teachers <= {node} and (
+            node in teachers or self.total_votes(node, members) == self.votes_of(members)
+        )
+
+    def first_votes(self, node: Node, teachers: set[Node]) -> int:
+        """Those of the quorate members, and its own."""
+        return self.votes_of(teachers) + (0 if node in teachers else self.votes[node])
+
     def decide(self, members: set[Node], excused: set[Node]) -> None:
-        """V7: a node waits for all whenever it is not quorate, and not only after its start."""
         self.quorate = (self.quorate - members) | {
-            n
-            for n in members
-            if self.suffices(n, members)
-            and (
-                not self.wait_for_all
-                or n in excused
-                or self.total_votes(n, members) == self.expected_votes(n)
-            )
+            n for n in members if self.suffices(n, members) and self.may_go_on(n, members, excused)
         }
+
+    def may_go_on(self, node: Node, members: set[Node], excused: set[Node]) -> bool:
+        """V7: a node waits for all whenever it is not quorate, and not only after its start."""
+        return not self.wait_for_all or node in excused or self.has_all_votes(node, members)
+
+    def has_all_votes(self, node: Node, members: set[Node]) -> bool:
+        return self.total_votes(node, members) == self.expected_votes(node)
 
     def halt(self, nodes: set[Node]) -> None:
         """V12: a clean stop counts as a crash does. A node keeps nothing for its next start."""
@@ -171,32 +178,21 @@ class Counts(Votequorum):
         q.require(not teachers or order.teacher in teachers)
         present = self.votes_of(members) + self.device_votes
         highest = max(self.expected[n] if n in teachers else 0 for n in Node)
-        # V5: a node learns if it is not quorate when the message of a quorate one arrives. That
-        # is certain if the other members cannot make it quorate first.
         learners = {
             n
             for n in members
-            if teachers
-            and (
-                n not in order.keep_expected
-                or (
-                    n not in teachers | self.acquainted
-                    and not self.may_suffice(n, members - teachers)
-                )
-            )
+            if teachers and (n not in order.keep_expected or self.must_learn(n, members, teachers))
         }
         # V3
         expected = {
             n: max(present, self.expected_votes(order.teacher if n in learners else n))
             for n in Node
         }
-        # V2: quorum falls only for a learner, and not if it has noted its old expected votes for
-        # another member that was not quorate.
+        # V2: quorum falls only for a learner.
         kept = {
             n
             for n in members
-            if n not in learners
-            or (n in order.keep_quorum and (n in self.acquainted or not members - teachers <= {n}))
+            if n not in learners or self.keeps_quorum(n, members, teachers, order)
         }
         top = {n for n in teachers if self.expected[n] == highest}
         second = max(self.expected[n] if n in teachers - top else 0 for n in Node)
@@ -207,6 +203,21 @@ class Counts(Votequorum):
             self.needed[n] = self.unless_two_node(max(needed, least), members)
             self.expected[n] = expected[n]
         super().count(members, order)
+
+    def must_learn(self, node: Node, members: set[Node], teachers: set[Node]) -> bool:
+        """V5: a node learns if it is not quorate when the message of a quorate one arrives. That is
+        certain if the other members cannot make it quorate first."""
+        return node not in teachers | self.acquainted and not self.may_suffice(
+            node, members - teachers
+        )
+
+    def keeps_quorum(
+        self, node: Node, members: set[Node], teachers: set[Node], order: Order
+    ) -> bool:
+        """It has noted its old expected votes for another member that was not quorate."""
+        return node in order.keep_quorum and (
+            node in self.acquainted or not members - teachers <= {node}
+        )
 
     def may_suffice(self, node: Node, members: set[Node]) -> bool:
         """Some of these members could make the node quorate."""
@@ -268,7 +279,12 @@ class TieBreaker(Votequorum):
         return any(self.lowest[node] == n for n in members)
 
     def suffices(self, node: Node, members: set[Node]) -> bool:
-        return super().suffices(node, members) or (
+        return super().suffices(node, members) or self.wins_by_tie_breaker(node, members)
+
+    def wins_by_tie_breaker(self, node: Node, members: set[Node]) -> bool:
+        """The ring has half of the votes, those who have left it are no quorum, and it is the
+        favoured half."""
+        return (
             self.votes_of(members) == self.expected_votes(node) // 2
             and self.previous_size[node] - len(members) < self.quorum(node, members)
             and self.is_favoured(node, members)
@@ -320,16 +336,14 @@ class ListBreaksTie(TieBreaker):
     def is_favoured(self, node: Node, members: set[Node]) -> bool:
         return node in self.favoured
 
+    def comes_first(self, member: Node, ring: set[Node]) -> bool:
+        """It is listed, and after no node of the ring."""
+        rank = self.rank[member]
+        return rank > 0 and not any(0 < self.rank[other] < rank for other in ring)
+
     def regroup(self, members: set[Node]) -> None:
-        """A listed member must not come after any node of the previous ring."""
-        self.favoured = (self.favoured - members) | {
-            n
-            for n in members
-            if any(
-                self.rank[m] > 0 and not any(0 < self.rank[p] < self.rank[m] for p in self.ring[n])
-                for m in members
-            )
-        }
+        favoured = {n for n in members if any(self.comes_first(m, self.ring[n]) for m in members)}
+        self.favoured = (self.favoured - members) | favoured
         super().regroup(members)
 
 
