@@ -5,8 +5,8 @@ import json
 import pytest
 
 from quorate.errors import InputError
+from quorate.families.kit.scenario import ask
 from quorate.families.proxmox.config import Pool, Zone
-from quorate.families.proxmox.model import ask
 from quorate.families.proxmox.simulation import Simulator
 from tests.families.proxmox.folders import corosync_conf, read
 

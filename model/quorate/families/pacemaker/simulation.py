@@ -1,21 +1,20 @@
 """Runs the specs of placement and order in Python, for `what-if` and to compare them with the real
 scheduler. Nothing is cut or merged here."""
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import combinations, islice
-from typing import Any, NamedTuple, TypeVar
+from typing import NamedTuple
 
+from quorate.families.kit.scenario import ask
 from quorate.families.pacemaker import spec
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.cut import cut_for
 from quorate.families.pacemaker.ordering import RISING, Operation, ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.units import Key
-from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter
-from quorate.spec.language import Role
 
-_T = TypeVar("_T")
 Placed = Mapping[Key, frozenset[str]]
 
 MOST_PLACEMENTS = 5000
@@ -23,15 +22,6 @@ MOST_PLACEMENTS = 5000
 
 class TooManyPlacements(Exception):
     """There are more than `MOST_PLACEMENTS`."""
-
-
-def _evaluated(instance: SpecInstance, function: Callable[[Any], _T]) -> _T:
-    python, method = (
-        Interpreter(instance),
-        Method(function.__name__, Role.ALWAYS, None, (), function),
-    )
-    result: _T = python.evaluate(method, {}, next(python.initial_states()))
-    return result
 
 
 def placements(
@@ -73,7 +63,9 @@ def placements(
         rules.lost = {hosts[node] for node in lost}
         return [*islice(choices(rules, {}), 1 if seen else MOST_PLACEMENTS + 1)]
 
-    if len(outcomes := _evaluated(instance, search)) > MOST_PLACEMENTS:
+    start = next(Interpreter(instance).initial_states())
+    outcomes: list[Placed] = ask(instance, start, search)
+    if len(outcomes) > MOST_PLACEMENTS:
         raise TooManyPlacements
     return outcomes
 

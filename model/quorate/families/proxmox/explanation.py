@@ -9,8 +9,9 @@ from quorate.checker.model import Context
 from quorate.families.corosync import explanation as quorum
 from quorate.families.corosync.explanation import Standings
 from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
+from quorate.families.kit.scenario import ask
 from quorate.families.proxmox.config import Config, NodeRule, ResourceRule
-from quorate.families.proxmox.model import Rules, ask
+from quorate.families.proxmox.model import Rules
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.spec.language import Sort

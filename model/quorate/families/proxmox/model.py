@@ -2,7 +2,7 @@
 
 import inspect
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any
@@ -12,9 +12,7 @@ from quorate.families.corosync.model import instance_of
 from quorate.families.kit.cluster import Nodes, Promises
 from quorate.families.proxmox import spec
 from quorate.families.proxmox.config import Config, Guest, NodeRule, Pool, Zone
-from quorate.spec.instance import Method, SpecInstance
-from quorate.spec.interpreter import Interpreter, SpecState
-from quorate.spec.language import Role
+from quorate.spec.instance import SpecInstance
 
 _NONE: frozenset[str] = frozenset()
 
@@ -374,8 +372,3 @@ def _pool_constants(pools: Sequence[Pool], guests: Mapping[str, Needs]) -> dict[
         "zone_hosts": {key: set(zone.hosts) for key, zone in zones.items()},
         "zone_monitors": {key: set(zone.monitors) for key, zone in zones.items()},
     }
-
-
-def ask(instance: SpecInstance, state: SpecState, question: Callable[[Any], Any]) -> Any:
-    """What a function of the spec's object returns in this state."""
-    return Interpreter(instance).evaluate(Method("ask", Role.ALWAYS, None, (), question), {}, state)

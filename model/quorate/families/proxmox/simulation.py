@@ -22,10 +22,11 @@ from quorate.families.corosync.model import (
 from quorate.families.corosync.spec import Node
 from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.names import StepError
+from quorate.families.kit.scenario import ask
 from quorate.families.kit.steps import Situation, follow
 from quorate.families.proxmox import spec
 from quorate.families.proxmox.config import Config
-from quorate.families.proxmox.model import Cut, Rules, ask
+from quorate.families.proxmox.model import Cut, Rules
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecState, key
 from quorate.text import written

@@ -12,11 +12,12 @@ from quorate.families.corosync.explanation import as_json, counted, listed, quor
 from quorate.families.corosync.model import TooManyStates
 from quorate.families.kit.names import StepError
 from quorate.families.kit.runs import Row, RunTable
+from quorate.families.kit.scenario import ask
 from quorate.families.kit.steps import count_past, titles_of
 from quorate.families.kit.what_if import course_of, starting
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.explanation import STYLE, called, cells, why_down
-from quorate.families.proxmox.model import Rules, ask
+from quorate.families.proxmox.model import Rules
 from quorate.families.proxmox.simulation import Course, Open, Simulator, Stage
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.text import agreeing, capital, number_of, written

@@ -15,9 +15,7 @@ from quorate.families.corosync.recognition import is_conf, is_status, shows_vote
 from quorate.families.kit.supplement import Table
 from quorate.families.proxmox.config import MOST_GUESTS, Config
 from quorate.families.proxmox.readers.config import Sources, config_of
-from quorate.families.proxmox.readers.pasted import Shown
-from quorate.families.proxmox.readers.syntax import File, Report
-from quorate.families.proxmox.recognition import (
+from quorate.families.proxmox.readers.layout import (
     FILES,
     GUEST_FILE,
     GUEST_FOLDERS,
@@ -32,6 +30,8 @@ from quorate.families.proxmox.recognition import (
     pasted_text,
     root_of,
 )
+from quorate.families.proxmox.readers.pasted import Shown
+from quorate.families.proxmox.readers.syntax import File, Report
 from quorate.text import written
 
 

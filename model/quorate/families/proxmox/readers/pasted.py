@@ -18,8 +18,8 @@ from quorate.families.corosync.reading import (
 )
 from quorate.families.kit.terminal import Output
 from quorate.families.proxmox.config import MOST_GUESTS, UNLISTED, Guest
+from quorate.families.proxmox.readers.layout import FILES, GUEST_FOLDERS, HA_FILES
 from quorate.families.proxmox.readers.syntax import NODE, File, Section, items
-from quorate.families.proxmox.recognition import FILES, GUEST_FOLDERS, HA_FILES
 
 _FILE_OF = {
     "ha-manager config": "resources.cfg",
