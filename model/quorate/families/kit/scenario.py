@@ -10,13 +10,13 @@ from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import SpecMutant
 from quorate.checker.specs.model import SpecModel
 from quorate.families.kit import stored
+from quorate.families.kit.runs import named
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecRun, SpecState
-from quorate.spec.language import Role, Sort, Spec
+from quorate.spec.language import Role, Spec
 from quorate.spec.types import exact
 from quorate.system import Trace
 from quorate.system.first_order.grounding import Grounding
-from quorate.text import LISTED, abridged, enumerated, quoted, written
 
 _T = TypeVar("_T")
 
@@ -67,11 +67,8 @@ def ask(instance: SpecInstance, state: SpecState, question: Callable[[Any], _T])
 
 def listed(value: Any, last: str = "and") -> str:
     """A value of the spec in a sentence, such as a node or a set of nodes."""
-    if isinstance(value, Sort):
-        return quoted(written(value.name))
-    if not isinstance(value, set | frozenset | list):
-        return written(str(value))
-    return enumerated(abridged(sorted(map(listed, value)), LISTED), last) or "none"
+    members = value if isinstance(value, set | frozenset) else [value]
+    return named(sorted(map(str, members)), last) or "none"
 
 
 @lru_cache(maxsize=16)
