@@ -12,8 +12,8 @@ from quorate.families.windows.membership.claims.crashes import stops_after, surv
 from quorate.families.windows.review.answers import (
     _stopped,
     of_faults,
-    of_turned_off,
     of_two_owners,
+    of_uncovered_roles,
 )
 from quorate.families.windows.review.matrix import Fate, Matrix, MatrixCell, MatrixRow, PairCell
 from quorate.report.html.answers import Answer, completed
@@ -139,7 +139,7 @@ def test_only_a_machine_that_is_turned_off_gets_a_warning_about_its_data(action,
     machine = f'{{ name = "vm", kind = "virtual-machine", offline_action = "{action}" }}'
     role = f'{{ name = "B", resources = [{machine}] }}'
     text = f'nodes = ["N1", "N2"]\nquorum.mode = "node-majority"\ngroups = [{role}]'
-    answers = of_turned_off(parse_native(text, "c.toml").cluster)
+    answers = of_uncovered_roles(parse_native(text, "c.toml").cluster)
     assert [answer.sentence for answer in answers if answer.mark is Mark.WARNING] == said
 
 
@@ -183,3 +183,20 @@ def test_a_run_that_refutes_a_certain_stop_is_not_titled_as_survival():
     claim = stops_after(survives_in_a_row(parse_native(text, "c.toml").cluster, 1))
     [refuted] = run([Query(claim, QueryKind.CLAIM)], Limits(processes=1), certify=False)
     assert refuted.run.outline.conclusion[0].startswith("The cluster does not always stop: ")
+
+
+@pytest.mark.parametrize(
+    ("keys", "said"),
+    [
+        ('stateless = true, resources = ["b"]', "B is stateless, so that is not ruled out."),
+        (
+            'resources = [{ name = "d", kind = "disk" }]',
+            "The file does not say what writes to a disk of B.",
+        ),
+    ],
+)
+def test_a_role_that_the_claims_about_data_leave_out_gets_a_warning(keys, said):
+    role = f'{{ name = "B", {keys} }}'
+    text = f'nodes = ["N1", "N2"]\nquorum.mode = "node-majority"\ngroups = [{role}]'
+    answers = of_uncovered_roles(parse_native(text, "c.toml").cluster)
+    assert [(answer.sentence, answer.mark) for answer in answers] == [(said, Mark.WARNING)]

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from quorate.checker.results import Outcome, Result
-from quorate.families.windows.config import Cluster, OfflineAction, ResourceKind
+from quorate.families.windows.config import Cluster, Group, OfflineAction, ResourceKind
 from quorate.families.windows.review.matrix import Matrix
 from quorate.families.windows.topics import SITE, UNNOTICED
 from quorate.report.html.answers import Anchor, Answer, Link
@@ -39,17 +39,36 @@ def of_two_owners(results: Sequence[Result], anchor: Anchor) -> Iterator[Answer]
     yield Answer(question, "For seconds", Outcome.OPEN, sentence, link, is_note=True)
 
 
-def of_turned_off(cluster: Cluster) -> Iterator[Answer]:
-    """No claim covers what a guest has not written when its machine is turned off."""
-    roles = [
-        written(group.name)
-        for group in cluster.groups
-        for machine in group.of_kind(ResourceKind.VIRTUAL_MACHINE)
-        if machine.offline_action is OfflineAction.TURN_OFF
-    ]
-    if names := [*dict.fromkeys(roles)]:
-        sentence = f"{some(names)} {agreeing(names, 'is', 'are')} turned off without a shutdown."
-        yield Answer("Can a planned stop lose data?", "It can", Outcome.OPEN, sentence, None)
+def of_uncovered_roles(cluster: Cluster) -> Iterator[Answer]:
+    """Warnings about roles that the claims about data leave out."""
+    loses_data = "Can a planned stop lose data?"
+    turned_off = [group for group in cluster.groups if _is_turned_off(group)]
+    if turned_off:
+        sentence = f"{_these_are(turned_off)} turned off without a shutdown."
+        yield Answer(loses_data, "It can", Outcome.OPEN, sentence, None)
+    unwritten = [group for group in cluster.groups if group.disks - group.data]
+    if unwritten:
+        sentence = f"The file does not say what writes to a disk of {_names(unwritten)}."
+        question = "Is all data on disks written before they go offline?"
+        yield Answer(question, "Not checked", Outcome.OPEN, sentence, None)
+    movable = (g for g in cluster.groups if len(g.possible_owners(cluster.may_belong)) > 1)
+    stateless = [group for group in movable if group.stateless]
+    if stateless:
+        sentence = f"{_these_are(stateless)} stateless, so that is not ruled out."
+        yield Answer("Can a role run twice?", "It can", Outcome.OPEN, sentence, None)
+
+
+def _is_turned_off(group: Group) -> bool:
+    machines = group.of_kind(ResourceKind.VIRTUAL_MACHINE)
+    return any(machine.offline_action is OfflineAction.TURN_OFF for machine in machines)
+
+
+def _names(groups: Sequence[Group]) -> str:
+    return some([written(group.name) for group in groups])
+
+
+def _these_are(groups: Sequence[Group]) -> str:
+    return f"{_names(groups)} {agreeing([group.name for group in groups], 'is', 'are')}"
 
 
 def _without_sites(answer: Answer) -> Answer:

@@ -21,7 +21,7 @@ from quorate.families.windows.membership.explain.steps import explain
 from quorate.families.windows.membership.explain.vote_text import arithmetic
 from quorate.families.windows.membership.picture.diagram import cutouts as cutouts_of_membership
 from quorate.families.windows.membership.picture.site_plan import site_plan
-from quorate.families.windows.review.answers import of_faults, of_turned_off, of_two_owners
+from quorate.families.windows.review.answers import of_faults, of_two_owners, of_uncovered_roles
 from quorate.families.windows.review.availability import chart, of_risks, why_not_counted
 from quorate.families.windows.review.configuration import (
     GROUPS,
@@ -60,7 +60,7 @@ class WindowsReview(ReviewBuilder):
             ),
             "whether anything is configured wrongly": lambda: [anything_wrong(self.checked.notes)],
             "whether a role can have two owners": partial(of_two_owners, results, self.anchor),
-            "whether a stop loses data": partial(of_turned_off, self.imported.cluster),
+            "the roles that claims leave out": partial(of_uncovered_roles, self.imported.cluster),
             "what to change, in short": lambda: [what_to_change(self.advice, results)],
             "whether a shared risk stops it": lambda: (
                 [of_risks(self._figures, self._reliability.risks, results)]
