@@ -24,7 +24,7 @@ help:
 	@echo 'make recheck   confirm the certificates of make verify in fresh solvers, against the claims'
 	@echo 'make recheck-sample  the same for one certificate of each claim name'
 	@echo 'make test      lint, format, types, tests'
-	@echo 'make test-external  the tests that need a browser, PowerShell or Dask'
+	@echo 'make test-external  the tests that need a browser, PowerShell, Dask or fence agents'
 	@echo 'make types-windows  check the types as on Windows'
 	@echo 'make sweep     new random examples, all rows of long tables, and more tests under spawn'
 	@echo 'make oracles   compare the models with the real programs that are installed'

@@ -281,7 +281,7 @@ def test_a_name_that_no_file_can_have_costs_no_other_certificate(copied):
 
 def test_an_export_of_any_name_is_read_with_its_supplement(tmp_path):
     exports = Path(__file__).parents[1] / "testdata" / "windows"
-    export = shutil.copy(exports / "exchange-dag.json", tmp_path / "export.out")
+    export = shutil.copy(exports / "two-node-hyper-v.json", tmp_path / "export.out")
     more = tmp_path / "more.toml"
     more.write_text("failover.fencing = true", encoding="utf-8")
     quorate("check", export, "--with", more, "--claim", "survives-crash(1)", "-o", tmp_path)

@@ -14,6 +14,8 @@ from quorate.report.html.answers import by_topic
 from quorate.system import Ceases, Sometimes, Unknown
 from tests.families.store import Store, StoreFamily
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 GOOD = Store("Orders", 2, 2, (("a", "east"), ("b", "west"), ("c", "north")))
 STALE = replace(GOOD, write=1)
 LIMITS = Limits(processes=1)

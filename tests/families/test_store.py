@@ -11,6 +11,8 @@ import pytest
 from quorate.checker.installed import families
 from tests.cli.running import in_a_process, quorate, refused
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 ENTRY = "store = store:StoreFamily"
 ZONES = "[zones]\na = east\nb = west\nc = north\n"
 FILES = {
@@ -87,9 +89,10 @@ def test_unusable_file_is_refused_in_the_words_of_its_family():
 def test_hostile_names_stay_text():
     text = FILES["stale.ini"].replace("Carts", "<b>&lt;\x1b[2J").replace("a = ", '<i>"\\N = ')
     Path("hostile.ini").write_text(text, encoding="utf-8")
-    for arguments in (["review", "-o", "out"], ["advise"], ["compare", "good.ini"]):
-        assert "<b>&lt;\\x1b[2J" in quorate(*arguments, "hostile.ini").stdout
-    assert "# By hand: storectl" in quorate("advise", "hostile.ini").stdout
+    for arguments in (["review", "-o", "out"], ["compare", "good.ini"], ["advise"]):
+        printed = quorate(*arguments, "hostile.ini").stdout
+        assert "<b>&lt;\\x1b[2J" in printed
+    assert "# By hand: storectl" in printed
     [page], [picture] = Path("out").glob("*.html"), Path("out").glob("*.svg")
     assert not re.search("<[bi]>|\x1b", read(page))
     assert '<i>"\\n' in "".join(ElementTree.parse(picture).getroot().itertext())

@@ -26,6 +26,8 @@ from quorate.spec.debugger import NO_ERRORS
 from quorate.system import Proved, Refuted
 from tests.cli import running
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 BACK, TWICE = "comes-back-after-crash of app", "no-dual-activity of app"
 SPLIT, STAYS = "survives-partition(1)", "stays-after-failover of app"
 STARTS, STOPS = "online-needs-dependencies of app", "offline-in-reverse of app"

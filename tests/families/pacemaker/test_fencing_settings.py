@@ -49,6 +49,7 @@ def test_every_parameter_of_the_fencer_is_known() -> None:
     assert missing(FENCER_PARAMETERS, parameters(output(fencer, "metadata"))) == []
 
 
+@pytest.mark.external
 def test_every_installed_agent_and_its_parameters_are_known() -> None:
     agents = [p for p in installed("usr/sbin/fence_*") if p.name not in NO_AGENTS | WITHOUT_RULES]
     assert [path.name for path in agents if path.name not in AGENTS] == []
