@@ -60,10 +60,10 @@ test-external: $(READY)
 types-windows: $(READY)
 	$(VENV)/bin/python -m mypy --platform win32 --cache-dir .mypy_cache/win32
 
-# tests/sweeping.py marks what this runs.
+# tests/sweeping.py marks what this runs. tests/cli checks a cluster of each family.
 sweep: $(READY)
 	QUORATE_SWEEP=10 $(PYTEST) -m 'swept or drawn or hypothesis'
-	QUORATE_START_METHOD=spawn $(PYTEST) -m 'not swept' tests/checker tests/cli tests/families
+	QUORATE_START_METHOD=spawn $(PYTEST) -m 'not swept' tests/checker tests/cli
 
 # docs/linux/conformance.md has the long runs.
 oracles: $(READY)

@@ -10,6 +10,8 @@ import pytest
 import quorate
 from quorate.spec import language
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 DOCS = Path(__file__).parents[1] / "docs"
 PAGE = (DOCS / "reference/api.md").read_text(encoding="utf-8")
 LEASE = Path(__file__).parent / "families" / "lease.py"

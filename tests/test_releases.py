@@ -24,6 +24,8 @@ from quorate.checker.installed import families
 from quorate.cli import main
 from tests.cli.running import in_a_process, quorate, refused
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 pytest_plugins = ["pytester"]
 
 RELEASES = Path(__file__).parent / "testdata" / "releases"

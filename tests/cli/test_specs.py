@@ -11,7 +11,6 @@ from quorate.checker.parallel.processes import start_method
 from quorate.spec.interpreter import Interpreter
 from tests.cli.running import in_a_process, quorate, refused
 from tests.cli.test_pytest_plugin import PLUGIN
-from tests.sweeping import more
 
 pytest_plugins = ("pytester",)
 
@@ -292,7 +291,7 @@ class Voting(q.Spec):
 """
 
 
-@pytest.mark.parametrize("sizes", ["10", "3,10", *more(["10,any"])])
+@pytest.mark.parametrize("sizes", ["10", "3,10", "10,any"])
 def test_a_size_that_a_proof_for_any_size_covers_is_not_asked(tmp_path, monkeypatch, sizes):
     asked, ask = [], selection.run
 
@@ -302,7 +301,8 @@ def test_a_size_that_a_proof_for_any_size_covers_is_not_asked(tmp_path, monkeypa
 
     monkeypatch.setattr(selection, "run", spy)
     (tmp_path / "spec.py").write_text(HEAD + VOTING, encoding="utf-8")
-    result = quorate("check", "spec.py", "--size", f"Voter={sizes}", cwd=tmp_path)
+    options = ("--claim", "one-majority", "--size", f"Voter={sizes}")
+    result = quorate("check", "spec.py", *options, cwd=tmp_path)
     assert lines(result)[-1].startswith("PASS: 1 property: 1 proved for ")
     assert "Voting, any number of Voter" in asked
     assert "Voting, 10 Voter" not in asked
@@ -310,7 +310,7 @@ def test_a_size_that_a_proof_for_any_size_covers_is_not_asked(tmp_path, monkeypa
 
 def test_a_large_size_is_decided_itself_if_the_claim_fails_at_other_sizes(run):
     body = VOTING.replace("return not (q", "return len(Voter) == 10 or (q")
-    result = run(body, "--size", "Voter=10", "--seconds", "20")
+    result = run(body, "--claim", "one-majority", "--size", "Voter=10", "--seconds", "20")
     assert lines(result)[1:] == [
         "one-majority PROVED for 10 Voter; other sizes were not checked",
         "PASS: 1 property: 1 proved for some sizes.",

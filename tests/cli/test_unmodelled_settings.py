@@ -39,6 +39,8 @@ from tests.cli.running import quorate
 from tests.corpus.cases import cluster
 from tests.handmade import selection
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 DISK = Resource("disk", ResourceKind.DISK)
 SQL = Group("SQL", (DISK, Resource("server", depends_on=Dependency((("disk",),)))))
 WEB = Group("web", (Resource("pages"),), stateless=True)

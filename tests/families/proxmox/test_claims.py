@@ -23,6 +23,7 @@ from quorate.spec.debugger import NO_ERRORS
 from quorate.system import Proved, Refuted
 from tests.families.corosync.clusters import FFSPLIT, cluster
 from tests.families.proxmox.configs import apart, config, on_ceph, prefers, together, vm
+from tests.sweeping import more
 
 BACK = "comes-back-after-crash of vm:1"
 TO_C = (Replication("vm:1", "c"),)
@@ -155,7 +156,17 @@ CASES = {
 }
 
 
-@pytest.mark.parametrize("case", CASES)
+SLOW = (
+    "rebalanced among nodes with its storage",
+    "rebalanced guests stay apart",
+    "two copies in each room",
+    "one copy in each room",
+    "replica first, and two crashes",
+    "qdevice",
+)
+
+
+@pytest.mark.parametrize("case", [*(case for case in CASES if case not in SLOW), *more(SLOW)])
 def test_the_verdict_names_the_cause(case):
     config, title, expected = CASES[case]
     assert expected in ending(config, title)

@@ -29,6 +29,8 @@ from tests.families.proxmox.folders import (
     write,
 )
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 VM, CT = "nodes/oak/qemu-server/200.conf", "nodes/yew/lxc/300.conf"
 posix = pytest.mark.skipif(sys.platform == "win32", reason="needs links and a POSIX shell")
 

@@ -9,6 +9,8 @@ from quorate.families.windows.counting.thresholds import of_pool
 from quorate.families.windows.family import Windows
 from quorate.families.windows.importers import parse_native
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 CAMPUS = Windows().examples()["campus-cluster"].text
 
 

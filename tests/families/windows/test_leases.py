@@ -16,6 +16,8 @@ from quorate.families.windows.encoding import decode, encode
 from quorate.families.windows.importers import native_text, parse_native, read_cluster
 from tests.real_powershell import run_powershell
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 TWO = '["A", "B"]'
 ONE_SUBNET = '[{ name = "A", subnets = ["n"] }, { name = "B", subnets = ["n"] }]'
 TWO_SITES = '[{ name = "A", site = "x" }, { name = "B", site = "y" }]\nsites = ["x", "y"]'

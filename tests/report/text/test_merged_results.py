@@ -17,6 +17,8 @@ from quorate.report.text.results import summary
 from quorate.system import Refuted, Unknown
 from tests.handmade import selection
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 HEAD = """
 name = "Farm"
 version = "2022"

@@ -16,6 +16,8 @@ from quorate.report.text import check as check_report
 from quorate.system import Refuted, Trace, Unknown
 from tests.handmade import selection
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 SHOP = """
 name = "Shop"
 version = "2008"

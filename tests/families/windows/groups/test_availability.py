@@ -39,7 +39,7 @@ from quorate.families.windows.groups.explain.explanation import Explanation
 from quorate.families.windows.groups.explain.narration import Narrator
 from quorate.families.windows.groups.start import beginnings, first_owners
 from quorate.system import Refuted
-from tests.sweeping import one_in, swept
+from tests.sweeping import more, one_in, swept
 
 CRASH, FAILURE, NOT_LEFT, DRAINED, APART = (
     "comes-back-after-crash",
@@ -369,7 +369,7 @@ def test_separation_is_not_required_unless_anti_affinity_is_enforced(
 
 @pytest.mark.parametrize(
     ("nodes", "crashes", "word"),
-    [("ABCDE", 2, "proved"), ("ABCDE", 3, "refuted"), ("ABC", 2, "refuted")],
+    [("ABCDE", 2, "proved"), ("ABC", 2, "refuted"), *more([("ABCDE", 3, "refuted")])],
 )
 def test_several_crashes_are_counted_in_votes(nodes: str, crashes: int, word: str) -> None:
     of = one_group(nodes=nodes, promises=Promises(crashes, False, False, False))

@@ -29,6 +29,8 @@ from quorate.families.windows.groups import Mutant
 from quorate.families.windows.importers import read_cluster
 from tests.sweeping import more
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 FOLDER = Path(__file__).resolve().parents[4] / "proofs" / "clusters"
 
 
