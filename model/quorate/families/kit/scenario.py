@@ -67,7 +67,7 @@ def ask(instance: SpecInstance, state: SpecState, question: Callable[[Any], _T])
 
 def listed(value: Any, last: str = "and") -> str:
     """A value of the spec in a sentence, such as a node or a set of nodes."""
-    members = value if isinstance(value, set | frozenset) else [value]
+    members = value if isinstance(value, set | frozenset | list) else [value]
     return named(sorted(map(str, members)), last) or "none"
 
 
