@@ -43,7 +43,8 @@ class ShownTrace:
 
     def text(self) -> str:
         run = self.replayed
-        end = "and its end breaks the claim" if run.judged else "its end was not checked"
+        end = "and its end reaches the cover" if run.is_cover else "and its end breaks the claim"
+        end = end if run.judged else "its end was not checked"
         replayed = f"Replayed on the plain interpreter: every step is possible, {end}."
         lines = (self.explanation.text(), run.notice, None if run.why_outdated else replayed)
         return "".join(f"{line}\n" for line in lines if line)
@@ -59,9 +60,8 @@ def show(trace: str, claims: Path | None = None) -> ShownTrace:
     line = line_of(trace)
     own = tuple(load_claims(claims, _settings(line))) if claims is not None else ()
     replayed = Replayed(line, Families(own))
-    return ShownTrace(
-        replayed, OutdatedRun(replayed) if replayed.why_outdated else replayed.explained()
-    )
+    refutes = not (replayed.why_outdated or replayed.is_cover)
+    return ShownTrace(replayed, replayed.explained() if refutes else StepsAlone(replayed))
 
 
 def line_of(trace: str) -> str:
@@ -90,10 +90,10 @@ def _read(name: str) -> str:
 
 
 @dataclass(frozen=True)
-class OutdatedRun:
-    """The explanation of a run that today's rules do not allow. That of the family would say that
-    the claim is refuted, so only its steps are used. They come from its data, because JSON
-    keeps the other keys of each step."""
+class StepsAlone:
+    """The explanation of a run that reaches a cover, or that today's rules do not allow. That of
+    the family would say that the claim is refuted, so only its steps are used. They come from its
+    data, because JSON keeps the other keys of each step."""
 
     run: Replayed
 
@@ -108,14 +108,19 @@ class OutdatedRun:
         except Exception:  # A family need not be able to explain what its rules do not allow.
             data = {}
         explained = _steps_in(data, run)
-        ending = [f"When it was stored, it ended with: {run.violation}.", str(run.why_outdated)]
+        if run.why_outdated:
+            title = "a run under other rules than today's"
+            ending = [f"When it was stored, it ended with: {run.violation}.", run.why_outdated]
+        else:
+            title = "a run that reaches its cover"
+            ending = [f"This is the situation that the claim is about: {run.violation}."]
         if run.stored_loop_start is not None:
             ending.insert(0, f"The steps after step {run.stored_loop_start} repeated for ever.")
         conclusion = data.get("conclusion")
         emptied = dict.fromkeys(conclusion) if isinstance(conclusion, dict) else {}
         return {
             **data,
-            "title": f"{run.title}: a run under other rules than today's",
+            "title": f"{run.title}: {title}",
             "steps": [*explained, *_plain_steps(run)[len(explained) :]],
             "conclusion": {**emptied, "sentences": ending},
         }

@@ -199,7 +199,7 @@ class Replayed:
 
     def _read(self, data: Mapping[str, Any], archive: Families) -> None:
         self.claim, self.violation = str(data["claim"]), str(data["broken"])
-        self.about, self._is_cover = str(data.get("about", "")), bool(data["premise"])
+        self.about, self.is_cover = str(data.get("about", "")), bool(data["premise"])
         self._initial = dict(data["initial"])
         self.choices: list[Choice] = [(str(name), dict(inputs)) for name, inputs in data["steps"]]
         self.stored_loop_start: int | None = data.get("loop_start")
@@ -289,7 +289,7 @@ class Replayed:
         trace, claim = replace(steps, loop_start=self.stored_loop_start), self._known
         if claim is None:
             replay(self.system, trace, z3.BoolVal(True))
-        elif self._is_cover:
+        elif self.is_cover:
             replay(self.system, trace, claim.cover(self.model).formula)
         else:
             replay_refutation(self.system, trace, claim.make_property(self.model))

@@ -233,7 +233,7 @@ class SpecModel:
         sizes, formula = self.grounding.sizes, self.grounding.formula
         possible = action.guard
         for parameter in action.parameters:
-            possible = possible if parameter in members else _for_some(parameter, possible, sizes)
+            possible = possible if parameter in members else for_some(parameter, possible, sizes)
         for row in itertools.product(*(fo.values(member.result, sizes) for member in members)):
             chosen = {m: fo.literal(value, m.result) for m, value in zip(members, row, strict=True)}
             is_chosen = fo.and_(*(fo.equal(member(), value) for member, value in chosen.items()))
@@ -245,7 +245,7 @@ class SpecModel:
             )
 
 
-def _for_some(parameter: fo.Symbol, formula: fo.Term, sizes: fo.Sizes) -> fo.Term:
+def for_some(parameter: fo.Symbol, formula: fo.Term, sizes: fo.Sizes) -> fo.Term:
     """`formula` holds for some value of the parameter, which may be a table."""
     rows = itertools.product(*(fo.values(domain, sizes) for domain in parameter.arguments))
     entries = {row: fo.fresh(parameter.result) for row in rows}

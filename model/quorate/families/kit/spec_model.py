@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import Any, get_args
 
 from quorate.checker.portfolio import Engines
-from quorate.checker.specs.model import _for_some
+from quorate.checker.specs.model import for_some
 from quorate.families.kit import spec
 from quorate.families.kit.cluster import Cluster, Outage
 from quorate.families.kit.promises import Faults
@@ -104,7 +104,7 @@ class ClusterModel(ScenarioModel):
             if action.name in own:
                 guard = action.guard
                 for parameter in action.parameters:
-                    guard = _for_some(parameter, guard, self.grounding.sizes)
+                    guard = for_some(parameter, guard, self.grounding.sizes)
                 possible.append(self.grounding.formula(guard))
         return Or(*possible)
 
