@@ -136,18 +136,26 @@ def test_unmodelled_votes_give_no_figures(file):
 
 
 POOLED = """\
-What stops the cluster or its storage pool:
-what has to fail together                         quorum lost in                  faults
-the site Berlin                                   the votes and the storage pool       1
+version = "2022"
+pool = "S2D"
+sites = ["Berlin", "Bonn"]
+nodes = [
+    { name = "A1", site = "Berlin" },
+    { name = "A2", site = "Berlin" },
+    { name = "B1", site = "Bonn" },
+]
+quorum.mode = "node-majority"
 """
 
 
 def test_a_storage_pool_is_counted_and_mentioned(file):
-    pooled = RACKS.replace('"2008"', '"2022"').replace("sites =", 'pool = "S2D"\nsites =', 1)
-    file.write_text(pooled, encoding="utf-8")
+    file.write_text(POOLED, encoding="utf-8")
     run = quorate("availability", file)
     assert run.returncode == 0, run.stderr
-    assert POOLED in run.stdout
+    assert (
+        "What stops the cluster or its storage pool: what has to fail together quorum lost in "
+        "faults the site Berlin the votes and the storage pool 1 "
+    ) in " ".join(run.stdout.split())
     assert "only while its storage pool S2D is online" in run.stdout
 
 

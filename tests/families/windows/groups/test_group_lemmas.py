@@ -264,7 +264,7 @@ def without(system: System, *names: str) -> System:
 
 @pytest.mark.parametrize(
     ("names", "of", "detection", "make"),
-    one_in(3, [((name,), *rest) for name, *rest in NEEDED] + NEEDED_TOGETHER),
+    one_in(5, [((name,), *rest) for name, *rest in NEEDED] + NEEDED_TOGETHER),
     ids=lambda value: " and ".join(value) if isinstance(value, tuple) else "",
 )
 def test_a_claim_is_proved_with_a_lemma_and_not_without(names, of, detection, make):

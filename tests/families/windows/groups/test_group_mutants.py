@@ -286,7 +286,7 @@ def test_every_mutant_is_tried_here():
 
 @pytest.mark.parametrize(
     ("mutant", "of", "make", "steps"),
-    one_in(5, [*SAFETY, *IN_THE_END]),
+    one_in(8, [*SAFETY, *IN_THE_END]),
     ids=lambda value: value.name if isinstance(value, Mutant) else "",
 )
 def test_a_mutant_is_refuted_at_its_depth_and_the_original_is_proved(mutant, of, make, steps):

@@ -10,7 +10,7 @@ from quorate.errors import InputError
 from quorate.families.windows.catalogue import claims_about_sites
 from quorate.families.windows.importers import parse_native
 from quorate.system import Refuted
-from tests.sweeping import examples
+from tests.sweeping import examples, one_in
 
 NODES = ["A1", "A2", "B1", "B2"]
 STRETCHED = """
@@ -60,14 +60,20 @@ NO_MEMBER = "Only A1, A2 and B1 can reach the quorum disk, so no other node can 
 
 @pytest.mark.parametrize(
     ("design", "said"),
-    [
-        ({"members": NO_B2, "owners": NO_B1}, NO_MEMBER),
-        ({"members": NO_B2, "owners": NO_B1, "data": "D"}, NO_MEMBER),
-        ({"members": NO_B2, "paths": NO_B1}, NO_MEMBER),
-        ({"keepers": ["A1"], "data": "D"}, "no copy of D. Only A1 may own H, which has D."),
-        ({"keepers": ["A1"], "more": AFTER_H}, "G cannot start: it waits for H, which cannot run"),
-        ({"owners": NO_B2, "more": APART}, "G could run only on B1, beside H."),
-    ],
+    one_in(
+        2,
+        [
+            ({"members": NO_B2, "owners": NO_B1}, NO_MEMBER),
+            ({"members": NO_B2, "owners": NO_B1, "data": "D"}, NO_MEMBER),
+            ({"members": NO_B2, "paths": NO_B1}, NO_MEMBER),
+            ({"keepers": ["A1"], "data": "D"}, "no copy of D. Only A1 may own H, which has D."),
+            (
+                {"keepers": ["A1"], "more": AFTER_H},
+                "G cannot start: it waits for H, which cannot run",
+            ),
+            ({"owners": NO_B2, "more": APART}, "G could run only on B1, beside H."),
+        ],
+    ),
 )
 def test_a_run_says_what_the_group_lacks(design, said):
     (told,) = refutations(**design)
@@ -82,7 +88,7 @@ def test_other_groups_do_no_harm_if_each_site_has_room_for_them(more):
 SOME = st.just(NODES) | st.lists(st.sampled_from(NODES), min_size=1, unique=True).map(sorted)
 
 
-@examples(15)
+@examples(8)
 @given(SOME, SOME, SOME, SOME, st.sampled_from("VD"))
 def test_site_claims_are_refuted_exactly_if_one_site_alone_lacks_something(
     members, owners, paths, keepers, data

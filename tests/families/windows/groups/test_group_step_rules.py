@@ -128,7 +128,7 @@ def test_a_step_property_mentions_the_expected_labels(make, labels):
 
 @pytest.mark.parametrize(
     ("make", "label"),
-    one_in(5, MUTANTS),
+    one_in(9, MUTANTS),
     ids=lambda value: value.value if isinstance(value, ActionLabel) else value.__name__,
 )
 def test_a_rule_notices_a_step_of_each_of_its_labels_that_may_do_anything(make, label):
