@@ -153,7 +153,7 @@ def test_an_unbounded_parameter_is_refused(to):
 
 @pytest.mark.parametrize("to", ["tla", "aiger"])
 def test_a_spec_that_is_only_run_is_refused_with_what_is_not_compiled(to):
-    with pytest.raises(q.InputError, match=r"bakery\.py:\d+: a process is not compiled"):
+    with pytest.raises(q.InputError, match=r"bakery\.py:\d+: .* a process is not compiled"):
         q.export(FOLDER / "bakery.py", to=to)
 
 

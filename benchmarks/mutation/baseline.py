@@ -86,7 +86,7 @@ class Baseline:
     @cached_property
     def expected(self) -> list[Expected]:
         clock = Clock(30 * QUERY_SECONDS)
-        checker = Checker(self.system, clock.remaining, met=self.discharged)
+        checker = Checker(self.system, clock.remaining, discharged=self.discharged)
         results = []
         for claim in self.target.claims:
             clock.restart()

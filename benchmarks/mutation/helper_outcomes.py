@@ -93,7 +93,7 @@ def on_target(helper: Helper, baseline: Baseline) -> Outcome:
     if killed:
         return replace(surviving, killed=killed, refuted=refuted)
     clock = Clock(QUERY_SECONDS)
-    checker = Checker(system, clock.remaining, met=baseline.discharged)
+    checker = Checker(system, clock.remaining, discharged=baseline.discharged)
     for claim, cover in covers:
         clock.restart()
         if has_no_run(checker.reach(cover, claim.path, claim.depth_bound), clock):

@@ -26,7 +26,7 @@ from quorate.evidence.obligation import Obligation
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.system import Always, Ceases, EachStep, Formula, LeadsTo, Property, Proved, System
 
-PROVING = Engines(searchers=Engines().searchers[1:], settlers=(), unbounded=None)
+PROVING = Engines(searchers=Engines().searchers[1:], liveness_searchers=(), unbounded=None)
 """Without the bounded search, which proves nothing. Some proofs need the search of all states."""
 
 ObligationsOf: TypeAlias = Callable[[System], Iterator[Obligation]]

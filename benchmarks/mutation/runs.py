@@ -46,7 +46,10 @@ def missed(baseline: Baseline, mutant: Mutant) -> str:
     """The cover that the mutant does not reach, or the claim that it should refute and does not.
     Runs without the broken action are runs of the mutant too."""
     clock = Clock(QUERY_SECONDS)
-    checker, reached = Checker(mutant.system, clock.remaining, met=baseline.discharged), set[str]()
+    checker, reached = (
+        Checker(mutant.system, clock.remaining, discharged=baseline.discharged),
+        set[str](),
+    )
     for expected in baseline.expected:
         clock.restart()
         claim = expected.claim

@@ -150,6 +150,25 @@ def test_what_if_is_unknown_for_a_cluster_that_may_never_settle(page, monkeypatc
 
     monkeypatch.setattr(page.MiniStore, "spec", Restless)
     assert q.what_if("safe.ministore", "crash ash").reason == "the cluster may never settle"
+    report = q.check("safe.ministore", claims=["settles", "survives-crash(1)"])
+    verdicts = {result.title: result.verdict for result in report.results if result.is_claim}
+    assert verdicts["settles"] == "refuted"
+    assert verdicts["survives-crash(1)"] != "proved"
+
+
+def test_all_nodes_can_be_cut_off():
+    write("with.toml", "survives.isolation = 3\n")
+    write("three.ministore", THREE)
+    claim = "survives-isolation(3)"
+    (found,) = q.check("three.ministore", claims=[claim], supplement="with.toml").results[:1]
+    assert len(found.claim.scenario.faults.kinds) == 3
+
+
+def test_a_risk_about_a_witness_that_does_not_exist_is_refused():
+    write("with.toml", 'risks = [{ name = "Line", witness = true }]\n')
+    assert "this cluster has no" in refused(
+        quorate("check", "safe.ministore", "--with", "with.toml")
+    )
 
 
 def test_a_spec_with_a_name_of_the_faults_or_without_a_given_constant_is_refused(page, monkeypatch):
@@ -159,19 +178,20 @@ def test_a_spec_with_a_name_of_the_faults_or_without_a_given_constant_is_refused
 
     loaded = q.load("safe.ministore")
     monkeypatch.setattr(page.MiniStore, "constants", lambda *_: {"min_replica": 1})
-    with pytest.raises(TypeError, match="Failover has no constant min_replica"):
+    with pytest.raises(q.InputError, match="Failover has no constant min_replica"):
         [*loaded.family.claims(loaded.config)]
     monkeypatch.setattr(page.MiniStore, "spec", Clashing)
-    with pytest.raises(TypeError, match="restart is a name of the kit's faults"):
+    with pytest.raises(q.InputError, match="restart is a name of the kit's faults"):
         [*loaded.family.claims(loaded.config)]
 
 
 def test_a_setting_that_touches_one_claim_leaves_the_others_decided(page):
-    loaded = q.load("safe.ministore")
+    write("with.toml", 'survives.in_order = [{ faults = ["isolation", "crash"] }]\n')
+    loaded = q.load("safe.ministore", "with.toml")
     setting = page.unmodelled(replace(page.SETTINGS, unknown=("survives-crash",)), "x", "", None)
     config = replace(loaded.config, unmodelled=(setting,))
     claims = [*loaded.family.claims(config)]
     unknown = [claim.name for claim in claims if loaded.family.why_unknown(config, claim)]
-    assert unknown == ["survives-crash(1)"]
+    assert unknown == ["survives-crash(1)", "survives-isolation-then-crash"]
     stored = json.loads(json.dumps(loaded.family.encode(claims[0].scenario)))
     assert loaded.family.decode(stored) == claims[0].scenario

@@ -99,7 +99,7 @@ supplement_option = path_option(
     "--with",
     "supplement",
     metavar="FILE",
-    text="A file with what an export does not contain, as keys of the cluster file.",
+    text="A file with what the configuration does not say, such as sites and promises.",
 )
 
 

@@ -16,7 +16,7 @@ from tests.spec.compiler.specs import ATTRIBUTES, instance_of, random_state, tex
 from tests.sweeping import TIMES
 
 NODE = fo.Members("Node")
-PROTOCOLS = Path(__file__).parents[4] / "proofs" / "specs"
+PROTOCOLS = Path(__file__).parents[3] / "proofs" / "specs"
 TEN = "alternating_bit chain fencing_tokens lock_server paxos primary_backup raft_election"
 TEN += " ring_election toy_consensus two_phase"
 

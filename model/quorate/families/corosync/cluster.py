@@ -61,6 +61,7 @@ class Cluster(kit.Cluster):
     0 without corosync.conf. Raises `Refused` for what corosync does not start with."""
 
     witness_name = "QDevice"
+    isolates_last_node = False
     status_name = "the output of corosync-quorumtool -s or pvecm status"
 
     nodes: tuple[Node, ...]

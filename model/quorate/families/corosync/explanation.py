@@ -202,7 +202,7 @@ class _Ending:
                     "risk": f"{outage} fails",
                 }
                 return f"If {words.get(given['kind'], self.moments[1].event.removesuffix('.'))}"
-        return "In the end"
+        return "After these steps"
 
     def _why_split(self) -> Iterator[str]:
         cluster, actions = self.cluster, tuple(step.action for step in self.run.steps)

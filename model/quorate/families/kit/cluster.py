@@ -125,6 +125,8 @@ class Cluster:
     What is not compared is not stored."""
 
     witness_name: ClassVar[str] = "witness"
+    isolates_last_node: ClassVar[bool] = True
+    """Whether it is a fault to cut off a node that has lost all others already."""
     status_name: ClassVar[str] = "one"
     """What users have to give for `now`."""
 

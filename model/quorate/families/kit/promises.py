@@ -138,7 +138,9 @@ def _promise(name: str, what: str, faults: Faults) -> Promise:
 def _repeated(cluster: Cluster, fault: Fault, times: int) -> Promise:
     """Of more faults than can happen, as many as possible are asked."""
     count, sites = len(cluster.nodes), len(cluster.promised_sites)
-    most = {"crash": count, "witness": 1, "site": sites}.get(fault, count - 1)
+    isolations = count if cluster.isolates_last_node else count - 1
+    limits = {"crash": count, "isolation": isolations, "witness": 1, "site": sites}
+    most = limits.get(fault, count - 1)
     faults = Faults(((fault,),) * max(1, min(times, most)))
     promise = _promise(f"survives-{fault}({times})", _in_words(cluster, fault, times), faults)
     topic, rank = promise.topic, 2 + [*DEFAULT_PROMISES].index(fault)

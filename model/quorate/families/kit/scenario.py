@@ -6,13 +6,14 @@ from functools import cache, cached_property, lru_cache
 from typing import Any, ClassVar, Protocol, Self, TypeVar
 
 from quorate.checker.claim import Claim
+from quorate.checker.failures import what_and_where
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import SpecMutant
 from quorate.checker.specs.model import SpecModel
 from quorate.families.kit import stored
 from quorate.families.kit.runs import named
 from quorate.spec.instance import Method, SpecInstance
-from quorate.spec.interpreter import Interpreter, SpecRun, SpecState
+from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState
 from quorate.spec.language import Role, Spec
 from quorate.spec.types import exact
 from quorate.system import Trace
@@ -61,7 +62,10 @@ def built(problem: Problem) -> SpecInstance:
 def ask(instance: SpecInstance, state: SpecState, question: Callable[[Any], _T]) -> _T:
     """What `question` returns for the spec in this state. It may call the spec's methods."""
     method = Method("ask", Role.ALWAYS, None, (), question)
-    answer: _T = Interpreter(instance).evaluate(method, {}, state)
+    try:
+        answer: _T = Interpreter(instance).evaluate(method, {}, state)
+    except SpecError as error:
+        raise SpecError(what_and_where(error.__cause__ or error)) from error.__cause__
     return answer
 
 

@@ -59,6 +59,11 @@ class _Splits(ClusterSpec):
         for n in side:
             self.partition[n] = unused
 
+    def cut_off(self, node: Node) -> None:
+        self.isolated.add(node)
+        if self.can_divide({node}):
+            self.divide({node})
+
 
 class AnyFaults(_Splits):
     """At any time. Healing and splitting again lead from any partitions to any others."""
@@ -82,9 +87,16 @@ class AnyFaults(_Splits):
         self.divide(side)
 
     @q.fault
+    def isolate(self, node: Node) -> None:
+        """{node} is cut off from all others."""
+        q.require(node in self.up - self.isolated)
+        self.cut_off(node)
+
+    @q.fault
     def heal(self) -> None:
         """The network is whole again."""
-        q.require(any(self.partition[n] > 0 for n in Node))
+        q.require(self.isolated or any(self.partition[n] > 0 for n in Node))
+        self.isolated.clear()
         for n in Node:
             self.partition[n] = 0
 
@@ -150,9 +162,7 @@ class CountedFaults(_InTurns, _Splits):
         """{node} is cut off from all others."""
         q.require(node in self.up - self.isolated)
         self.count_fault("isolation")
-        self.isolated.add(node)
-        if self.can_divide({node}):
-            self.divide({node})
+        self.cut_off(node)
 
     @q.fault
     def split(self, side: set[Node]) -> None:

@@ -7,7 +7,7 @@ from functools import cached_property, partial
 from pathlib import Path
 from typing import Any, ClassVar, TypeVar
 
-from quorate.checker.claim import Claim
+from quorate.checker.claim import Claim, SideCondition
 from quorate.checker.family import Loaded
 from quorate.checker.files import shown
 from quorate.checker.model import Context
@@ -21,14 +21,17 @@ from quorate.families.kit.names import StepError
 from quorate.families.kit.promises import Faults, Promise
 from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
 from quorate.families.kit.scenario import SpecProblem, SpecScenario, ask, listed
+from quorate.families.kit.settings import Unmodelled
 from quorate.families.kit.simulation import START, Simulation, Undecided
 from quorate.families.kit.spec import ClusterSpec, NeedsEveryNode, Node
 from quorate.families.kit.spec_model import (
     MODELLED_FAULTS,
+    SETTLES,
     ClusterModel,
     HoldsOnceSettled,
     ReachedOnceSettled,
     problem_of,
+    settles,
 )
 from quorate.families.kit.steps import read_steps, titles_of
 from quorate.families.kit.supplement import KEYS, Table, supplemented
@@ -36,9 +39,13 @@ from quorate.families.kit.what_if import starting
 from quorate.report.text.what_if import WhatIf
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
+from quorate.spec.language import Role
 from quorate.text import capital
 
 _C = TypeVar("_C", bound=Cluster)
+_IT_SETTLES = SideCondition("the cluster settles", SETTLES)
+_LAST = 100
+"""The rank of a question after all promises."""
 
 
 class SpecFamily(ClusterFamily[_C]):
@@ -77,8 +84,29 @@ class SpecFamily(ClusterFamily[_C]):
         return ()
 
     def claims(self, config: _C) -> Iterator[Claim]:
-        """Those of the promises. Extend it with the results of `claim`."""
-        return (self._survives(config, promise) for promise in promises.promised(config))
+        """Those of the promises, and that the cluster settles. Extend it with the results of
+        `claim`."""
+        yield from (self._survives(config, promise) for promise in promises.promised(config))
+        if self._has_actions:
+            yield self._settles(config)
+
+    @property
+    def _has_actions(self) -> bool:
+        return bool(SpecInstance(self.spec).with_role(Role.ACTION))
+
+    def _settles(self, config: _C) -> Claim:
+        return Claim(
+            SETTLES,
+            "once faults stop, the cluster settles",
+            "the claims about a settled cluster say nothing of one that never settles",
+            "the cluster goes on acting for ever",
+            ClusterScenario(type(self), config, Faults()),
+            settles,
+            None,
+            is_liveness=True,
+            topic="Does the cluster settle once faults stop?",
+            topic_rank=_LAST,
+        )
 
     def claim(
         self,
@@ -108,6 +136,7 @@ class SpecFamily(ClusterFamily[_C]):
             sentence=f"once the cluster has settled, {claim.sentence}",
             make_property=HoldsOnceSettled(method),
             make_cover=ReachedOnceSettled(cover),
+            provided=claim.provided or (_IT_SETTLES if self._has_actions else None),
         )
 
     def _survives(self, config: _C, promise: Promise) -> Claim:
@@ -132,7 +161,7 @@ class SpecFamily(ClusterFamily[_C]):
 
     def why_unknown(self, config: _C, claim: Claim) -> str | None:
         for setting in config.unmodelled:
-            if setting.affects(claim):
+            if setting.affects(claim) or _has_touched_fault(claim, setting):
                 return setting.reason
         if not isinstance(claim.scenario, ClusterScenario):
             return None
@@ -271,6 +300,16 @@ class ClusterScenario(SpecScenario):
             return cell
         side = f"with {listed(near - {node})}" if len(near) > 1 else "cut off"
         return replace(cell, lines=(*cell.lines, side), partition=frozenset(n.name for n in near))
+
+
+def _has_touched_fault(claim: Claim, setting: Unmodelled) -> bool:
+    """A setting that touches one claim of survival touches those that may contain its fault."""
+    touched = {kind for kind in MODELLED_FAULTS if f"survives-{kind}" in setting.claims}
+    if not (touched and isinstance(claim.scenario, ClusterScenario)):
+        return False
+    faults = claim.scenario.faults
+    kinds = {kind for turn in faults.kinds for kind in turn}
+    return bool(faults.steps or kinds & {*touched, "site", "risk"})
 
 
 def _why_unusable(cluster: Cluster) -> str | None:

@@ -8,13 +8,15 @@ from typing import Any, get_args
 
 from quorate.checker.portfolio import Engines
 from quorate.checker.specs.model import for_some
+from quorate.errors import InputError
 from quorate.families.kit import spec
 from quorate.families.kit.cluster import Cluster, Outage
 from quorate.families.kit.promises import Faults
 from quorate.families.kit.scenario import ScenarioModel, SpecProblem
 from quorate.families.kit.steps import Situation, read_steps
+from quorate.spec.instance import place_of
 from quorate.spec.language import Role
-from quorate.system import Always, Formula, Property, Sometimes, System, Trace
+from quorate.system import Always, Ceases, Formula, Property, Sometimes, System, Trace
 from quorate.system.connectives import And, Not, Or
 
 MODELLED_FAULTS: Sequence[str] = get_args(spec.Kind)
@@ -32,7 +34,7 @@ def problem_of(
 ) -> SpecProblem:
     """A family's `own` spec, sizes and constants with those of the cluster and its faults."""
     if cluster.witness is not None:
-        raise TypeError("a ClusterSpec has no witness; make it a node")
+        raise InputError("a ClusterSpec has no witness; make it a node", place_of(own))
     _refuse_mistakes(own, constants)
     sizes = {**sizes, "Node": cluster.names}
     constants = {**constants, "most_splits": max(1, len(cluster.nodes) - 1)}
@@ -86,9 +88,10 @@ def _refuse_mistakes(own: type, constants: Mapping[str, Any]) -> None:
     """Either would go unnoticed, and a proof would be about another spec than was meant."""
     names = _names_in([own])
     if taken := sorted(names & _names_in(_WITH_FAULTS)):
-        raise TypeError(f"{taken[0]} is a name of the kit's faults; rename it in {own.__name__}")
+        raise InputError(f"{taken[0]} is a name of the kit's faults; rename it", place_of(own))
     if unknown := sorted(constants.keys() - names):
-        raise TypeError(f"{own.__name__} has no constant {unknown[0]}")
+        reason = f"{own.__name__} has no constant {unknown[0]}; correct the family's constants"
+        raise InputError(reason, place_of(own))
 
 
 @dataclass(frozen=True, eq=False)
@@ -133,6 +136,15 @@ class ClusterModel(ScenarioModel):
 
     def confirm(self, trace: Trace, claim: Property) -> None:
         super().confirm(trace, replace(claim, name=claim.name.removesuffix(_SETTLED)))
+
+
+SETTLES = "settles"
+
+
+def settles(model: ClusterModel) -> Ceases:
+    """`Claim.make_property`: without further faults, the spec's actions come to an end."""
+    own = tuple(method.name for method in model.instance.with_role(Role.ACTION))
+    return Ceases(SETTLES, allowed=own, counted=own, ranking=())
 
 
 @dataclass(frozen=True)

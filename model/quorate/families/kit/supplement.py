@@ -129,6 +129,8 @@ def supplemented(
         links.append(Link(row.text("name"), row.names("sites", site_names, "sites")))
         if not len(set(links[-1].sites)) == len(links[-1].sites) == 2:
             raise InputError("a link connects two sites; name both", row.place("sites"))
+    keys = ("name", "nodes", "sites", "links", "paths", "witness", "accepted")
+    risk_rows = [*table.rows("risks", *keys)]
     risks = tuple(
         Risk(
             row.text("name"),
@@ -139,10 +141,12 @@ def supplemented(
             bool(row.get("witness", bool)),
             bool(row.get("accepted", bool)),
         )
-        for row in table.rows(
-            "risks", "name", "nodes", "sites", "links", "paths", "witness", "accepted"
-        )
+        for row in risk_rows
     )
+    for number, risk in enumerate(risks):
+        if cluster.witness is None and (risk.witness or risk.paths):
+            reason = f"this cluster has no {cluster.witness_name}; take out witness and paths"
+            raise InputError(reason, risk_rows[number].place())
     acceptances = [*table.rows("accept", "claim", "group", "reason")]
     places = table.origin.places([row.path for row in acceptances])
     cluster = replace(

@@ -103,7 +103,7 @@ def _claim(scenario: PacemakerScenario, method: str, topic: str, **parts: Any) -
     return scenario.claim(method, topic, topic_rank=_RANKS[topic], **parts)
 
 
-def _assumed(config: Config, cone: Sequence[Key]) -> str:
+def _assumed(config: Config, cone: Sequence[Key]) -> tuple[str, ...]:
     """What agents and other sites are taken to do."""
     units = scheduler_of(config).units
     rules = (c for key in cone for c in units[key].locations if c.score < 0 and c.condition)
@@ -117,7 +117,7 @@ def _assumed(config: Config, cone: Sequence[Key]) -> str:
     resources = {config.resource[key.primitive].name for key in cone}
     tickets = (t for t in config.tickets if config.resource[t.resource].name in resources)
     assumptions += sorted({f"this site has the ticket {written(t.name)}" for t in tickets})
-    return ", and that ".join(assumptions)
+    return tuple(assumptions)
 
 
 def _conditions(config: Config, cone: Sequence[Key]) -> Iterator[str]:
@@ -177,7 +177,8 @@ def _comes_back(config: Config, resource: Resource) -> Claim:
         sentence=f"after the crash of any one node, {name} {state} again",
         why="that is what the cluster is for",
         violation=f"{name} stays down",
-        assuming=_assumed(config, cone),
+        assuming=", and that ".join(_assumed(config, cone)),
+        assumptions=_assumed(config, cone),
         provided=_provided(_conditions(config, cone)),
         mutants=(_leaves_stopped(scenario),) if scenario.cut.constants["can_be_fenced"] else (),
         depth_bound=5,
@@ -211,7 +212,8 @@ def _leaves(config: Config, resource: Resource) -> Claim:
         sentence=f"if {name} keeps failing on its node, it {state} on another",
         why="a node can be up and still unable to run it",
         violation=f"{name} stays down",
-        assuming=_assumed(config, cone),
+        assuming=", and that ".join(_assumed(config, cone)),
+        assumptions=_assumed(config, cone),
         provided=_provided(chain(_conditions(config, cone), moving)),
         # To block or stop after a failure is a choice that vendors recommend for some designs.
         expectation=Expectation.OPEN,

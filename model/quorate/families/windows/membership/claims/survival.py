@@ -336,7 +336,8 @@ def with_abrupt_reboots(cluster: Cluster, requirements: Requirements) -> Iterato
         if Fault.REBOOT in faults and cluster.votes_change:
             claim = _survives_in_order(cluster, faults, orderly=False)
             abrupt = "a reboot hands over no vote, as if the node crashed"
-            yield replace(claim, assuming=", and ".join(filter(None, (claim.assuming, abrupt))))
+            parts = tuple(filter(None, (claim.assuming, abrupt)))
+            yield replace(claim, assuming=", and ".join(parts), assumptions=parts)
 
 
 def _survives_in_order(
