@@ -63,10 +63,10 @@ Rack, and the link Berlin - Bonn                       2
 Rack, and the site Bonn                                2
 any 3 of the 5 nodes                                   3
 
-What leaves a group without a node, while the cluster keeps running:
-what has to fail together  groups without a node  faults
-Rack                       SQL                         1
-A1 and A2                  SQL                         2
+What leaves a role without a node, while the cluster keeps running:
+what has to fail together  roles without a node  faults
+Rack                       SQL                        1
+A1 and A2                  SQL                        2
 """
 
 

@@ -443,7 +443,7 @@ def test_every_promise_of_the_catalogue_is_in_the_gallery() -> None:
     """So the facts about each of them are checked above."""
     from quorate.families.windows.groups.explain.violations import Violation as Groups  # noqa: PLC0415
 
-    shown = {recorded(name).frame.shown for name in names()}
+    shown = {recorded(name).context.shown for name in names()}
     # No claim names these: they are ways in which a run shows STOPPED.
     exact = {OfCluster.NOBODY_UP, OfCluster.NOTHING_RUNS, OfCluster.APART, OfCluster.POOL_OFFLINE}
     assert {*Groups, *OfCluster} - shown == exact

@@ -35,11 +35,11 @@ def of_lemmas(asked: StoredSystem) -> list[str]:
     offered = asked.system.offered
     stages = sorted({lemma.stage for lemma in offered})
     leaned_on = [tuple(x for x in offered if x.stage <= stage) for stage in stages]
-    return texts([asked.owed.start, *chain(*map(asked.owed.stage, leaned_on))])
+    return texts([asked.obligations.start, *chain(*map(asked.obligations.stage, leaned_on))])
 
 
 def of_claim(asked: StoredSystem, claim: Property) -> list[str]:
-    return texts(asked.owed.claim(claim, asked.system.offered))
+    return texts(asked.obligations.claim(claim, asked.system.offered))
 
 
 def assert_same(system: System, claims: list[Property]) -> None:

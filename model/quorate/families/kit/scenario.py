@@ -65,7 +65,8 @@ def ask(instance: SpecInstance, state: SpecState, question: Callable[[Any], _T])
     try:
         answer: _T = Interpreter(instance).evaluate(method, {}, state)
     except SpecError as error:
-        raise SpecError(what_and_where(error.__cause__ or error)) from error.__cause__
+        problem = f"fails with {what_and_where(error.__cause__ or error)}"
+        raise SpecError("the family", problem) from error.__cause__
     return answer
 
 
