@@ -195,6 +195,7 @@ class PythonChecker:
         self._search: Search | None = None
         self._refusal = self._why_stopped = ""
         self._most_work: int | None = None
+        self._megabytes = 0
         self._guessed: Mapping[str, Found] = {}
 
     def search(self, remaining_seconds: Callable[[], float], most_calls: int | None = None) -> None:
@@ -259,6 +260,7 @@ class PythonChecker:
             if time.monotonic() > shown_at + 1:
                 shown_at = time.monotonic()
                 announce(f"{ENGINE}, {len(search.states):,} states, depth {search.depth}")
+                self._megabytes = psutil.Process().memory_info().rss >> 20
             if is_guess and search.found:
                 return False
             self._why_stopped = self._limit(search, remaining_seconds(), most_calls)
@@ -275,7 +277,7 @@ class PythonChecker:
             return "the search stopped soon after a failure"
         if most_calls is not None and work > most_calls:
             return "only a brief search was made"
-        if psutil.Process().memory_info().rss > MOST_MEGABYTES << 20:
+        if self._megabytes > MOST_MEGABYTES:
             return f"the search needed more than {MOST_MEGABYTES} MB"
         return "the time was up" if seconds <= 0 else ""
 

@@ -100,7 +100,8 @@ class _Reader:
     __slots__ = ("given", "maker", "state")
 
     def __init__(self, state: State, maker: Maker) -> None:
-        self.state, self.maker, self.given = state, maker, dict[int, Any]()
+        self.state, self.maker = state, maker
+        self.given: dict[int, Any] = {}
 
     def read(self, field: int) -> Any:
         value = self.given[field] = self.maker.make(self.state[field])
@@ -112,18 +113,31 @@ class _Reader:
 
 
 class _Attribute:
-    """Reads its field on first use. From then on, the object has the value itself."""
+    """Reads its `field` on first use. From then on, the object has the value itself."""
 
-    def __init__(self, name: str, start: Any, fields: Callable[[Maker, int], Any]) -> None:
-        self.name, self.start, self.fields = name, start, fields
+    def __init__(self, name: str, start: Any, field: int) -> None:
+        self.name, self.start, self.field = name, start, field
 
     def __get__(self, spec: Any, owner: type) -> Any:
         if spec is None:
             return self.start
         reader, offset = spec.__source__
-        fields = self.fields(reader.maker, offset)
-        value = reader.read(fields) if type(fields) is int else _Entries(reader, fields)
-        spec.__dict__[self.name] = value
+        value = spec.__dict__[self.name] = reader.read(self.field + offset)
+        return value
+
+
+class _DictAttribute:
+    """The same for one with a field for each entry."""
+
+    def __init__(self, name: str, start: Any, layout: Callable[[str, Maker, int], Any]) -> None:
+        self.name, self.start, self.layout = name, start, layout
+
+    def __get__(self, spec: Any, owner: type) -> Any:
+        if spec is None:
+            return self.start
+        reader, offset = spec.__source__
+        fields = self.layout(self.name, reader.maker, offset)
+        value = spec.__dict__[self.name] = _Entries(reader, fields)
         return value
 
 
@@ -174,6 +188,7 @@ class Calls:
             else:
                 self.fields[name] = self._new_field(name, type_)
         self._constants = {a.name for a in instance.attributes if a.is_constant}
+        self._same_everywhere: set[int] = set()
         self._is_typed: dict[tuple[int, int], bool] = {}
         self._layouts: dict[tuple[str, Maker, int], Any] = {}
         attributes = {a.name: self._attribute(a.name, a.start) for a in instance.attributes}
@@ -194,8 +209,17 @@ class Calls:
         self._types.append(type_)
         return len(self.names) - 1
 
-    def _attribute(self, name: str, start: Any) -> _Attribute:
-        return _Attribute(name, start, lambda maker, offset: self._layout(name, maker, offset))
+    def _attribute(self, name: str, start: Any) -> _Attribute | _DictAttribute:
+        own = self.fields[name]
+        if isinstance(own, int):
+            return _Attribute(name, start, own)
+        return _DictAttribute(name, start, self._layout)
+
+    def note_starts(self, starts: Sequence[State]) -> None:
+        """A constant that is the same in all of them tells no two states apart."""
+        constants = (field for field, name in enumerate(self.names) if name in self._constants)
+        same = [field for field in constants if len({start[field] for start in starts}) == 1]
+        self._same_everywhere = {*same, *(field + len(self.names) for field in same)}
 
     def _layout(self, name: str, maker: Maker, offset: int = 0) -> Any:
         """The field, or the fields by their keys. `offset` is that of the state after a step."""
@@ -255,7 +279,7 @@ class Calls:
             # Each call may have written a value that the other has only read, or not even that.
             read |= {field: None for field, _ in set(leaf) ^ set(other)}
         self.count += 1
-        path = tuple(read)
+        path = tuple([field for field in read if field not in self._same_everywhere])
         if path[: len(known)] != known:
             raise self._unrepeatable(call, state)
         return leaf, path
@@ -372,10 +396,14 @@ class Calls:
             if name not in self.fields:
                 reason = f"sets {name}, which is not part of the state; give it a type in the class"
                 raise self._refusal(call, reason)
+            own = self.fields[name]
             try:
-                if type(self.fields[name]) is dict:
+                if isinstance(own, int):
+                    parts: Sequence[tuple[int, Any]] = ((own, value),)
+                else:
                     check_unshared(value, seen)
-                for field, part in self._by_field(name, value, maker):
+                    parts = self._by_field(name, value, maker)
+                for field, part in parts:
                     is_read = field in reader.given
                     if is_read and maker.unchangeable.get(state[field], self) is part:
                         continue

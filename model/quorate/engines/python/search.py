@@ -223,14 +223,17 @@ class Search:
 
     def _add_starts(self) -> None:
         self.calls.count += 1  # The watchdog takes each start for a call.
+        starts = []
         for place, values in enumerate(Interpreter(self._instance).initial_states()):
             self.calls.count += 2
             state = self.calls.encoded(values)
-            packed = self.states.pack(*self._representative(state))
+            starts += [state, self._representative(state)]
+            packed = self.states.pack(*starts[-1])
             if packed not in self.states.numbers:
                 self._starts[len(self.states)] = place, state
                 self.states.add(packed, -1)
         self.calls.count += 1
+        self.calls.note_starts(starts)
         self._level_end = len(self.states)
 
     def _explore(self, may_go_on: Callable[[], bool]) -> None:

@@ -52,6 +52,8 @@ class CallTree(Generic[_Result]):
         return self._node(ended, len(path), state)
 
     def _node(self, ended: Sequence[tuple[Call, Leaf, _Path]], depth: int, state: State) -> _Node:
+        if len(ended) == 1:
+            return self._chain(*ended[0], depth, state)
         results: list[_Result] = []
         by_field: dict[int, list[tuple[Call, Leaf, _Path]]] = {}
         for call, leaf, path in ended:
@@ -69,3 +71,12 @@ class CallTree(Generic[_Result]):
             for field, group in by_field.items()
         )
         return (tuple(results), branches) if results or branches else _EMPTY
+
+    def _chain(self, call: Call, leaf: Leaf, path: _Path, depth: int, state: State) -> _Node:
+        """As `_node`, for the usual case of one call."""
+        results, calls = tuple(self._results_of(call, leaf)), (call,)
+        node: _Node = (results, ()) if results else _EMPTY
+        for end in range(len(path), depth, -1):
+            field = path[end - 1]
+            node = (), ((field, {state[field]: node}, path[:end], calls),)
+        return node

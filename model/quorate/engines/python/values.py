@@ -110,6 +110,10 @@ class Numbering:
 
     def _key(self, value: Any, seen: set[int]) -> _Key:
         cls: Any = type(value)
+        if cls is list or cls is deque:
+            check_unshared(value, seen)
+            longest = value.maxlen if cls is deque else None
+            return cls, longest, tuple([self.number(item, seen) for item in value])
         if isinstance(value, Sort):
             return cls, value.index, ()
         if isinstance(value, enum.Enum):
@@ -127,9 +131,8 @@ class Numbering:
             ordered = pairs if self.keeps_order or cls is OrderedDict else sorted(pairs)
             factory = value.default_factory if cls is defaultdict else None
             return cls, factory, tuple([number for pair in ordered for number in pair])
-        if cls in (list, tuple, deque) or (isinstance(value, tuple) and hasattr(cls, "_fields")):
-            longest = value.maxlen if cls is deque else None
-            return cls, longest, tuple([self.number(item, seen) for item in value])
+        if cls is tuple or (isinstance(value, tuple) and hasattr(cls, "_fields")):
+            return cls, None, tuple([self.number(item, seen) for item in value])
         if hasattr(cls, "__dataclass_params__") and cls.__dataclass_params__.eq:
             names = tuple(field.name for field in dataclasses.fields(cls))
             if others := getattr(value, "__dict__", {}).keys() - set(names):
