@@ -43,10 +43,12 @@ def test_a_claim_is_checked_there(address):
 
 
 def test_a_page_is_written_with_what_was_found_there(address, tmp_path):
-    run = quorate("review", CLUSTERS / "two-nodes.toml", "-o", tmp_path, "--scheduler", address)
-    assert run.stderr == ""
+    review = ("review", CLUSTERS / "three-nodes.toml", "-o", tmp_path)
+    run = quorate(*review, "--scheduler", address)
+    assert (run.returncode, run.stderr) == (0, "")
     assert "Is split brain ruled out, unless somebody forces quorum? Yes." in run.stdout
     assert len(list(tmp_path.glob("*.html"))) == 1
+    assert run.stdout == quorate(*review).stdout
 
 
 @pytest.mark.parametrize("command", [("check",), ("review", "-o", "out")])
