@@ -32,14 +32,23 @@ MEMBERS: ContextVar[Mapping[type, tuple[Any, ...]]] = ContextVar("members")
 
 
 LATE = "__needs_members__"
-"""In a class, the numbers of its lines that have looped over a sort."""
+"""In a class, the numbers of its lines that have looped over a sort. Its module collects them by
+the name of the class, since from Python 3.12 on a comprehension hides the class's namespace."""
 
 
 _COMPREHENSIONS = ("<dictcomp>", "<genexpr>", "<listcomp>", "<setcomp>")
 
 
 def _is_class_body(frame: FrameType) -> bool:
-    return not frame.f_code.co_flags & inspect.CO_OPTIMIZED and "__qualname__" in frame.f_locals
+    """Of a class that finds its module again."""
+    code = frame.f_code
+    if code.co_flags & inspect.CO_OPTIMIZED or code.co_name == "<module>":
+        return False
+    return _globals_of(frame.f_globals.get("__name__", "")) is frame.f_globals
+
+
+def _globals_of(module: str) -> Mapping[str, Any]:
+    return getattr(sys.modules.get(module), "__dict__", {})
 
 
 class _SortType(type):
@@ -61,7 +70,8 @@ def _members_for(caller: FrameType, sort: Any) -> tuple[Any, ...]:
     if not _is_class_body(caller):
         return _members(sort)
     # The start of an attribute is evaluated again when the members are known.
-    caller.f_locals.setdefault(LATE, []).append(caller.f_lineno)
+    lines = caller.f_globals.setdefault(LATE, {})
+    lines.setdefault(caller.f_code.co_qualname, set()).add(caller.f_lineno)
     return (sort(0, sort.__name__),)
 
 
@@ -122,6 +132,9 @@ class Spec:
 
     def __init_subclass__(cls, violates: str | tuple[str, ...] = ()) -> None:
         cls.__violates__ = (violates,) if isinstance(violates, str) else tuple(violates)
+        for base in cls.__mro__:
+            if lines := _globals_of(base.__module__).get(LATE, {}).get(base.__qualname__):
+                setattr(base, LATE, lines)
 
 
 CONSTANT = "constant"

@@ -8,6 +8,7 @@ from random import Random
 
 import pytest
 
+import quorate as q
 from quorate.spec.compiler import compile_spec
 from quorate.spec.instance import SpecInstance
 from quorate.spec.language import ANY
@@ -429,3 +430,21 @@ def test_a_start_that_loops_over_a_sort_is_that_of_cpython(declared, tmp_path, m
         assert not compile_spec(SpecInstance(spec, {"Round": ANY})).names_members
     finally:
         del sys.modules["late_start"]
+
+
+@pytest.mark.parametrize("bases", ["q.Spec", ""])
+def test_a_sort_that_only_a_comprehension_reads_has_all_its_members(bases, tmp_path):
+    (tmp_path / "inner_loop.py").write_text(
+        "import quorate as q\n"
+        "class Node(q.Sort): pass\n"
+        f"class Counts({bases}):\n"
+        "    total: int = sum([len(Node) for _ in (1, 2)])\n"
+        "class Tested(Counts, q.Spec):\n"
+        "    @q.action\n"
+        "    def reset(self): self.total = 0\n"
+        "    @q.sometimes\n"
+        "    def counts_all(self): return self.total == 6\n"
+        "    @q.always\n"
+        "    def all_or_none(self): return self.total in (0, 6)\n"
+    )
+    assert q.check(tmp_path / "inner_loop.py").exit_code == 0
