@@ -103,7 +103,7 @@ class Bench:
         return Run(answer, cpu, time.perf_counter() - start, memory / 1e6, text)
 
     def check(self, file: Path, sizes: Mapping[str, object], *options: str) -> Run:
-        """quorate's own limit is on wall time, so it is set high enough not to matter."""
+        """With a limit of quorate's own that is so high that only the benchmark's counts."""
         sized = (f"--size={sort}={size}" for sort, size in sizes.items())
         return self.check_at_defaults(file, *sized, *options, f"--seconds={10 * self.limit:g}")
 
