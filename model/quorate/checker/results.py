@@ -24,7 +24,7 @@ from quorate.errors import (
     worst_exit_code,
 )
 from quorate.system import HoldsTo, Refuted, Trace, Unknown
-from quorate.text import number_of
+from quorate.text import enumerated, number_of
 
 IMPORTER = "importer"
 """The engine that is named for claims that are not decided because of an unmodelled setting."""
@@ -120,9 +120,14 @@ class Result:
 
     @property
     def condition(self) -> str:
-        """The side condition of a proof, if that was not proved itself; it follows "if"."""
-        is_open = self.is_claim and isinstance(self.answer, ProofFound) and not self.is_met
-        return self.claim.provided.what if is_open and self.claim.provided else ""
+        """What a proof takes for granted: a side condition that was not proved itself, or that
+        the ints that a search has tried are all. It follows "if"."""
+        if not (self.is_claim and isinstance(self.answer, ProofFound)):
+            return ""
+        conditions = [*self.answer.tried]
+        if self.claim.provided and not self.is_met:
+            conditions.append(self.claim.provided.what)
+        return enumerated(conditions)
 
     @property
     def sentence(self) -> str:

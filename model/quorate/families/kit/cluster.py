@@ -58,7 +58,8 @@ class Link:
 
 @dataclass(frozen=True)
 class Risk:
-    """What fails together. `paths` are the nodes that lose contact with the witness."""
+    """What fails together, such as a rack or a power feed. `paths` are the nodes that lose contact
+    with the witness. An `accepted` risk may stop the cluster."""
 
     name: str
     nodes: tuple[str, ...] = ()

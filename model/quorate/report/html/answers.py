@@ -184,7 +184,9 @@ def anything_wrong(notes: Sequence[Note]) -> Answer:
     if unread := sum(note.kind is NoteKind.UNSUPPORTED for note in notes):
         sentence = f"But {number_of(unread, 'setting')} could not be checked."
         return Answer(question, nothing, Outcome.OPEN, sentence, Link("notes", "Which ones"))
-    return Answer(question, nothing, Outcome.AS_EXPECTED, "No setting is a known mistake.", None)
+    return Answer(
+        question, nothing, Outcome.AS_EXPECTED, "Reading the files gave no warning.", None
+    )
 
 
 _CHANGE = "What would you change?"

@@ -195,9 +195,8 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
     for sizes, states, symmetry in searched:
         alike = ", counting those once that differ only in names" if symmetry else ""
         yield f"Searched all {states:,} states{sizes}{alike}."
-    proofs = [result.answer for result in results if isinstance(result.answer, ProofFound)]
-    for text in dict.fromkeys(text for proof in proofs for text in proof.tried):
-        yield f"Assumed: {text}."
+    if any(isinstance(result.answer, ProofFound) and result.answer.tried for result in results):
+        yield "Other ints were not tried. To say that there are none, use q.Range."
     scenario = _scenario(results[0])
     if any(result.is_promised and isinstance(result.answer, ProofFound) for result in results):
         yield from _ranges(scenario.instance)

@@ -44,7 +44,7 @@ TAKEN = Note(NoteKind.DEFAULTED, Place("a.json"), "this is taken to be so")
             (TAKEN,),
             "Nothing was found",
             Outcome.AS_EXPECTED,
-            "No setting is a known mistake.",
+            "Reading the files gave no warning.",
             None,
         ),
     ],

@@ -9,6 +9,7 @@ from functools import cached_property
 from itertools import chain, combinations
 from typing import assert_never
 
+from quorate.families.kit.cluster import Risk as Risk
 from quorate.families.windows.config.cluster import Cluster
 from quorate.families.windows.config.errors import Attribute, Element, Item, Reason, refused
 from quorate.families.windows.config.names import one_of, refuse_bad_names, refuse_unknown_nodes
@@ -46,21 +47,6 @@ class SiteLink:
 
     name: str
     sites: tuple[str, ...]
-
-
-@dataclass(frozen=True)
-class Risk:
-    """Something whose failure takes several parts down at once: a rack, a switch, a power feed, the
-    line of a provider. `paths` names nodes that lose their path to the witness. An `accepted` risk
-    may stop the cluster."""
-
-    name: str
-    nodes: tuple[str, ...] = ()
-    sites: tuple[str, ...] = ()
-    links: tuple[str, ...] = ()
-    paths: tuple[str, ...] = ()
-    witness: bool = False
-    accepted: bool = False
 
 
 @dataclass(frozen=True)
