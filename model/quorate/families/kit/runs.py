@@ -3,7 +3,6 @@
 A family says what each node looks like in a state (`Cell`), and what led there (`Row`).
 """
 
-import enum
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -13,20 +12,12 @@ from typing import Any
 from quorate.checker.explanation import Outline, OutlineStep, heading
 from quorate.checker.model import Context
 from quorate.drawing.captions import box_meaning, captioned, fitted, titled
+from quorate.drawing.looks import COLOURS
+from quorate.drawing.looks import Look as Look  # noqa: PLC0414
 from quorate.drawing.metrics import LEADING, text_width
 from quorate.drawing.rows import Rows
 from quorate.drawing.shapes import Block, Box, Shape, Words
 from quorate.text import LISTED, abridged, enumerated, quoted, written
-
-
-class Look(enum.Enum):
-    """How a node fares. Each has one colour in every family, and they are in the legend's order."""
-
-    ACTIVE = enum.auto()
-    WAITING = enum.auto()
-    IDLE = enum.auto()
-    RESET = enum.auto()
-    DOWN = enum.auto()
 
 
 @dataclass(frozen=True)
@@ -43,13 +34,15 @@ class Cell:
 @dataclass(frozen=True)
 class Row:
     """A state, and the step into it. The picture has the `event`, and the text the `detail` too.
-    JSON also has the name of the `action`, and the keys of `data`."""
+    JSON also has the name of the `action`, and the keys of `data`. `witness` is the state of the
+    witness or QDevice, if there is one; its `partition` has the nodes that reach it."""
 
     event: str
     cells: Sequence[Cell]
     detail: str = ""
     action: str | None = None
     data: Mapping[str, Any] = field(default_factory=dict)
+    witness: Cell | None = None
 
 
 _LEGEND = {Look.ACTIVE: "in service", Look.WAITING: "in between", Look.IDLE: "not in service"}
@@ -133,12 +126,6 @@ class Counterexample:
 
 _SIZE, _GAP, _EVENT_WIDTH, _MOST_ROLES = 9.5, 3.0, 190.0, 4
 _LINE = _SIZE * LEADING
-_COLOURS = {
-    Look.ACTIVE: ("#CFE8CF", "#2E7D32"),
-    Look.WAITING: ("#FBE9C6", "#9A6700"),
-    Look.IDLE: ("white", "#8A8A8A"),
-    Look.RESET: ("#E3D7F0", "#5E3C99"),
-}
 
 
 @dataclass(frozen=True)
@@ -229,7 +216,7 @@ def _wrapped(texts: Sequence[str], width: float) -> Iterator[str]:
 
 def _filled(box: Box, span: _Span, style: Style) -> Iterator[Shape]:
     if span.look is not Look.DOWN:
-        fill, stroke = _COLOURS[span.look]
+        fill, stroke = COLOURS[span.look]
         meaning = box_meaning(style.legend[span.look], span.look.value, fill, stroke)
         yield replace(box, fill=fill, stroke=stroke, pen=0.8, meaning=meaning)
     y = box.y + (box.height - len(span.lines) * _LINE) / 2

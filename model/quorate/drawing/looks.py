@@ -1,0 +1,35 @@
+"""The colours of a cluster, which mean the same in the pictures of every family and on the map."""
+
+import enum
+from collections.abc import Mapping
+
+from quorate.drawing.shapes import DOWN_FILL, DOWN_TEXT, FRAME, WRONG
+
+
+class Look(enum.Enum):
+    """How a node or a witness fares, in the legend's order."""
+
+    ACTIVE = enum.auto()
+    WAITING = enum.auto()
+    IDLE = enum.auto()
+    RESET = enum.auto()
+    DOWN = enum.auto()
+    WRONG = enum.auto()
+
+
+COLOURS: Mapping[Look, tuple[str, str]] = {
+    Look.ACTIVE: ("#B9DCF2", "#0072B2"),
+    Look.WAITING: ("#FBE9C6", "#9A6700"),
+    Look.IDLE: ("#FFFFFF", FRAME),
+    Look.RESET: ("#E3D7F0", "#5E3C99"),
+    Look.DOWN: (DOWN_FILL, FRAME),
+    Look.WRONG: ("#F6BCC8", WRONG),
+}
+"""The fill and the stroke of each look. Black text can be read on every fill. What runs is blue,
+because green would call it good, and many people cannot tell green from red."""
+
+CUT = DOWN_TEXT
+"""The dashed line between nodes that have no connection."""
+
+SITE = FRAME
+"""The bracket or frame around the nodes of a site."""
