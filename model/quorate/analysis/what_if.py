@@ -9,12 +9,14 @@ from pathlib import Path
 from quorate.analysis.loading import AnyPath, load_all
 from quorate.drawing.layout import svg
 from quorate.errors import InputError
+from quorate.families.kit.family import ClusterFamily
 from quorate.report.files.labels import always
 from quorate.report.files.output import as_far_as_possible
 from quorate.report.files.pictures import Pictures
 from quorate.report.files.writing import refuse_unwritable, remove_sealed
 from quorate.report.reports import Written
 from quorate.report.text.what_if import Simulator, WhatIf
+from quorate.text import written
 
 
 def what_if(
@@ -38,17 +40,18 @@ def what_if(
     if not isinstance(loaded.family, Simulator):
         reason = f"there are no what-if steps for {loaded.family.name}; use quorate check"
         raise InputError(reason, loaded.source)
+    if len(texts) == len(more) and not now and isinstance(loaded.family, ClusterFamily):
+        first = loaded.family.cluster_of(loaded.config).names[0]
+        raise InputError(f'name a step, such as "crash {written(first)}"')
     answer = loaded.family.what_if(loaded, texts[len(more) :], now=now)
     if output is None:
         return answer
     folder = Path(output)
 
-    def draw(written: Written) -> None:
+    def draw(files: Written) -> None:
         for number, outcome in enumerate(answer.outcomes, 1):
             if outcome.picture is not None:
-                Pictures(folder, always(""), svg).draw(
-                    f"outcome-{number}", outcome.picture, written
-                )
+                Pictures(folder, always(""), svg).draw(f"outcome-{number}", outcome.picture, files)
         # Those of an earlier question would pass for further outcomes.
         others = (folder / f"outcome-{number}.dot" for number in count(len(answer.outcomes) + 1))
         for old in takewhile(Path.exists, others):

@@ -12,7 +12,7 @@ from quorate.families.kit.scenario import ask, listed
 from quorate.families.kit.spec import ClusterSpec, Node
 from quorate.families.kit.steps import count_past, titles_of
 from quorate.families.kit.what_if import course_of
-from quorate.report.text.what_if import WhatIf, WhatIfOutcome
+from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecState, key
 from quorate.spec.language import Role
@@ -75,12 +75,17 @@ class Simulation:
 
     def _outcome(self, cluster: str, table: RunTable, last: SpecState) -> WhatIfOutcome:
         summary, data = self._summary(last), table.rows[-1].data
+        sides = [[node.name for node in side] for side in self._serving(last)]
+        nodes = [node for side in sides for node in side]
+        # Only the family's own claims say whether several sides may serve.
+        runs = None if sides[1:] else self._are_available([last])
         return WhatIfOutcome(
-            [[node.name for node in side] for side in self._serving(last)],
+            sides,
             summary,
             [(written(name), ", ".join(lines)) for name, lines in data["nodes"].items()],
             data,
             partial(table.picture, f"{written(cluster)}: {summary}"),
+            [Service(cluster, nodes, summary, runs)],
         )
 
     def _next_failure(self, states: Sequence[SpecState]) -> str:

@@ -25,8 +25,6 @@ def starting(
             f"no status says which nodes are down; add {cluster.status_name}, or leave out --now"
         )
         raise InputError(reason, loaded.source)
-    if not texts and not now:
-        raise InputError(f'name a step, such as "crash {written(cluster.names[0])}"')
     first = steps_until_now(cluster)
     if not now:
         result = answer(texts)

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import lru_cache, partial
 
 from quorate.checker.family import Loaded
 from quorate.families.corosync.explanation import listed
@@ -23,9 +23,9 @@ from quorate.families.pacemaker.fencing.simulation import (
     endings,
 )
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.simulation import TooManyPlacements, placements, running
+from quorate.families.pacemaker.simulation import Placed, TooManyPlacements, placements, running
 from quorate.families.pacemaker.units import Key
-from quorate.report.text.what_if import WhatIf, WhatIfOutcome
+from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from quorate.text import agreeing, written
 
 _ASSUMED = (
@@ -104,26 +104,26 @@ def _reasons(config: Config, steps: Sequence[Step]) -> Iterator[str]:
         yield from (doubt_about(config, "takeover"), doubt_about(config, "race"))
 
 
-def _fate(
-    config: Config, resource: Resource, goal: Key, ending: Ending, up: Nodes
-) -> tuple[str, Nodes]:
-    """In words, and the nodes on which it may run."""
-    scheduler, cluster = scheduler_of(config), config.corosync
+def _fate(config: Config, resource: Resource, goal: Key, ending: Ending, up: Nodes) -> Service:
+    scheduler, cluster, name = scheduler_of(config), config.corosync, resource.name
     if reason := scheduler.why_unknown([goal]) or scheduler.units[goal].unmanaged:
-        return f"unknown: {reason}", frozenset()
+        return Service(name, (), f"unknown: {reason}", None)
     stays = "runs on where it ran, if that node is up; it is not recovered"
     if ending.unclean and scheduler.requires_fencing(resource.members[0]):
-        return f"{stays} while {listed(cluster, ending.unclean)} cannot be fenced", frozenset()
+        text = f"{stays} while {listed(cluster, ending.unclean)} cannot be fenced"
+        return Service(name, (), text, None)
     if not ending.rings:
-        is_frozen = config.no_quorum_policy == "freeze" and up
-        return f"{stays} without quorum" if is_frozen else "stopped", frozenset()
+        if config.no_quorum_policy == "freeze" and up:
+            return Service(name, (), f"{stays} without quorum", None)
+        return Service(name, (), "stopped", False)
     texts, everywhere = [], frozenset[str]()
+    least = most = 0
     for ring in ending.rings:
-        lost = set(config.names) - ring
+        lost = frozenset(config.names) - ring
         try:
-            outcomes = placements(config, [goal], lost)
+            outcomes = _placements(config, goal, lost)
         except TooManyPlacements:
-            return "unknown: scores leave too many placements open", frozenset()
+            return Service(name, (), "unknown: scores leave too many placements open", None)
         ends = [running(config, placed)[goal] for placed in outcomes]
         nodes = frozenset[str]().union(*ends)
         verb = "promoted" if goal.is_promoted else "runs"
@@ -132,17 +132,28 @@ def _fate(
             last = "or" if len({*ends}) > 1 else "and"
             options.append(f"{verb} on {listed(cluster, nodes, last)}")
         if not all(ends):
-            causes = causes_of(config, [goal], outcomes[ends.index(frozenset())], lost)
+            causes = causes_of(config, [goal], outcomes[ends.index(frozenset())], {*lost})
             options.append(
                 f"{'not promoted' if goal.is_promoted else 'stopped'}: {'; '.join(causes)}"
             )
         texts.append(", or ".join(options))
         everywhere |= nodes
+        least, most = least + all(ends), most + any(ends)
     outside = up.difference(*ending.rings) & scheduler.ever_possible(goal)
-    if outside and (goal.is_promoted or not resource.clone):
+    is_single = goal.is_promoted or not resource.clone
+    if outside and is_single:
         until = "" if config.no_quorum_policy == "freeze" else " until it has stopped"
         texts.append(f"if it ran on {listed(cluster, outside, 'or')}, also there{until}")
-    return "; and at the same time ".join(texts), everywhere
+        most += config.no_quorum_policy == "freeze"
+    possible = {count == 1 if is_single else count > 0 for count in range(least, most + 1)}
+    runs = possible.pop() if len(possible) == 1 else None
+    places = [node for node in config.names if node in everywhere]
+    return Service(name, places, "; and at the same time ".join(texts), runs)
+
+
+@lru_cache(maxsize=4096)
+def _placements(config: Config, goal: Key, lost: Nodes) -> list[Placed]:
+    return placements(config, [goal], lost)
 
 
 def _outcome(
@@ -150,11 +161,11 @@ def _outcome(
 ) -> WhatIfOutcome:
     cluster, scheduler = config.corosync, scheduler_of(config)
     up = _last(config, steps).running - ending.fenced - ending.reset
-    fates = {
-        resource.name: _fate(config, resource, goal, ending, up)
+    services = [
+        _fate(config, resource, goal, ending, up)
         for resource in config.resources
         if (goal := scheduler.goal(resource)) and not resource.members[0].is_fence_device
-    }
+    ]
     parts = [
         f"{listed(cluster, nodes)} {agreeing(nodes, 'is', 'are')} {what}"
         for nodes, what in (
@@ -173,7 +184,7 @@ def _outcome(
     def cell(node: str) -> Cell:
         if node not in up:
             return _cell_of_lost(node, ending)
-        names = tuple(written(name) for name, (_, nodes) in fates.items() if node in nodes)
+        names = tuple(written(service.name) for service in services if node in service.nodes)
         return Cell(("may run:",), Look.ACTIVE, names) if names else Cell(("up",), Look.IDLE)
 
     rows = [
@@ -193,13 +204,15 @@ def _outcome(
     return WhatIfOutcome(
         [[node for node in config.names if node in ring] for ring in ending.rings],
         summary,
-        [*quorum.details, *((written(name), text) for name, (text, _) in fates.items())],
+        [*quorum.details, *((written(s.name), s.text) for s in services)],
         {
             **quorum.data,
             "fenced": sorted(ending.fenced | ending.reset),
-            "resources": {name: {"text": t, "nodes": sorted(n)} for name, (t, n) in fates.items()},
+            "resources": {s.name: {"text": s.text, "nodes": sorted(s.nodes)} for s in services},
         },
         partial(RunTable(config.names, rows).picture, f"{written(config.name)}: {summary}"),
+        services,
+        [node for node in config.names if node in ending.fenced | ending.reset],
     )
 
 

@@ -19,7 +19,7 @@ from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.explanation import STYLE, called, cells, why_down
 from quorate.families.proxmox.model import Rules
 from quorate.families.proxmox.simulation import Course, Open, Simulator, Stage
-from quorate.report.text.what_if import WhatIf, WhatIfOutcome
+from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from quorate.text import agreeing, capital, number_of, written
 
 _MOST_LINES = 12
@@ -108,12 +108,16 @@ def _outcome(simulator: Simulator, course: Course, titles: Sequence[str]) -> Wha
         for guest in Rules.of(config).related([*filter(config.guest.get, setting.guests)])
     }
     fine, troubled = defaultdict[str, list[str]](list), defaultdict[str, list[str]](list)
+    services = []
     for guest in config.guests:
         if guest.id in unknown and guest.id in simulator.guests:
-            troubled[f"unknown, because {unknown[guest.id]}"].append(guest.id)
+            text = f"unknown, because {unknown[guest.id]}"
+            troubled[text].append(guest.id)
+            if guest.state == "started":
+                services.append(Service(guest.id, (), text, None))
         elif guest.state == "started":
-            text, is_fine = _fate(simulator, last, guest.id)
-            (fine if is_fine else troubled)[text].append(guest.id)
+            services.append(service := _fate(simulator, last, guest.id))
+            (fine if service.runs else troubled)[service.text].append(guest.id)
         elif guest.state in {None, "ignored"} and guest.node in course.restarted:
             text = f"outside HA: stopped with {listed(cluster, [guest.node])}, and not recovered"
             fine[text].append(guest.id)
@@ -136,7 +140,7 @@ def _outcome(simulator: Simulator, course: Course, titles: Sequence[str]) -> Wha
     if down := sum(map(len, troubled.values())):
         parts.append(f"trouble for {number_of(down, 'HA guest')}")
     summary = "; ".join(parts)
-    data = {
+    data: dict[str, Any] = {
         "nodes": as_json(last.now),
         "reset": [name for name in cluster.names if name in reset],
         "guests": {
@@ -150,16 +154,18 @@ def _outcome(simulator: Simulator, course: Course, titles: Sequence[str]) -> Wha
         },
     }
     picture = partial(_picture, simulator, course, titles, f"{written(config.name)}: {summary}")
-    return WhatIfOutcome(rings, summary, details, data, picture)
+    return WhatIfOutcome(rings, summary, details, data, picture, services, data["reset"])
 
 
-def _fate(simulator: Simulator, stage: Stage, guest: str) -> tuple[str, bool]:
-    """All that may become of the guest, and whether it is sure to run once."""
+def _fate(simulator: Simulator, stage: Stage, guest: str) -> Service:
+    """All that may become of the guest."""
     config, (number, member) = simulator.config, simulator.guests[guest]
     instance, nodes, troubles = simulator.parts[number].instance, set(), dict[str, None]()
+    twice = set()
     for state in stage.states[number]:
         runs = state["runs"][member]
         if len(runs) > 1:
+            twice |= runs
             troubles[f"runs twice, on {listed(config.cluster, runs)}"] = None
         elif ask(instance, state, lambda rules: rules.works(member)):
             nodes |= runs
@@ -169,7 +175,8 @@ def _fate(simulator: Simulator, stage: Stage, guest: str) -> tuple[str, bool]:
     texts += [*troubles][:1]
     if len(troubles) > 1:
         texts.append("fares likewise on another node")
-    return "; or ".join(texts), not troubles
+    names = [node.name for node in sorted(nodes | twice, key=lambda node: node.index)]
+    return Service(guest, names, "; or ".join(texts), None if nodes and troubles else not troubles)
 
 
 def _picture(simulator: Simulator, course: Course, titles: Sequence[str], title: str) -> str:

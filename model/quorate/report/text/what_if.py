@@ -13,16 +13,31 @@ from quorate.text import capital, enumerated
 
 
 @dataclass(frozen=True)
+class Service:
+    """A role, guest or resource. It may run on `nodes`, and `text` is its fate in words. `runs` is
+    True if it surely runs as it should, False if it is surely down or runs twice, and None if it
+    may be either or that is not known."""
+
+    name: str
+    nodes: Sequence[str]
+    text: str
+    runs: bool | None
+
+
+@dataclass(frozen=True)
 class WhatIfOutcome:
     """One way in which the steps can end. `running` has the nodes of each cluster that runs then,
     and `summary` says so in words, without a full stop. `details` are labels with their texts,
-    `data` more keys for JSON, and `picture` makes DOT source."""
+    `data` more keys for JSON, and `picture` makes DOT source. `services` are those that are meant
+    to run, and `fenced` the nodes that were fenced or reset themselves, which may be up again."""
 
     running: Sequence[Sequence[str]]
     summary: str
     details: Sequence[tuple[str, str]] = ()
     data: Mapping[str, Any] = field(default_factory=dict)
     picture: Callable[[], str] | None = None
+    services: Sequence[Service] = ()
+    fenced: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -93,8 +108,9 @@ class Simulator(Protocol):
     """A family that answers `quorate what-if`."""
 
     def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        """With `now`, the steps start from the state that the file records. Raises `InputError` for
-        a step that cannot be read or is impossible."""
+        """With `now`, the steps start from the state that the file records. Without steps, the
+        answer is about the start. Raises `InputError` for a step that cannot be read or is
+        impossible."""
 
 
 def what_if_schema() -> dict[str, Any]:

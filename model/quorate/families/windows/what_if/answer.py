@@ -17,7 +17,7 @@ from quorate.families.windows.membership.script import Script
 from quorate.families.windows.membership.situation import Situation
 from quorate.families.windows.what_if.outcomes import Failure, History, Outcomes, Running
 from quorate.families.windows.what_if.roles import Location, Roles
-from quorate.report.text.what_if import WhatIf, WhatIfOutcome
+from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from quorate.text import LISTED, abridged, agreeing, enumerated, escaped, number_of, written
 
 _OF_OWNERS = frozenset(
@@ -191,6 +191,7 @@ class _Answer:
             [(label, str(text)) for label, text in details.items() if text],
             data,
             partial(self._picture, running, example),
+            [self._service(name, location) for name, location in locations.items()],
         )
 
     def _picture(self, running: Running, example: Sequence[str]) -> str:
@@ -267,6 +268,13 @@ class _Answer:
                 location = Location(location.owners, None, why) if location.online else location
         return location
 
+    def _service(self, name: str, location: Location) -> Service:
+        nodes = self.outcomes.names.ordered(frozenset[str]().union(*location.owners))
+        runs = location.online
+        if runs and len(location.owners) > 1:
+            runs = False
+        return Service(name, nodes, self._where(location), runs)
+
     def _roles(self, locations: Mapping[str, Location]) -> dict[str, str]:
         """One line for all roles with the same location."""
         together = defaultdict[Location, list[str]](list)
@@ -279,7 +287,7 @@ class _Answer:
         return lines
 
     def _where(self, location: Location) -> str:
-        names, why = self.outcomes.names, escaped(location.why)
+        names, why = self.outcomes.names, escaped(location.why) or "no cluster runs"
         if not location.owners:
             return f"{'unknown' if location.online is None else 'offline'}, because {why}"
         places = " and also ".join(
