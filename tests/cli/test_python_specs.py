@@ -325,3 +325,24 @@ class Tickets(q.Spec):
     )
     assert done.returncode == 0
     assert "Searched all 4 states." in lines(done)
+
+
+def test_a_proof_names_the_range_of_an_int_that_was_tried(tmp_path):
+    path = tmp_path / "spec.py"
+    path.write_text(
+        "import quorate as q\n"
+        "class Guess(q.Spec):\n"
+        "    round: int = 7\n"
+        "    is_found: bool = False\n"
+        "    @q.action\n"
+        "    def go(self, n: int):\n"
+        "        q.require(str(n) == str(self.round * self.round * 11))\n"
+        "        self.is_found = True\n"
+        "    @q.always\n"
+        "    def is_secret(self): return not self.is_found\n"
+    )
+    condition = "if n of go is tried from -2 to 13"
+    text = quorate("check", path).stdout
+    assert f"is-secret  PROVED, {condition}" in text
+    assert f"2 proved, {condition}" in text.splitlines()[-1]
+    assert '"proved on condition"' in quorate("check", path, "--json").stdout

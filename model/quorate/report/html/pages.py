@@ -63,12 +63,12 @@ def today() -> date:
         raise InputError(reason, "SOURCE_DATE_EPOCH") from error
 
 
-def render_page(template: str, script: str = "", **values: object) -> str:
-    """A whole page, with its style and its content policy. `script` names the file of the only
-    script that may run."""
+def render_page(template: str, *scripts: str, **values: object) -> str:
+    """A whole page, with its style and its content policy. `scripts` name the files of the only
+    code that may run."""
     folder = files(__package__) / "templates"
     style = (folder / "page.css").read_text(encoding="utf-8")
-    code = (folder / script).read_text(encoding="utf-8") if script else ""
+    code = "".join((folder / script).read_text(encoding="utf-8") for script in scripts)
     allowed = ["default-src 'none'", "img-src data:", f"style-src {_digest(style)}"]
     allowed += [f"script-src {_digest(code)}"] if code else []
     policy = "; ".join((*allowed, "base-uri 'none'", "form-action 'none'"))

@@ -9,7 +9,7 @@ from functools import cached_property
 from itertools import chain, combinations
 from typing import assert_never
 
-from quorate.families.kit.cluster import Risk as Risk
+from quorate.families.kit.cluster import Risk
 from quorate.families.windows.config.cluster import Cluster
 from quorate.families.windows.config.errors import Attribute, Element, Item, Reason, refused
 from quorate.families.windows.config.names import one_of, refuse_bad_names, refuse_unknown_nodes
