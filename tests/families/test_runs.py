@@ -1,7 +1,16 @@
 """The table of a run, as text, JSON and picture."""
 
+import pytest
+
 from quorate.checker.model import Context
+from quorate.drawing.captions import captioned, headline
+from quorate.drawing.heading import Heading
+from quorate.drawing.looks import COLOURS
+from quorate.drawing.shapes import Box, Line, Words
+from quorate.families.corosync.cluster import Cluster, Device, Node
+from quorate.families.kit import runs
 from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
+from tests.laws import broken_by
 
 UP, DOWN = Cell(("up",), Look.IDLE), Cell(("down",), Look.DOWN)
 
@@ -35,10 +44,13 @@ def test_a_partition_is_one_box_although_its_nodes_are_not_neighbours() -> None:
     assert RunTable("abc", rows).picture("Split").count("quorate") == 2
 
 
-def test_a_partition_whose_nodes_differ_is_named_in_each_of_its_boxes() -> None:
-    rows = [Row("A split.", [_in("ab"), _in("ab", "blocked")])]
-    picture = RunTable("ab", rows, Style(partition_word="ring")).picture("Split")
-    assert picture.count("ring of a and b") == 2
+def test_a_partition_that_is_drawn_in_two_places_is_named_in_both() -> None:
+    rows = [
+        Row("A split.", [_in("ac"), _in("b"), _in("ac")]),
+        Row("Another.", [_in("ab"), _in("ab"), _in("c")]),
+    ]
+    picture = RunTable("abc", rows, Style(partition_word="ring")).picture("Split")
+    assert picture.count("ring of") == picture.count("ring of a and c") == 2
 
 
 def test_twenty_nodes_that_fare_alike_and_nine_roles_are_abbreviated() -> None:
@@ -47,3 +59,63 @@ def test_twenty_nodes_that_fare_alike_and_nine_roles_are_abbreviated() -> None:
     picture = RunTable(names, [Row("All run.", [busy, *[UP] * 20])]).picture("Many")
     assert "and 6 more" in picture
     assert "16 others" in picture
+
+
+def _shapes(table: RunTable) -> dict[str, Box | Words]:
+    """Of a picture that keeps the laws of all pictures."""
+    heading = Heading("claim", "pair")
+    block = captioned(runs._drawn(table, is_refutation=True), heading, "Wrong.").block
+    assert broken_by(block) == []
+    return {shape.key: shape for shape in block.shapes if not isinstance(shape, Line)}
+
+
+def _cuts(table: RunTable) -> list[float]:
+    shapes = runs._drawn(table, is_refutation=True).shapes
+    return [s.points[0][0] for s in shapes if isinstance(s, Line) and s.style == "dashed"]
+
+
+def test_a_split_is_a_line_between_the_sides_and_a_crash_is_none() -> None:
+    table = RunTable("abc", [Row("A split.", [_in("ac"), _in("b"), _in("ac")])])
+    shapes, (cut,) = _shapes(table), _cuts(table)
+    assert [shapes[f"column {n}"].lines for n in range(3)] == [("a",), ("c",), ("b",)]
+    assert shapes["cell 0 1"].right < cut < shapes["cell 0 2"].x
+    assert _cuts(RunTable("abc", [Row("A crash.", [_in("ac"), DOWN, _in("ac")])])) == []
+
+
+def test_only_the_last_row_is_marked_and_the_cause_is_on_its_node() -> None:
+    busy = Cell(("up",), Look.ACTIVE, ("db",))
+    rows = [Row("a starts db.", [busy, UP]), Row("b starts db.", [busy, busy])]
+    table = RunTable("ab", rows).marked({"a", "b"}, {"a": "not fenced"})
+    shapes = _shapes(table)
+    fills = [shapes[f"cell {key}"].fill for key in ("0 0", "1 0", "1 1")]
+    assert fills == [COLOURS[look][0] for look in (Look.ACTIVE, Look.WRONG, Look.WRONG)]
+    assert shapes["cell 1 0 cause words"].lines == ("not fenced",)
+    assert "cell 1 1 cause" not in shapes
+    assert table.steps()[1].actors == ("b",)
+
+
+def test_the_witness_stands_under_the_bracket_of_its_site() -> None:
+    nodes = tuple(Node(name, n, site="Bonn" if n % 2 else "Ulm") for n, name in enumerate("abcd"))
+    cluster = Cluster("metro", nodes, device=Device(site="Ulm"))
+    row = Row("Ulm fails.", [DOWN, _in("bd"), DOWN, _in("bd")], witness=DOWN)
+    shapes = _shapes(RunTable("abcd", [row], cluster=cluster))
+    names = [shapes[f"column {n}"] for n in range(5)]
+    assert [name.lines[0] for name in names] == ["b", "d", "a", "c", "QDevice"]
+    bonn, ulm = (shape for key, shape in shapes.items() if key.startswith("site"))
+    assert (bonn.lines, ulm.lines) == (("Bonn",), ("Ulm",))
+    assert (ulm.x, ulm.x + ulm.width) == (names[2].x, names[4].x + names[4].width)
+
+
+@pytest.mark.parametrize(
+    ("wrong", "title", "size"),
+    [
+        ("No node runs: a is down.", "No node runs: a is down.", 15),
+        ("No node runs: " + "a is down, and " * 9 + "b too.", "No node runs:", 15),
+        ("a is down, and " * 7 + "b too.", "a is down, and " * 7 + "b too.", 11),
+    ],
+)
+def test_a_title_takes_at_most_two_lines_and_loses_no_word(wrong, title, size) -> None:
+    first, *rest = headline(Heading("claim", "pair"), wrong, 400).shapes[:-1]
+    assert (" ".join(first.lines), first.size) == (title, size)
+    assert len(first.lines) <= 2
+    assert " ".join(line for words in (first, *rest) for line in words.lines) == wrong

@@ -51,7 +51,7 @@ def captioned(
 
 def titled(body: Block, texts: Sequence[str], steps: Sequence[str]) -> Drawing:
     """The picture of a run that refutes nothing. The first of the `texts` is its title."""
-    title = _lines("title", [texts[0]], body.width, TITLE, TEXT, bold=True)
+    title = _title(texts[0], body.width, TEXT)
     above = column([title, _lines("claimed", [*texts[1:]], body.width, SUBTITLE, TEXT)], 2)
     blocks = [above, body, legend(body.shapes, body.width)]
     return Drawing(texts[0], column(blocks, GAP), " ".join([*texts, *steps]))
@@ -59,13 +59,29 @@ def titled(body: Block, texts: Sequence[str], steps: Sequence[str]) -> Drawing:
 
 def headline(heading: Heading, wrong: str, width: float) -> Block:
     blocks = [
-        _lines("title", [wrong], width, TITLE, WRONG, bold=True),
+        _title(wrong, width, WRONG),
         _lines("claimed", list(_claimed(heading)), width, SUBTITLE, TEXT),
         _lines("rules", list(_rules(heading)), width, SUBTITLE, TEXT),
         _lines("claim", [f"{heading.title}. Cluster: {written(heading.cluster)}."], width, SMALL,
                DOWN_TEXT),
     ]  # fmt: skip
     return column([block for block in blocks if block.height], 2)
+
+
+def _title(text: str, width: float, color: str) -> Block:
+    """Two lines can be read at a glance. Of a longer title, what follows the colon is set as plain
+    text below it, and if that does not suffice, the letters get smaller."""
+
+    def fits(title: str, size: float) -> bool:
+        return len(paragraph(title, width, size, True)) <= 2
+
+    head, colon, rest = (text, "", "") if fits(text, TITLE) else text.partition(": ")
+    title = head + colon.strip()
+    size = next((size for size in (TITLE, 13.0) if fits(title, size)), SUBTITLE)
+    blocks = [_lines("title", [title], width, size, color, bold=True)]
+    if rest:
+        blocks.append(_lines("title continued", [rest], width, SUBTITLE, color))
+    return column(blocks, 2)
 
 
 def _lines(

@@ -9,6 +9,7 @@ from quorate.families.corosync.cluster import Cluster
 from quorate.families.corosync.model import Standing, standings
 from quorate.families.corosync.proof import likely_split
 from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style, named
+from quorate.families.kit.scenario import ask
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.text import agreeing, capital, number_of, written
@@ -67,26 +68,57 @@ def quorate_rings(now: Standings) -> list[list[str]]:
 
 @dataclass(frozen=True)
 class Moment:
-    """What happened, as sentences, and what the running nodes show afterwards."""
+    """What happened, as sentences, and what the running nodes show afterwards. `clients` are those
+    that reach the QDevice, if that is known, and `device_loss` is how it has failed, if it has."""
 
     event: str
     counts: str
     now: Standings
     action: str | None = None
+    clients: frozenset[str] | None = None
+    device_loss: str = ""
 
 
 def moments(cluster: Cluster, instance: SpecInstance, run: SpecRun) -> list[Moment]:
     """The start, and each step."""
     now, state = standings(instance, run.initial), run.initial
     start = "All nodes run in one ring." if cluster.nodes[1:] else "The node runs."
-    result = [Moment(start, counted(cluster, now), now)]
+    result = [Moment(start, counted(cluster, now), now, None, _clients(cluster, instance, state))]
     for step in run.steps:
         before, now = now, standings(instance, step.state)
         changed = [name for name in now if now[name] != before.get(name)]
-        event = _event(cluster, step, state, before, now)
-        result.append(Moment(event, counted(cluster, now, changed), now, step.action))
+        event, counts = _event(cluster, step, state, before, now), counted(cluster, now, changed)
         state = step.state
+        # Where faults are counted, nothing is repaired.
+        earlier = result[-1].device_loss if "steady" in state else ""
+        loss = earlier or _device_loss(cluster, step, now)
+        clients = _clients(cluster, instance, state)
+        result.append(Moment(event, counts, now, step.action, clients, loss))
     return result
+
+
+def _clients(cluster: Cluster, instance: SpecInstance, state: SpecState) -> frozenset[str] | None:
+    if not cluster.device:
+        return None
+    return ask(instance, state, lambda s: frozenset(n.name for n in s.clients(s.running)))
+
+
+def _device_loss(cluster: Cluster, step: SpecStep, now: Standings) -> str:
+    """Such as "fails with the site Bonn"; empty if the QDevice runs after this step."""
+    if not cluster.device:
+        return ""
+    kind = step.arguments.get("kind")
+    if kind == "witness":
+        return "fails"
+    if kind in {"site", "risk"}:
+        name, site = step.arguments["outage"].name, cluster.witness_site
+        risks = [risk for risk in cluster.risks if risk.name == name]
+        if kind == "site" and name == site:
+            return f"fails with the site {written(name)}"
+        if kind == "risk" and any(risk.witness or site in risk.sites for risk in risks):
+            return f"fails with {written(name)}"
+    host = cluster.device.on_node
+    return f"fails with {listed(cluster, [host])}" if host and host not in now else ""
 
 
 def _event(
@@ -143,7 +175,10 @@ def _event(
         case "site" | "risk":
             down, name = before.keys() - now.keys(), written(given["outage"].name)
             text = f"The site {name} fails" if given["kind"] == "site" else f"{name} fails"
-            return f"{text}, with {listed(cluster, down)}." if down else f"{text}."
+            lost = [listed(cluster, down)] if down else []
+            if "lost" in state and state["running"] - state["lost"]:
+                lost += ["the QDevice"] if _device_loss(cluster, step, now) else []
+            return f"{text}, with {', and with '.join(lost)}." if lost else f"{text}."
     return f"{capital(step.action.replace('_', ' '))}."
 
 
@@ -151,8 +186,40 @@ def explain(
     cluster: Cluster, instance: SpecInstance, run: SpecRun, context: Context
 ) -> Counterexample:
     course = moments(cluster, instance, run)
-    conclusion = _Ending(cluster, course, run, context).conclusion()
-    return Counterexample(table_of(cluster, course), cluster.name, conclusion, context)
+    ending = _Ending(cluster, course, run, context)
+    return Counterexample(ending.table(), cluster.name, ending.conclusion(), context)
+
+
+def split_causes(cluster: Cluster, now: Standings) -> dict[str, str]:
+    """For each node that is quorate without a majority of all votes, the option that lets it."""
+
+    def option(standing: Standing) -> str:
+        if cluster.is_two_node:
+            return "two_node: quorum is 1"
+        if standing.total < standing.quorum and cluster.tie_breaker:
+            return "auto_tie_breaker"
+        if standing.expected < cluster.all_votes:
+            return f"expects {standing.expected} of {cluster.all_votes} votes"
+        return ""
+
+    return {
+        name: option(now[name])
+        for ring in quorate_rings(now)
+        for name in ring
+        if cluster.has_provider and 2 * now[name].total <= cluster.all_votes
+    }
+
+
+def device_cause(cluster: Cluster, moment: Moment) -> str:
+    """How the QDevice has failed, if no node is quorate and its votes are all that a ring lacks."""
+    now = moment.now.values()
+    is_missed = any(s.total < s.quorum <= s.total + cluster.device_votes for s in now)
+    return moment.device_loss if is_missed and not quorate_rings(moment.now) else ""
+
+
+def why_device_is_missed(cluster: Cluster, moment: Moment) -> Iterator[str]:
+    if cause := device_cause(cluster, moment):
+        yield f"The QDevice {cause}, and the nodes that are left need its vote."
 
 
 @dataclass(frozen=True)
@@ -164,11 +231,25 @@ class _Ending:
     run: SpecRun
     context: Context
 
+    @property
+    def _is_split_brain(self) -> bool:
+        last = self.run.steps[-1].state if self.run.steps else self.run.initial
+        return len(quorate_rings(self.moments[-1].now)) > 1 and "steady" not in last
+
+    def table(self) -> RunTable:
+        cluster, last, is_real = self.cluster, self.moments[-1], not self.context.mutant
+        table, now = table_of(cluster, self.moments), last.now
+        if self._is_split_brain:
+            quorate = [name for ring in quorate_rings(now) for name in ring]
+            return table.marked(quorate, split_causes(cluster, now) if is_real else {})
+        blocked = [name for name in now if now[name].is_decided and not now[name].is_quorate]
+        cause = device_cause(cluster, last) if is_real else ""
+        return table.marked(blocked or now, witness_cause=cause)
+
     def conclusion(self) -> tuple[str, ...]:
         cluster, now = self.cluster, self.moments[-1].now
-        last = self.run.steps[-1].state if self.run.steps else self.run.initial
         rings = quorate_rings(now)
-        if len(rings) > 1 and "steady" not in last:
+        if self._is_split_brain:
             first, second = (listed(cluster, ring) for ring in rings[:2])
             return (f"Two rings are quorate at once: {first} | {second}.", *self._why_split())
         if not now:
@@ -185,7 +266,8 @@ class _Ending:
         if quorate := [name for ring in rings for name in ring]:
             only = f"Only {listed(cluster, quorate)} {agreeing(quorate, 'is', 'are')} quorate"
             return (f"{only}, cut off from the rest: {votes}.",)
-        return (f"{self._when()}, no node is quorate: {votes}.",)
+        why = () if self.context.mutant else why_device_is_missed(cluster, self.moments[-1])
+        return (f"{self._when()}, no node is quorate: {votes}.", *why)
 
     def _when(self) -> str:
         """The conclusion is also a headline, which must not read as the present state."""
@@ -235,32 +317,55 @@ def as_json(now: Standings) -> dict[str, Any]:
 
 
 _LEGEND = {
-    Look.ACTIVE: "quorate; nodes in one box are one ring",
+    Look.ACTIVE: "quorate",
     Look.WAITING: "activity blocked",
     Look.IDLE: "has not decided yet",
 }
-_STYLE = Style(_LEGEND, width=88, partition_word="ring")
+_STYLE = Style(_LEGEND, width=96, partition_word="ring")
 
 
 def table_of(cluster: Cluster, course: Sequence[Moment]) -> RunTable:
     rows = [
         Row(
             moment.event,
-            [_cell(cluster, moment.now.get(name)) for name in cluster.names],
+            [_cell(cluster, moment.now, name) for name in cluster.names],
             moment.counts,
             moment.action,
             {"nodes": as_json(moment.now)},
+            device_cell(cluster, moment),
         )
         for moment in course
     ]
-    return RunTable(cluster.names, rows, _STYLE)
+    return RunTable(cluster.names, rows, _STYLE, cluster)
 
 
-def _cell(cluster: Cluster, standing: Standing | None) -> Cell:
+def side_of(now: Standings, node: str) -> frozenset[str]:
+    """The running nodes that have the same ring. The ring itself is out of date for a node that has
+    not decided yet: it still has those who have left."""
+    return frozenset(name for name in now if now[name].ring == now[node].ring)
+
+
+def device_cell(cluster: Cluster, moment: Moment) -> Cell | None:
+    if not cluster.device:
+        return None
+    if moment.device_loss:
+        return Cell(("down",), Look.DOWN)
+    now, clients = moment.now, moment.clients
+    voted = [name for name in now if now[name].is_decided and now[name].device_votes]
+    lines = ["gives no vote" if all(s.is_decided for s in now.values()) else "no new vote yet"]
+    if voted:
+        lines = [f"votes for {'all' if len(voted) == len(cluster.nodes) else named(voted)}"]
+    if clients is not None and (lost := now.keys() - clients):
+        lines.append(f"no contact with {listed(cluster, lost)}")
+    return Cell(tuple(lines), Look.ACTIVE if voted else Look.IDLE, partition=clients or frozenset())
+
+
+def _cell(cluster: Cluster, now: Standings, node: str) -> Cell:
+    standing = now.get(node)
     if standing is None:
         return Cell(("down",), Look.DOWN)
     if not standing.is_decided:
-        return Cell(("undecided",), Look.IDLE, partition=standing.ring)
+        return Cell(("undecided",), Look.IDLE, partition=side_of(now, node))
     lines = ["quorate" if standing.is_quorate else "blocked"]
     if standing.is_quorate and standing.total < standing.quorum and cluster.tie_breaker:
         lines = ["wins the tie"]
@@ -269,4 +374,4 @@ def _cell(cluster: Cluster, standing: Standing | None) -> Cell:
     if standing.device_votes:
         lines.append("with QDevice")
     look = Look.ACTIVE if standing.is_quorate else Look.WAITING
-    return Cell(tuple(lines), look, partition=standing.ring)
+    return Cell(tuple(lines), look, partition=side_of(now, node))

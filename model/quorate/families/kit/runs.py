@@ -4,31 +4,46 @@ A family says what each node looks like in a state (`Cell`), and what led there 
 """
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import groupby
+from functools import cached_property
+from itertools import groupby, pairwise
 from typing import Any
 
 from quorate.checker.explanation import Outline, OutlineStep, heading
 from quorate.checker.model import Context
-from quorate.drawing.captions import box_meaning, captioned, fitted, titled
-from quorate.drawing.looks import COLOURS
+from quorate.drawing.captions import HIGH, WIDE, box_meaning, captioned, fitted, titled, words
+from quorate.drawing.looks import COLOURS, CUT, SITE
 from quorate.drawing.looks import Look as Look  # noqa: PLC0414
 from quorate.drawing.metrics import LEADING, text_width
 from quorate.drawing.rows import Rows
-from quorate.drawing.shapes import Block, Box, Shape, Words
+from quorate.drawing.shapes import (
+    DOWN_TEXT,
+    SHEET,
+    WRONG,
+    Block,
+    Box,
+    Line,
+    Meaning,
+    Shape,
+    Words,
+    column,
+)
+from quorate.families.kit.cluster import Cluster
 from quorate.text import LISTED, abridged, enumerated, quoted, written
 
 
 @dataclass(frozen=True)
 class Cell:
     """A node in one state. `lines` say how it fares, and `roles` what runs on it. `partition` has
-    the nodes that it works with, itself included; it is empty if that is of no account."""
+    the nodes that it works with, itself included; it is empty if that is of no account. `cause`
+    names the setting or fault, here, that is to blame for the end of the run."""
 
     lines: tuple[str, ...]
     look: Look
     roles: tuple[str, ...] = ()
     partition: frozenset[str] = frozenset()
+    cause: str = ""
 
 
 @dataclass(frozen=True)
@@ -46,13 +61,13 @@ class Row:
 
 
 _LEGEND = {Look.ACTIVE: "in service", Look.WAITING: "in between", Look.IDLE: "not in service"}
+_SHARED_LEGEND = {Look.RESET: "reset", Look.DOWN: "down", Look.WRONG: "what goes wrong"}
 
 
 @dataclass(frozen=True)
 class Style:
-    """The `legend` has a family's words for each look that it uses; a node that is down has no box.
-    `width` is that of a column, in points. With a `partition_word`, such as "ring", neighbours that
-    fare alike share a box, and a partition that needs several boxes is named in each."""
+    """The `legend` has a family's words for the looks that it uses. `width` is that of a column,
+    in points. With a `partition_word`, such as "ring", neighbours that fare alike share a box."""
 
     legend: Mapping[Look, str] = field(default_factory=_LEGEND.copy)
     width: float = 118.0
@@ -61,18 +76,39 @@ class Style:
 
 @dataclass(frozen=True)
 class RunTable:
-    """The `columns` are names, usually of nodes. The first row is the start."""
+    """The `columns` are names, usually of nodes. The first row is the start. With the `cluster`,
+    the picture shows its sites and where its witness is."""
 
     columns: Sequence[str]
     rows: Sequence[Row]
     style: Style = field(default_factory=Style)
+    cluster: Cluster | None = None
+
+    def marked(
+        self,
+        wrong: Collection[str],
+        causes: Mapping[str, str] | None = None,
+        witness_cause: str = "",
+    ) -> "RunTable":
+        """The last row shows in which columns something goes `wrong`, and the `causes`."""
+        *earlier, last = self.rows
+        cells = [
+            replace(
+                cell,
+                look=Look.WRONG if name in wrong else cell.look,
+                cause=(causes or {}).get(name, cell.cause),
+            )
+            for name, cell in zip(self.columns, last.cells, strict=True)
+        ]
+        witness = last.witness and replace(last.witness, cause=witness_cause)
+        return replace(self, rows=[*earlier, replace(last, cells=cells, witness=witness)])
 
     def steps(self) -> tuple[OutlineStep, ...]:
         """Each row in sentences, with the columns that it changes."""
         steps, before = [], self.rows[0]
         for row in self.rows:
             cells = zip(self.columns, before.cells, row.cells, strict=True)
-            changed = tuple(name for name, old, new in cells if old != new)
+            changed = tuple(name for name, old, new in cells if _differ(old, new))
             steps.append(OutlineStep(f"{row.event} {row.detail}".strip(), changed))
             before = row
         return tuple(steps)
@@ -81,6 +117,11 @@ class RunTable:
         """DOT source, for a run that refutes nothing."""
         events = [row.event for row in self.rows]
         return titled(_drawn(self, is_refutation=False), [title], events).source()
+
+
+def _differ(old: Cell, new: Cell) -> bool:
+    """Being marked as wrong, or as the cause, is no step of the node."""
+    return (old.lines, old.roles, old.partition) != (new.lines, new.roles, new.partition)
 
 
 @dataclass(frozen=True)
@@ -124,103 +165,181 @@ class Counterexample:
         ).source()
 
 
-_SIZE, _GAP, _EVENT_WIDTH, _MOST_ROLES = 9.5, 3.0, 190.0, 4
+_SIZE, _GAP, _EVENT_WIDTH, _MOST_ROLES = 9.5, 5.0, 190.0, 4
 _LINE = _SIZE * LEADING
+_PADDING, _WITNESS_WIDTH, _WIDEST_LANE, _ROOM_FOR_LANES = 4.0, 116.0, 160.0, 520.0
+_CAUSE = box_meaning("the cause", 80, WRONG, WRONG)
+
+
+def _cut_line(x: float, top: float, bottom: float) -> Line:
+    return Line(SHEET, SHEET, ((x, top), (x, bottom)), CUT, 2.0, "dashed")
+
+
+_NO_CONNECTION = Meaning("no connection", (_cut_line(WIDE / 2, -1, HIGH + 2),), 70)
 
 
 @dataclass(frozen=True)
 class _Span:
     """One or more neighbouring cells as they are drawn. `x` is counted from the first lane."""
 
+    key: str
     x: float
     width: float
-    lines: tuple[str, ...]
-    look: Look
+    cell: Cell
+    is_witness: bool = False
+
+    @cached_property
+    def contents(self) -> Block:
+        """The state, and below it a label for each role and for the cause."""
+        cell, key = self.cell, self.key
+        blocks = [words(f"{key} words", cell.lines, self.width, _SIZE, color="black")]
+        for number, role in enumerate(_shortened(cell.roles)):
+            frame = Box(f"{key} role {number}", 0, 0, 0, 0, stroke=COLOURS[cell.look][1], pen=1.2)
+            blocks.append(self._label(role, replace(frame, meaning=Meaning(role, in_place=True))))
+        if cell.cause:
+            frame = Box(f"{key} cause", 0, 0, 0, 0, WRONG, WRONG, meaning=_CAUSE)
+            blocks.append(self._label(cell.cause, frame, "white"))
+        return column([block for block in blocks if block.height], 3)
+
+    def _label(self, text: str, frame: Box, color: str = "black") -> Block:
+        room = self.width - 2 * _PADDING
+        lines = words(f"{frame.key} words", [text], room, _SIZE, color=color)
+        frame = replace(frame, x=_PADDING, width=room, height=lines.height + 3)
+        return Block(self.width, frame.height, (frame, *lines.at(_PADDING, 1.5)))
+
+    def block(self, height: float, style: Style) -> Block:
+        key, look = self.key, self.cell.look
+        fill, stroke = COLOURS[look]
+        box = Box(key, 0, 0, self.width, height, fill, stroke, 1.6 if look is Look.WRONG else 0.8)
+        if self.is_witness:
+            # The legend has the words for nodes, and this box says what its colour means.
+            box = replace(box, style="rounded", meaning=Meaning(self.cell.lines[0], in_place=True))
+        else:
+            legend = {**_LEGEND, **_SHARED_LEGEND, **style.legend}
+            box = replace(box, meaning=box_meaning(legend[look], look.value, fill, stroke))
+        contents = self.contents.at(0, (height - self.contents.height) / 2)
+        return Block(self.width, height, (box, *contents))
 
 
 def _drawn(table: RunTable, *, is_refutation: bool) -> Block:
-    lanes, style = _lanes(table), table.style
-    labels = [
-        fitted([named([table.columns[index] for index in lane])], style.width - 4, _SIZE, True)
-        for lane in lanes
-    ]
-    spans = [[*_spans(table, [row.cells[lane[0]] for lane in lanes])] for row in table.rows]
-    heights = (max(2, *(len(span.lines) for span in row)) * _LINE + 12 for row in spans)
-    top = max(map(len, labels)) * _LINE + 6
-    rows = Rows.of((row.event for row in table.rows), top, wide=_EVENT_WIDTH)
+    lanes = _lanes(table)
+    style = replace(table.style, width=_lane_width(table, len(lanes)))
+    table = replace(table, style=style)
+    head = _head(table, lanes)
+    cells = [[row.cells[lane[0]] for lane in lanes] for row in table.rows]
+    spans = [[*_spans(table, number, row)] for number, row in enumerate(cells)]
+    heights = (max(_LINE, *(span.contents.height for span in row)) + 2 * _GAP + 8 for row in spans)
+    rows = Rows.of((row.event for row in table.rows), head.height, wide=_EVENT_WIDTH)
     rows = replace(rows, needed=tuple(heights))
     left = rows.right + 8
-    width = left + style.width * len(lanes)
-    shapes: list[Shape] = [*rows.shapes(width)]
-    for number, label in enumerate(labels):
-        x = left + number * style.width
-        shapes.append(Words(f"column {number}", x, 0, style.width, label, _SIZE, True))
-    for number, row in enumerate(spans):
-        y = rows.tops[number] + _GAP
-        height = rows.tops[number + 1] - y - _GAP
-        for column, span in enumerate(row):
-            box = Box(f"cell {number} {column}", left + span.x, y, span.width, height)
-            shapes += _filled(box, span, style)
-    shapes += rows.ending(width, None, framed=is_refutation)
+    width = left + head.width
+    shapes: list[Shape] = [*rows.shapes(width), *head.at(left, 0)]
+    for number, (top, bottom) in enumerate(pairwise(rows.tops)):
+        for span in spans[number]:
+            shapes += span.block(bottom - top - 2 * _GAP, style).at(left + span.x, top + _GAP)
+        for lane in _cuts(cells[number]):
+            cut = _cut_line(left + lane * style.width, top, bottom)
+            shapes.append(replace(cut, meaning=_NO_CONNECTION))
+    is_marked = any(cell.look is Look.WRONG for cell in cells[-1])
+    shapes += rows.ending(width, None, framed=is_refutation and not is_marked)
     return Block(width, rows.bottom, tuple(shapes))
 
 
+def _lane_width(table: RunTable, lanes: int) -> float:
+    """Wider than the style says if that keeps the name of a node or a setting on one line."""
+    texts = [*table.columns, *(cell.cause for cell in table.rows[-1].cells)]
+    longest = max(text_width(word, _SIZE, True) for text in texts for word in text.split(" "))
+    needed = longest + 2 * (_GAP + _PADDING)
+    return max(table.style.width, min(needed, _WIDEST_LANE, _ROOM_FOR_LANES / lanes))
+
+
+def _sites(table: RunTable) -> list[str | None]:
+    """That of each column."""
+    site_of = {node.name: node.site for node in table.cluster.nodes} if table.cluster else {}
+    return [site_of.get(name) for name in table.columns]
+
+
+def _head(table: RunTable, lanes: Sequence[Sequence[int]]) -> Block:
+    """The names of the lanes and of the witness, below a bracket for each site."""
+    sites, cluster = _sites(table), table.cluster
+    heads = [
+        ([named([table.columns[index] for index in lane])], sites[lane[0]], table.style.width)
+        for lane in lanes
+    ]
+    if any(row.witness for row in table.rows):
+        texts = [cluster.witness_name if cluster else Cluster.witness_name]
+        if cluster and cluster.witness and cluster.witness.on_node:
+            texts.append(f"on {named([cluster.witness.on_node])}")
+        heads.append((texts, cluster.witness_site if cluster else None, _WITNESS_WIDTH))
+    names, brackets = list[Words](), list[Words]()
+    x = 0.0
+    for site, same in groupby(heads, key=lambda head: head[1]):
+        start = x
+        for texts, _, width in same:
+            lines = fitted(texts, width - 4, _SIZE, True)
+            names.append(Words(f"column {len(names)}", x, 0, width, lines, _SIZE, True))
+            x += width
+        if site is not None:
+            lines = fitted([written(site)], x - start - 4, _SIZE)
+            brackets.append(Words(f"site {len(names)}", start, 0, x - start, lines, _SIZE))
+    y = max((label.height + 3 for label in brackets), default=0)
+    shapes: list[Shape] = [replace(name, y=y + 4) for name in names]
+    for label in brackets:
+        first, last = label.x + _GAP, label.x + label.width - _GAP
+        points = ((first, y + 5), (first, y), (last, y), (last, y + 5))
+        shapes += [replace(label, color=DOWN_TEXT), Line(SHEET, SHEET, points, SITE, 1.2)]
+    return Block(x, y + 6 + max(name.height for name in names), tuple(shapes))
+
+
 def _lanes(table: RunTable) -> list[list[int]]:
-    """The indices of the columns, in an order that keeps the latest partitions together. Of many
-    columns, those that fare alike share a lane."""
-    index_of = {name: index for index, name in enumerate(table.columns)}
+    """The indices of the columns, in an order that keeps the latest partitions together, and
+    otherwise the sites. Of many columns, those of one site that fare alike share a lane."""
+    sites, last = _sites(table), table.cluster and table.cluster.witness_site
+    by_site = sorted(range(len(sites)), key=lambda i: (sites[i] == last, sites.index(sites[i])))
+    rank = {table.columns[index]: number for number, index in enumerate(by_site)}
+    # Only a shared box is worth moving a node that is down out of the way, and not out of its site.
+    is_any_row = table.style.partition_word and not any(sites)
+    rows = [row for row in reversed(table.rows) if is_any_row or any(_cuts(row.cells))]
 
     def position(index: int) -> list[int]:
-        partitions = (row.cells[index].partition for row in reversed(table.rows))
-        return [min(map(index_of.__getitem__, nodes), default=index) for nodes in partitions]
+        own = rank[table.columns[index]]
+        return [min(map(rank.__getitem__, r.cells[index].partition), default=own) for r in rows]
 
-    indices = sorted(range(len(table.columns)), key=position)
+    indices = sorted(by_site, key=position)
     if len(indices) <= LISTED:
         return [[index] for index in indices]
-    lanes: dict[tuple[Cell, ...], list[int]] = {}
+    lanes: dict[object, list[int]] = {}
     for index in indices:
-        lanes.setdefault(tuple(row.cells[index] for row in table.rows), []).append(index)
+        fate = sites[index], *(row.cells[index] for row in table.rows)
+        lanes.setdefault(fate, []).append(index)
     return [*lanes.values()]
 
 
-def _spans(table: RunTable, cells: Sequence[Cell]) -> Iterator[_Span]:
-    """`cells` has one for each lane."""
-    word = table.style.partition_word
+def _cuts(cells: Sequence[Cell]) -> Iterator[int]:
+    """The index of each cell that has no connection to the nearest partition on its left."""
+    sides = [(index, cell.partition) for index, cell in enumerate(cells) if cell.partition]
+    return (index for (_, left), (index, right) in pairwise(sides) if left.isdisjoint(right))
+
+
+def _spans(table: RunTable, row: int, cells: Sequence[Cell]) -> Iterator[_Span]:
+    """`cells` has one for each lane. A partition that a cut divides is named in each of its boxes,
+    since the cuts alone would show it as two."""
+    word, lane = table.style.partition_word, table.style.width
     if word:
         groups = [(cell, len([*same])) for cell, same in groupby(cells)]
     else:
         groups = [(cell, 1) for cell in cells]
-    boxes_of = Counter(cell.partition for cell, _ in groups)
+    pieces = Counter(side for side, _ in groupby(c.partition for c in cells if c.partition))
     x = _GAP
-    for cell, count in groups:
-        width = count * table.style.width - 2 * _GAP
-        texts = [*cell.lines, *_shortened(cell.roles)]
-        is_torn = bool(cell.partition) and boxes_of[cell.partition] > 1
-        if word and is_torn and cell.look is not Look.IDLE:
+    for number, (cell, count) in enumerate(groups):
+        width, lines = count * lane - 2 * _GAP, cell.lines
+        if pieces[cell.partition] > 1:
             members = [name for name in table.columns if name in cell.partition]
-            whole = f"{word} of {named(members)}"
-            fits = text_width(whole, _SIZE) < width
-            texts.append(whole if fits else f"in a {word} of {len(members)}")
-        yield _Span(x, width, tuple(_wrapped(texts, width)), cell.look)
-        x += count * table.style.width
-
-
-def _wrapped(texts: Sequence[str], width: float) -> Iterator[str]:
-    """`fitted` allows for the widest font, for which a short line is not worth breaking."""
-    for text in texts:
-        if text_width(text, _SIZE) < width:
-            yield text
-        else:
-            yield from fitted([text], width, _SIZE)
-
-
-def _filled(box: Box, span: _Span, style: Style) -> Iterator[Shape]:
-    if span.look is not Look.DOWN:
-        fill, stroke = COLOURS[span.look]
-        meaning = box_meaning(style.legend[span.look], span.look.value, fill, stroke)
-        yield replace(box, fill=fill, stroke=stroke, pen=0.8, meaning=meaning)
-    y = box.y + (box.height - len(span.lines) * _LINE) / 2
-    yield Words(f"{box.key} words", box.x, y, box.width, span.lines, _SIZE)
+            lines = (*lines, f"{word or 'partition'} of {named(members)}")
+        yield _Span(f"cell {row} {number}", x, width, replace(cell, lines=lines))
+        x += count * lane
+    if witness := table.rows[row].witness:
+        yield _Span(f"witness {row}", x, _WITNESS_WIDTH - 2 * _GAP, witness, is_witness=True)
 
 
 def _shortened(roles: Sequence[str]) -> Sequence[str]:

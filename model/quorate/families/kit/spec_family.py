@@ -151,7 +151,7 @@ class SpecFamily(ClusterFamily[_C]):
             faults=faults,
             sentence=f"some node is {self.service} after {promise.what}",
             why="otherwise the service is down until somebody steps in",
-            violation=f"no node that clients reach is {self.service}",
+            violation=_outage(self),
             depth_bound=12 * len(faults.kinds or faults.steps),
             **promise.claim_parts,
         )
@@ -269,12 +269,14 @@ class ClusterScenario(SpecScenario):
         last = run.steps[-1].state if run.steps else run.initial
         reasons = ask(instance, last, lambda rules: [*self._family.reasons(self.subject, rules)])
         conclusion = (f"{capital(context.violation)}.", *reasons)
-        table = RunTable(self.subject.names, rows, self._family.style)
+        table = RunTable(self.subject.names, rows, self._family.style, self.subject)
+        if context.violation == _outage(self._family):
+            table = table.marked({node.name for node in last["up"] - last["isolated"]})
         return Counterexample(table, self.subject.name, conclusion, context)
 
     def table(self, events: Sequence[str], states: Sequence[SpecState]) -> RunTable:
         rows = [self._row(self.instance, *pair) for pair in zip(events, states, strict=True)]
-        return RunTable(self.subject.names, rows, self._family.style)
+        return RunTable(self.subject.names, rows, self._family.style, self.subject)
 
     def _event(self, instance: SpecInstance, step: SpecStep) -> str:
         """The docstring of the action, with its arguments in place of {name}."""
@@ -300,6 +302,10 @@ class ClusterScenario(SpecScenario):
             return cell
         side = f"with {listed(near - {node})}" if len(near) > 1 else "cut off"
         return replace(cell, lines=(*cell.lines, side), partition=frozenset(n.name for n in near))
+
+
+def _outage(family: SpecFamily[Any]) -> str:
+    return f"no node that clients reach is {family.service}"
 
 
 def _has_touched_fault(claim: Claim, setting: Unmodelled) -> bool:

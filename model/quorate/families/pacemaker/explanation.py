@@ -3,10 +3,11 @@
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from itertools import islice
 
 from quorate.checker.model import Context
 from quorate.families.corosync.explanation import listed
-from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable
+from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.failures import Effect, Reaction, reaction
 from quorate.families.pacemaker.fencing.explanation import Told, partitions
@@ -22,6 +23,15 @@ from quorate.spec.interpreter import SpecRun, SpecState
 from quorate.text import abridged, capital, enumerated, written
 
 _MOST_CAUSES = 3
+_ONLINE = Cell(("online",), Look.ACTIVE)
+STYLE = Style(
+    {
+        Look.ACTIVE: "online",
+        Look.WAITING: "no quorum, unclean or failed",
+        Look.IDLE: "undecided or in standby",
+    }
+)
+_RESOURCE_STYLE = Style({Look.ACTIVE: "running", Look.WAITING: "unpromoted", Look.IDLE: "stopped"})
 _EFFECTS: Mapping[str, Effect] = {
     "fail_and_move": "moves",
     "fail_and_stay": "stays",
@@ -33,25 +43,29 @@ _EFFECTS: Mapping[str, Effect] = {
 def explain(
     scenario: Subsystem, instance: SpecInstance, run: SpecRun, context: Context
 ) -> Counterexample:
+    style, cluster = STYLE, scenario.subject.corosync
     match scenario.kind:
         case "takeover" | "race":
-            columns, rows, conclusion = partitions(scenario, instance, run)
+            told = partitions(scenario, instance, run)
         case "failure":
-            columns, rows, conclusion = _failure(scenario, run)
+            told = _failure(scenario, run)
         case "crash" | "beside":
-            columns, rows, conclusion = _placements(scenario, run)
+            told = _placements(scenario, run)
         case "failback":
-            columns, rows, conclusion = _failback(scenario, run)
+            told = _failback(scenario, run)
         case "start" | "stop" | "all":
-            columns, rows, conclusion = _transition(scenario, run)
-    sentences = iter(conclusion)
-    ending = [next(sentences)]
+            told, style = _transition(scenario, run), _RESOURCE_STYLE
+    sentences = iter(told.conclusion)
+    ending, causes = [next(sentences)], {}
     # The configuration is not to blame for what a broken rule does.
     if not context.mutant:
         ending += sentences
+        causes = dict(told.causes)
     actions = [None, *(step.action for step in run.steps)]
-    rows = [replace(row, action=action) for row, action in zip(rows, actions, strict=True)]
-    return Counterexample(RunTable(columns, rows), scenario.subject.name, tuple(ending), context)
+    rows = [replace(row, action=action) for row, action in zip(told.rows, actions, strict=True)]
+    table = RunTable(told.columns, rows, style, cluster if style is STYLE else None)
+    marked = table.marked(told.wrong, causes)
+    return Counterexample(marked, scenario.subject.name, tuple(ending), context)
 
 
 def _unit_name(config: Config, key: Key) -> str:
@@ -77,7 +91,7 @@ def _shown(scenario: Subsystem, placed: Placed) -> dict[str, frozenset[str]]:
 
 def _failure(scenario: Subsystem, run: SpecRun) -> Told:
     config, cut = scenario.subject, scenario.cut
-    rows = [Row("All nodes are online.", [Cell(("online",), Look.IDLE)] * len(config.nodes))]
+    rows = [Row("All nodes are online.", [_ONLINE] * len(config.nodes))]
     node, after = "", Reaction("moves", "")
     for step in run.steps:
         placed = _placed(scenario, step.state)
@@ -89,7 +103,7 @@ def _failure(scenario: Subsystem, run: SpecRun) -> Told:
             event = f"{written(member.name)} keeps failing on {written(node)}."
             cells[node] = Cell((written(member.name), "FAILED"), Look.WAITING)
         if after.effect == "empties_node":
-            cells[node] = Cell(("standby",), Look.DOWN)
+            cells[node] = Cell(("standby",), Look.IDLE)
         elif after.effect == "fences_node":
             is_clean = step.state["phase"] != "waiting"
             cells[node] = (
@@ -98,9 +112,11 @@ def _failure(scenario: Subsystem, run: SpecRun) -> Told:
         rows.append(Row(event, [*cells.values()]))
     name, phase = written(scenario.about), run.steps[-1].state["phase"]
     if phase == "stopped":
-        return config.names, rows, [f"{name} is not moved from {written(node)}: {after.reason}."]
-    why = _why_down(scenario, _placed(scenario, run.steps[-1].state), node, phase)
-    return config.names, rows, [*why, f"It must leave {written(node)}, since {after.reason}."]
+        stays = f"{name} is not moved from {written(node)}: {after.reason}."
+        return Told(config.names, rows, [stays], [node], {node: after.reason})
+    told = _stays_down(scenario, rows, _placed(scenario, run.steps[-1].state), node, phase)
+    must_leave = f"It must leave {written(node)}, since {after.reason}."
+    return replace(told, conclusion=[*told.conclusion, must_leave])
 
 
 def _scheduled(scenario: Subsystem, placed: Placed) -> tuple[str, dict[str, frozenset[str]]]:
@@ -117,14 +133,13 @@ def _cells(config: Config, shown: Mapping[str, frozenset[str]]) -> dict[str, Cel
     cells = {}
     for node in config.names:
         names = tuple(name for name, nodes in shown.items() if node in nodes)
-        cells[node] = Cell((), Look.ACTIVE, names) if names else Cell(("online",), Look.IDLE)
+        cells[node] = replace(_ONLINE, roles=names)
     return cells
 
 
 def _placements(scenario: Subsystem, run: SpecRun) -> Told:
     config = scenario.subject
-    idle = [Cell(("online",), Look.IDLE)] * len(config.nodes)
-    rows, lost = [Row("All nodes are online.", idle)], ""
+    rows, lost = [Row("All nodes are online.", [_ONLINE] * len(config.nodes))], ""
     fenced = "is fenced" if config.stonith_enabled else "is assumed to be off"
     if config.maintenance_mode:
         fenced = "is not fenced in maintenance-mode"
@@ -134,6 +149,9 @@ def _placements(scenario: Subsystem, run: SpecRun) -> Told:
         scheduled, shown = _scheduled(scenario, {} if phase == "stopped" else placed)
         events = {"crash": f"{written(lost)} crashes.", "fence": f"{written(lost)} {fenced}."}
         cells = _cells(config, shown)
+        if lost and lost not in fencing_of(config).quorate_after_crash:
+            for node, cell in cells.items():
+                cells[node] = replace(cell, lines=("no quorum",), look=Look.WAITING)
         if lost and phase in {"clean", "recovered"} and not config.maintenance_mode:
             cells[lost] = Cell(("offline",), Look.DOWN)
         elif lost:
@@ -141,25 +159,52 @@ def _placements(scenario: Subsystem, run: SpecRun) -> Told:
         rows.append(Row(events.get(step.action, scheduled), [*cells.values()]))
     placed = _placed(scenario, run.steps[-1].state)
     if scenario.kind == "beside":
-        return config.names, rows, _why_apart(scenario, placed)
-    return config.names, rows, _why_down(scenario, placed, lost, run.steps[-1].state["phase"])
+        return _apart(scenario, rows, placed)
+    return _stays_down(scenario, rows, placed, lost, run.steps[-1].state["phase"])
 
 
-def _why_apart(scenario: Subsystem, placed: Placed) -> Iterator[str]:
+def _apart(scenario: Subsystem, rows: Sequence[Row], placed: Placed) -> Told:
     config = scenario.subject
     user, used = next((a, b) for a, b in scenario.uses if placed[b] and placed[a] - placed[b])
-    there = listed(config.corosync, placed[user] - placed[used])
-    yield f"{_unit_name(config, user)} is placed on {there}, without {_unit_name(config, used)}."
+    nodes, without = placed[user] - placed[used], f"without {_unit_name(config, used)}"
+    wrong = f"{_unit_name(config, user)} is placed on {listed(config.corosync, nodes)}, {without}."
     need = next(
         need
         for need in ordering_of(config).needs_of(scenario.resource)
         if (Key(need.user), key_of(config, need.provider)) == (user, used)
     )
     role = "the Promoted role of " if used.is_promoted else ""
-    yield (
+    why = (
         f"{written(need.user)} {need.reason}. Colocate {written(scenario.about)} with {role}"
         f"{written(config.resource[used.primitive].name)}, with the score INFINITY."
     )
+    return Told(config.names, rows, [wrong, why], nodes, dict.fromkeys(nodes, without))
+
+
+def _stays_down(
+    scenario: Subsystem, rows: Sequence[Row], placed: Placed, lost: str, phase: str
+) -> Told:
+    """The nodes that are left without the resource are marked, with what keeps it off each."""
+    config, fencing = scenario.subject, fencing_of(scenario.subject)
+    (goal,), causes = scenario.goals, dict[str, str]()
+    if phase in {"running", "recovered"}:
+        if key := _unplaced(config, scenario.goals, placed):
+            causes = dict(islice(_why_closed(config, key, placed, {lost}), _MOST_CAUSES))
+    elif fencing.resets_after_crash(lost):
+        causes = {node: "SBD resets it" for node in config.names if node != lost}
+    elif lost in fencing.quorate_after_crash or config.no_quorum_policy == "ignore":
+        causes = {lost: "no device can fence it" if config.stonith_enabled else "fencing is off"}
+    hosts = running(config, placed)[goal] if phase in {"running", "recovered"} else frozenset()
+    wrong = [node for node in config.names if node != lost and node not in hosts]
+    state = "not promoted" if scenario.resource.is_promotable else "not running"
+    cells = [
+        replace(cell, lines=(*cell.lines, f"{written(scenario.about)} {state}"))
+        if node in wrong
+        else cell
+        for node, cell in zip(config.names, rows[-1].cells, strict=True)
+    ]
+    rows = [*rows[:-1], replace(rows[-1], cells=cells)]
+    return Told(config.names, rows, _why_down(scenario, placed, lost, phase), wrong, causes)
 
 
 def _why_down(scenario: Subsystem, placed: Placed, lost: str, phase: str) -> Iterator[str]:
@@ -211,26 +256,32 @@ def causes_of(
     config: Config, goals: Sequence[Key], placed: Placed, lost: set[str]
 ) -> Iterator[str]:
     """Why something that the goals require has no node, although all that it follows have one."""
+    if not (key := _unplaced(config, goals, placed)):
+        return
+    unit, reasons = scheduler_of(config).units[key], []
+    if unit.unmanaged and lost:
+        reasons.append(unit.unmanaged)
+    if not unit.instances:
+        reasons.append("its clone-max or promoted-max is 0")
+    reasons = reasons or [*dict.fromkeys(why for _, why in _why_closed(config, key, placed, lost))]
+    resource = config.resource[key.primitive]
+    if reasons and resource is not config.resource[goals[0].primitive]:
+        reasons[0] = f"it needs {written(resource.name)}, and {reasons[0]}"
+    yield from reasons
+
+
+def _unplaced(config: Config, goals: Sequence[Key], placed: Placed) -> Key | None:
     scheduler = scheduler_of(config)
     for key in scheduler.required(goals):
-        unit = scheduler.units[key]
-        if placed[key] or not all(placed[primary] for primary in unit.follows):
-            continue
-        reasons = []
-        if unit.unmanaged and lost:
-            reasons.append(unit.unmanaged)
-        if not unit.instances:
-            reasons.append("its clone-max or promoted-max is 0")
-        reasons = reasons or [*dict.fromkeys(_why_closed(config, key, placed, lost))]
-        resource = config.resource[key.primitive]
-        if reasons and resource is not config.resource[goals[0].primitive]:
-            reasons[0] = f"it needs {written(resource.name)}, and {reasons[0]}"
-        yield from reasons
-        return
+        if not placed[key] and all(placed[primary] for primary in scheduler.units[key].follows):
+            return key
+    return None
 
 
-def _why_closed(config: Config, key: Key, placed: Placed, lost: set[str]) -> Iterator[str]:
-    """A reason for each node that is left."""
+def _why_closed(
+    config: Config, key: Key, placed: Placed, lost: set[str]
+) -> Iterator[tuple[str, str]]:
+    """The nodes that are left, each with a reason."""
     scheduler = scheduler_of(config)
     unit, name = scheduler.units[key], _unit_name(config, key)
     hosts = [node for node in config.names if node not in lost]
@@ -242,15 +293,15 @@ def _why_closed(config: Config, key: Key, placed: Placed, lost: set[str]) -> Ite
             primary, by = apart[0], unit.follows[apart[0]]
             where = listed(config.corosync, placed[primary])
             by = f" ({written(by)})" if by else ""
-            yield f"{name} must be with {_unit_name(config, primary)}{by}, on {where}"
+            yield node, f"{name} must be with {_unit_name(config, primary)}{by}, on {where}"
         elif node in unit.bans or node in unit.doubts:
-            yield unit.bans.get(node) or unit.doubts[node]
+            yield node, unit.bans.get(node) or unit.doubts[node]
         elif near:
             other, by = _unit_name(config, near[0]), written(unit.avoids[near[0]])
-            yield f"{by} keeps {name} away from {other}, on {written(node)}"
+            yield node, f"{by} keeps {name} away from {other}, on {written(node)}"
         elif crowding := scheduler.crowding(key):
             kinds = enumerated([*map(written, crowding.names)], "or")
-            yield f"other resources can leave it too little {kinds} on {written(node)}"
+            yield node, f"other resources can leave it too little {kinds} on {written(node)}"
 
 
 def _remedies(config: Config, placed: Placed, lost: str) -> Iterator[str]:
@@ -275,8 +326,10 @@ def _failback(scenario: Subsystem, run: SpecRun) -> Told:
     first, second, third = (nodes[step.state["owner"].index] for step in run.steps)
 
     def row(event: str, owner: str, down: str = "") -> Row:
-        cells = {node: Cell((f"score {text}",), Look.IDLE) for node, text in texts.items()}
-        cells |= {owner: Cell((), Look.ACTIVE, (name,)), down: Cell(("offline",), Look.DOWN)}
+        cells = {node: Cell((f"score {text}",), Look.ACTIVE) for node, text in texts.items()}
+        cells |= {down: Cell(("offline",), Look.DOWN)}
+        if owner:
+            cells[owner] = replace(cells[owner], roles=(name,))
         return Row(event, [cells[node] for node in nodes])
 
     rows = [
@@ -293,7 +346,7 @@ def _failback(scenario: Subsystem, run: SpecRun) -> Told:
     units = scheduler_of(scenario.subject).units
     ids = sorted({c.id for key in keys for c in units[key].locations if c.node == third})
     moved = [f"A move left {written(i)} behind; clear it." for i in ids if i.startswith("cli-")]
-    return (
+    return Told(
         nodes,
         rows,
         [
@@ -302,6 +355,8 @@ def _failback(scenario: Subsystem, run: SpecRun) -> Told:
             f"{texts[second]} and a stickiness of {score_text(stickiness)} on {written(second)}.",
             *moved,
         ],
+        [third],
+        {third: enumerated([*map(written, abridged(ids, _MOST_CAUSES))])} if ids else {},
     )
 
 
@@ -328,24 +383,35 @@ def _transition(scenario: Subsystem, run: SpecRun) -> Told:
         states[primitive] = after[action]
         rows.append(row(f"Pacemaker {action}s {written(primitive)}."))
     if scenario.kind == "all":
-        return primitives, rows, _why_stuck(scenario, done)
-    return primitives, rows, _why_too_early(scenario, done)
+        return _stuck(scenario, primitives, rows, done)
+    first, then = next((a, b) for a, b in scenario.demands if b in done and a not in done)
+    causes = {then.primitive: f"does not wait for {first}"}
+    return Told(primitives, rows, _why_too_early(scenario, first, then), [then.primitive], causes)
 
 
-def _why_stuck(scenario: Subsystem, done: Sequence[Operation]) -> Iterator[str]:
+def _stuck(
+    scenario: Subsystem, primitives: Sequence[str], rows: Sequence[Row], done: Sequence[Operation]
+) -> Told:
     ordering = ordering_of(scenario.subject)
     waiting = [operation for operation in scenario.tasks if operation not in done]
     first = next(filter(ordering.is_in_loop, waiting))
     loop = [o for o in closure([first], ordering.before) if first in closure([o], ordering.before)]
-    waits = (wait for o in loop for wait in ordering.waits[o] if wait.first in loop)
-    ids = sorted({written(wait.order.id) for wait in waits if wait.order})
-    yield f"{capital(str(first))} waits for itself, through {enumerated(ids)}."
-    yield "Remove or reverse one of these." if ids[1:] else "Remove or reverse it."
+    waits = [(o, wait) for o in loop for wait in ordering.waits[o] if wait.first in loop]
+    ids = sorted({written(wait.order.id) for _, wait in waits if wait.order})
+    conclusion = [
+        f"{capital(str(first))} waits for itself, through {enumerated(ids)}.",
+        "Remove or reverse one of these." if ids[1:] else "Remove or reverse it.",
+    ]
+    causes = {
+        o.primitive: f"waits for {wait.first} ({written(wait.order.id)})"
+        for o, wait in waits
+        if wait.order
+    }
+    return Told(primitives, rows, conclusion, {o.primitive for o in loop}, causes)
 
 
-def _why_too_early(scenario: Subsystem, done: Sequence[Operation]) -> Iterator[str]:
+def _why_too_early(scenario: Subsystem, first: Operation, then: Operation) -> Iterator[str]:
     config = scenario.subject
-    first, then = next((a, b) for a, b in scenario.demands if b in done and a not in done)
     yield f"Nothing makes {then} wait for {first}."
     provider, user = (first, then) if then.action in RISING else (then.inverse, first.inverse)
     for need in ordering_of(config).needs_of(config.resource[user.primitive]):

@@ -1,8 +1,8 @@
 """Tells and draws what happens to nodes and guests, and names the cause of a bad end."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
-from functools import cached_property
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property, partial
 from typing import Any
 
 from quorate.checker.model import Context
@@ -24,7 +24,7 @@ _LEGEND = {
     Look.IDLE: "has not decided yet",
     Look.RESET: "reset by its watchdog",
 }
-STYLE = Style(_LEGEND, width=108)
+STYLE = Style(_LEGEND, width=120)
 
 
 def called(config: Config, guests: Iterable[Any]) -> str:
@@ -116,15 +116,58 @@ def _without_node(config: Config, rules: Any, guest: Any, name: str) -> str:
         return "all that are left are in maintenance mode"
     if not allowed:
         return f"no node of {rule_name(node_rule)} is available" if node_rule else ""
+    apart = _keeping_apart(config, name)
+    taken = quorum.listed(config.cluster, rules.taken(guest) & allowed)
+    only = f", and {rule_name(node_rule)} leaves no other" if node_rule else ""
+    return f"{enumerated(apart[:_FEW])} {agreeing(apart, 'keeps', 'keep')} it off {taken}{only}"
+
+
+def _keeping_apart(config: Config, name: str) -> list[str]:
+    facts = Rules.of(config)
     partners = facts.bundle[name] | facts.needs(name).apart
-    apart = [
+    return [
         rule_name(rule)
         for rule in config.resource_rules
         if not (rule.together or rule.dropped) and len(partners.intersection(rule.guests)) > 1
     ]
-    taken = quorum.listed(config.cluster, rules.taken(guest) & allowed)
-    only = f", and {rule_name(node_rule)} leaves no other" if node_rule else ""
-    return f"{enumerated(apart[:_FEW])} {agreeing(apart, 'keeps', 'keep')} it off {taken}{only}"
+
+
+def _copies_elsewhere(config: Config, guest: Any, rules: Any) -> frozenset[str]:
+    """The nodes that have the guest's disks, if it fails because its own node does not."""
+    is_missing = rules.status[guest] == "error" and rules.located[guest] not in rules.disks[guest]
+    is_about_disks = is_missing and not config.guest[guest.name].tied_by
+    return _names(rules.disks[guest] if is_about_disks else ())
+
+
+def _too_few_votes(now: Standings, nodes: Iterable[str]) -> dict[str, str]:
+    return {
+        node: f"{now[node].total} of {now[node].expected} votes, needs {now[node].quorum}"
+        for node in nodes
+        if now[node].total < now[node].quorum
+    }
+
+
+def _obstacles(config: Config, rules: Any, guest: Any) -> dict[str, str]:
+    """`why_down` for the picture: what keeps the guest from working on each node."""
+    status, node = rules.status[guest], min(rules.runs[guest], default=rules.located[guest])
+    if rules.runs[guest] or status == "error":
+        if _copies_elsewhere(config, guest, rules):
+            return {node.name: f"no copy of the disks of {written(guest.name)}"}
+        return {node.name: _without_disks(config, rules, guest, guest.name, node)}
+    if status == "freeze":
+        return {node.name: f"the shutdown policy {config.shutdown_policy}"}
+    if status != "recovery":
+        return {}
+    node_rule, obstacles = Rules.of(config).node_rule.get(guest.name), {}
+    for node in rules.managed():
+        if node in rules.maintenance:
+            obstacles[node.name] = "maintenance mode"
+        elif node_rule and node not in rules.eligible(guest):
+            obstacles[node.name] = f"not in {rule_name(node_rule)}"
+        elif (apart := _keeping_apart(config, guest.name)) and node in rules.taken(guest):
+            keep = agreeing(apart, "keeps", "keep")
+            obstacles[node.name] = f"{enumerated(apart[:_FEW])} {keep} {written(guest.name)} off"
+    return obstacles
 
 
 def cells(
@@ -135,7 +178,6 @@ def cells(
     roles: Mapping[str, Sequence[str]],
 ) -> list[Cell]:
     """Of each node. `roles` has the words for its guests, and `reset` has just happened."""
-    rings = [*dict.fromkeys(standing.ring for standing in now.values() if standing.is_decided)]
 
     def cell(node: str) -> Cell:
         standing, own = now.get(node), tuple(map(written, roles.get(node, ())))
@@ -145,12 +187,9 @@ def cells(
             return Cell(("down",), Look.DOWN, own)
         watchdog = ", armed" if node in armed else ""
         if not standing.is_decided:
-            return Cell((f"undecided{watchdog}",), Look.IDLE, own)
+            return Cell((f"undecided{watchdog}",), Look.IDLE, own, quorum.side_of(now, node))
         look = Look.ACTIVE if standing.is_quorate else Look.WAITING
-        lines = [_LEGEND[look] + watchdog]
-        if len(rings) > 1:
-            lines.append(f"partition {rings.index(standing.ring) + 1}")
-        return Cell(tuple(lines), look, own, standing.ring)
+        return Cell((_LEGEND[look] + watchdog,), look, own, quorum.side_of(now, node))
 
     return [cell(node) for node in config.cluster.names]
 
@@ -164,8 +203,13 @@ def explain(
         for step in run.steps
     )
     named = _NamedRun(config, instance, SpecRun(_renamed(run.initial, instance), steps), context)
-    table = RunTable(config.cluster.names, [*named.rows()], STYLE)
-    return Counterexample(table, config.name, named.conclusion(), context)
+    table = RunTable(config.cluster.names, [*named.rows()], STYLE, config.cluster)
+    ending = named.ending()
+    if context.mutant:
+        table = table.marked(ending.wrong)
+    else:
+        table = table.marked(ending.wrong, ending.causes, named.device_cause())
+    return Counterexample(table, config.name, ending.sentences, context)
 
 
 def _renamed(value: Any, instance: SpecInstance) -> Any:
@@ -181,6 +225,15 @@ def _renamed(value: Any, instance: SpecInstance) -> Any:
 
 def _names(members: Iterable[Any]) -> frozenset[str]:
     return frozenset(member.name for member in members)
+
+
+@dataclass(frozen=True)
+class _Ending:
+    """The conclusion of a run, the nodes on which it goes `wrong`, and the cause on each."""
+
+    sentences: tuple[str, ...]
+    wrong: Collection[str]
+    causes: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -230,7 +283,14 @@ class _NamedRun:
             for guest, node in state.get("located", {}).items()
         }
         data = {"nodes": quorum.as_json(now), "armed": sorted(armed), "guests": guests}
-        return Row(event, cells(self.config, now, armed, reset, self._roles(state)), data=data)
+        roles, notes = self._guests(state)
+        bare = cells(self.config, now, armed, reset, roles)
+        shown = [
+            replace(cell, lines=(*cell.lines, *abridged(notes.get(node, []), _FEW)))
+            for node, cell in zip(self.config.cluster.names, bare, strict=True)
+        ]
+        device = quorum.device_cell(self.config.cluster, self._votes[number])
+        return Row(event, shown, data=data, witness=device)
 
     def _start(self) -> str:
         state, config = self.run.initial, self.config
@@ -276,8 +336,10 @@ class _NamedRun:
             "set_expected": f"An operator runs pvecm expected on {node}.",
         }.get(step.action, "")
 
-    def _roles(self, state: SpecState) -> dict[str, list[str]]:
-        roles = {node.name: ["maintenance"] for node in state.get("maintenance", ())}
+    def _guests(self, state: SpecState) -> tuple[dict[str, list[str]], dict[str, list[str]]]:
+        """The words for what runs on each node, and for what does not."""
+        roles = dict[str, list[str]]()
+        notes = {node.name: ["maintenance"] for node in state.get("maintenance", ())}
         for guest, node in state.get("located", {}).items():
             status = state["status"][guest]
             for place in state["runs"][guest]:
@@ -285,25 +347,52 @@ class _NamedRun:
                 roles.setdefault(place.name, []).append(f"{guest} {'runs' if works else 'no disk'}")
             if node not in state["runs"][guest]:
                 word = "down" if status == "placed" else status
-                roles.setdefault(node.name, []).append(f"{guest} {word}")
-        return roles
+                notes.setdefault(node.name, []).append(f"{written(guest.name)} {word}")
+        for name in self._copies:
+            notes.setdefault(name, []).append("has the disks")
+        return roles, notes
 
-    def conclusion(self) -> tuple[str, ...]:
+    @cached_property
+    def _copies(self) -> frozenset[str]:
+        """Where the disks are that the guest in question lacks in the end."""
+        last = self._states[-1]
+        if not last.get("asked"):
+            return frozenset()
+        guest = min(last["asked"], key=lambda guest: guest.index)
+        return ask(self.instance, last, partial(_copies_elsewhere, self.config, guest))
+
+    def device_cause(self) -> str:
+        """Resets that follow do not change why quorum was lost."""
+        if self._states[-1]["quorate"]:
+            return ""
+        causes = (quorum.device_cause(self.config.cluster, votes) for votes in self._votes)
+        return next(filter(None, causes), "")
+
+    def ending(self) -> _Ending:
         state, config = self._states[-1], self.config
         if "located" not in state:
-            return (*self._about_resets(),)
+            reset = self._reset_by(len(self.run.steps))
+            causes = _too_few_votes(self._votes[-2].now, reset)
+            return _Ending((*self._about_resets(),), reset, causes)
         asked = sorted(state["asked"], key=lambda guest: guest.index)
         guest, name = asked[0], called(config, asked[:1])
         if "manager" in state:
             twice = f"{name} runs on {self._nodes(state['runs'][guest])} at once."
             why = "Both partitions are quorate, so each has its own locks (rules Q4 and Q5)."
-            return (twice,) if self.context.mutant else (twice, why)
+            return _Ending(
+                (twice,) if self.context.mutant else (twice, why),
+                _names(state["runs"][guest]),
+                quorum.split_causes(config.cluster, self._votes[-1].now),
+            )
         if "named" in state:
             return self._about_rules(asked)
-        return (
-            f"{name} {why_down(config, self.instance, state, guest, guest.name)}.",
-            *self._why(),
-        )
+        down = f"{name} {why_down(config, self.instance, state, guest, guest.name)}."
+        causes = ask(self.instance, state, lambda rules: _obstacles(config, rules, guest))
+        running = _names(state["running"])
+        if not state["quorate"]:
+            causes = causes or _too_few_votes(self._votes[-1].now, running)
+        wrong = causes.keys() & running or running or {state["located"][guest].name}
+        return _Ending((down, *self._why()), wrong, causes)
 
     def _why(self) -> Iterator[str]:
         state, now = self._states[-1], self._votes[-1].now
@@ -313,6 +402,7 @@ class _NamedRun:
             best, names = max(quorum.alike(now).items(), key=lambda pair: pair[0].total)
             votes = quorum.arithmetic(self.config.cluster, best)
             yield f"{self._nodes(names, 'has', 'have')} {votes}."
+            yield from quorum.why_device_is_missed(self.config.cluster, self._votes[-1])
             armed = Rules.of(self.config).armed & now.keys()
             if armed and not self.config.disarmed:
                 verb = "resets itself, with all its", "reset themselves, with all their"
@@ -339,7 +429,7 @@ class _NamedRun:
         yield f"{when}, and {they}{f', with {called(config, guests)}' if guests else ''}."
         yield "An armed watchdog is fed only while its node is quorate (rule W2)."
 
-    def _about_rules(self, asked: Sequence[Any]) -> tuple[str, ...]:
+    def _about_rules(self, asked: Sequence[Any]) -> _Ending:
         state, config = self._states[-1], self.config
         rule: NodeRule | ResourceRule
         if asked[1:]:
@@ -349,6 +439,7 @@ class _NamedRun:
                 for node in sorted(state["running"])
                 if (here := [guest for guest in asked if node in state["runs"][guest]])[1:]
             )
+            nodes = _names([node])
             wrong = f"{called(config, guests)} run together on {self._nodes([node])}"
         else:
             nodes = _names(state["runs"][asked[0]])
@@ -360,5 +451,7 @@ class _NamedRun:
             wrong = f"{called(config, asked)} runs on {self._nodes(nodes)}"
         if rule.dropped:
             why = f"It does so because {rule.dropped} (rule R5)."
-            return f"{wrong}: the manager drops {rule_name(rule)}.", why
-        return (f"{wrong} now, against {rule_name(rule)}.", "The manager migrates it if it can.")
+            causes = dict.fromkeys(nodes, f"{rule_name(rule)} is dropped")
+            return _Ending((f"{wrong}: the manager drops {rule_name(rule)}.", why), nodes, causes)
+        against = f"{wrong} now, against {rule_name(rule)}."
+        return _Ending((against, "The manager migrates it if it can."), nodes)

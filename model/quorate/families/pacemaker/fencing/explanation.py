@@ -1,10 +1,9 @@
 """Tells a run of the specs of fencing, with the setting that is to blame."""
 
-from collections.abc import Iterable, Iterator, Sequence
-from typing import TypeAlias
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 
-from quorate.families.corosync.explanation import listed, moments
-from quorate.families.corosync.model import Standing
+from quorate.families.corosync.explanation import Standings, device_cell, listed, moments, side_of
 from quorate.families.kit.runs import Cell, Look, Row
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.rules import fencing_of, seconds
@@ -14,8 +13,16 @@ from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.text import enumerated, written
 
-Told: TypeAlias = tuple[Sequence[str], Sequence[Row], Iterable[str]]
-"""The columns, the rows and the conclusion."""
+
+@dataclass(frozen=True)
+class Told:
+    """A run with its conclusion, the columns in which it goes `wrong`, and the cause in each."""
+
+    columns: Sequence[str]
+    rows: Sequence[Row]
+    conclusion: Iterable[str]
+    wrong: Collection[str]
+    causes: Mapping[str, str] = field(default_factory=dict)
 
 
 def partitions(scenario: Subsystem, instance: SpecInstance, run: SpecRun) -> Told:
@@ -30,40 +37,35 @@ def partitions(scenario: Subsystem, instance: SpecInstance, run: SpecRun) -> Tol
         moments(config.corosync, instance, run), states, [None, *run.steps], strict=True
     ):
         own = _fencing_event(scenario, step) if step else ""
-        cells = [_node_cell(config, n, moment.now.get(n), state, role) for n in config.names]
-        rows.append(Row(own or moment.event, cells, "" if own else moment.counts))
-    return (
-        config.names,
-        rows,
-        _why_none_is_left(config, run) if is_race else _why_twice(scenario, run),
-    )
+        cells = [_node_cell(name, moment.now, state, role) for name in config.names]
+        device = device_cell(config.corosync, moment)
+        rows.append(Row(own or moment.event, cells, "" if own else moment.counts, witness=device))
+    if is_race:
+        return Told(config.names, rows, _why_none_is_left(config, run), config.names)
+    owners = {node.name for node in states[-1]["owners"]}
+    return Told(config.names, rows, _why_twice(scenario, run), owners, _unfenced(scenario, run))
 
 
 def _has(state: SpecState, attribute: str, node: str) -> bool:
     return any(member.name == node for member in state.get(attribute, ()))
 
 
-def _node_cell(
-    config: Config, node: str, standing: Standing | None, state: SpecState, role: str
-) -> Cell:
+def _node_cell(node: str, now: Standings, state: SpecState, role: str) -> Cell:
+    standing = now.get(node)
     if standing is None:
         is_fenced = _has(state, "fenced", node) or _has(state, "ordered", node)
         return Cell(("fenced" if is_fenced else "down",), Look.DOWN)
-    lines, ring = ["has not noticed"], frozenset[str]()
+    lines, look = ["undecided"], Look.IDLE
     if standing.is_decided:
-        lines, ring = ["quorate" if standing.is_quorate else "no quorum"], standing.ring
-        if len(ring) < len(config.nodes):
-            others = ring - {node}
-            lines.append(f"with {listed(config.corosync, others)}" if others else "alone")
-    look = Look.IDLE
+        lines = ["quorate" if standing.is_quorate else "no quorum"]
+        look = Look.ACTIVE if standing.is_quorate else Look.WAITING
     if _has(state, "fenced", node):
         lines.append("taken for fenced")
     if _has(state, "ordered", node):
         lines.append("to be fenced")
         look = Look.WAITING
-    if _has(state, "owners", node):
-        return Cell(tuple(lines), Look.ACTIVE, (role,), ring)
-    return Cell(tuple(lines), look, partition=ring)
+    roles = (role,) if _has(state, "owners", node) else ()
+    return Cell(tuple(lines), look, roles, side_of(now, node))
 
 
 def _fencing_event(scenario: Subsystem, step: SpecStep) -> str:
@@ -90,6 +92,21 @@ def _fencing_event(scenario: Subsystem, step: SpecStep) -> str:
         "power_off": f"{node} is fenced.",
         "reset": f"SBD resets {node}.",
     }.get(step.action, "")
+
+
+def _unfenced(scenario: Subsystem, run: SpecRun) -> dict[str, str]:
+    """`_why_twice` for the picture: why the last step did not wait for the earlier owner's end."""
+    config, last = scenario.subject, run.steps[-1].state
+    first = scenario.resource.members[0]
+    if not config.stonith_enabled:
+        cause = "not fenced: stonith-enabled=false"
+    elif not scheduler_of(config).requires_fencing(first):
+        cause = f"not fenced: requires={first.requires}"
+    elif last["fenced"] & last["owners"]:
+        return {node.name: "fencing has not stopped it" for node in last["fenced"] & last["owners"]}
+    else:
+        cause = "not fenced: startup-fencing=false"
+    return {node.name: cause for node in last["owners"] - {run.steps[-1].arguments.get("node")}}
 
 
 def _why_twice(scenario: Subsystem, run: SpecRun) -> Iterator[str]:

@@ -6,7 +6,8 @@ from itertools import count
 from typing import TypeAlias
 
 from quorate.drawing.captions import box_meaning
-from quorate.drawing.shapes import ACTS, DOWN_TEXT, SHEET, Box, Line, Meaning
+from quorate.drawing.looks import CUT
+from quorate.drawing.shapes import ACTS, SHEET, Box, Line, Meaning
 from quorate.families.windows.membership.situation import Situation
 from quorate.families.windows.names import ClusterNames
 
@@ -33,7 +34,7 @@ LOOKS = (
     Look(1, "#56B4E9", "#E1F1FB", "solid", 1),
     Look(2, "#F0E442", "#FCFAD9", "solid", 2),
     Look(3, "#CC79A7", "#F7E7F0", "dashed", 1),
-    Look(4, "#009E73", "#DDF2EB", "dotted", 1),
+    Look(4, "#B3A2E0", "#EEEAF8", "dotted", 1),
 )
 """Further clusters have the colours of the last."""
 
@@ -85,4 +86,4 @@ def cut_line(
     ends: tuple[str, str] = (SHEET, SHEET),
     meaning: Meaning | None = None,
 ) -> Line:
-    return Line(*ends, points, DOWN_TEXT, 2.0, "dashed", meaning=meaning)
+    return Line(*ends, points, CUT, 2.0, "dashed", meaning=meaning)
