@@ -27,7 +27,7 @@ _ONLINE = Cell(("online",), Look.ACTIVE)
 STYLE = Style(
     {
         Look.ACTIVE: "online",
-        Look.WAITING: "no quorum, unclean or failed",
+        Look.WAITING: "no quorum, failed or to be fenced",
         Look.IDLE: "undecided or in standby",
     }
 )

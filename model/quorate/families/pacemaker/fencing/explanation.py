@@ -41,7 +41,7 @@ def partitions(scenario: Subsystem, instance: SpecInstance, run: SpecRun) -> Tol
         device = device_cell(config.corosync, moment)
         rows.append(Row(own or moment.event, cells, "" if own else moment.counts, witness=device))
     if is_race:
-        return Told(config.names, rows, _why_none_is_left(config, run), config.names)
+        return Told(config.names, rows, _why_none_is_left(config, run), config.names, _stops(run))
     owners = {node.name for node in states[-1]["owners"]}
     return Told(config.names, rows, _why_twice(scenario, run), owners, _unfenced(scenario, run))
 
@@ -140,6 +140,12 @@ def _why_twice(scenario: Subsystem, run: SpecRun) -> Iterator[str]:
         yield f"With {policy}, the side without quorum keeps it as long as the split lasts."
     else:
         yield f"With {policy}, the side without quorum gives it up, but nobody waits for that."
+
+
+def _stops(run: SpecRun) -> dict[str, str]:
+    """What has stopped each node that did not crash."""
+    causes = {"power_off": "fenced by the other side", "reset": "SBD has reset it"}
+    return {s.arguments["node"].name: causes[s.action] for s in run.steps if s.action in causes}
 
 
 def _why_none_is_left(config: Config, run: SpecRun) -> Iterator[str]:
