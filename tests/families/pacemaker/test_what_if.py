@@ -91,7 +91,7 @@ def test_32_nodes_are_followed_unless_many_can_fence_each_other(load):
 
 @pytest.mark.parametrize(
     ("down", "steps", "expected"),
-    [((), [], "abc/"), (("a",), [], "bc/a"), (("a",), ["crash b"], "/")],
+    [((), [], "abc/"), (("a",), [], "bc/a"), (("a",), ["crash b"], "/a")],
 )
 def test_now_starts_with_the_nodes_of_the_status_down(load, down, steps, expected):
     loaded = load("abc", PDU)

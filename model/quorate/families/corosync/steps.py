@@ -1,6 +1,6 @@
 """Turns the steps of `what-if` into the events of the spec, and adds the step `force`."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias
 
@@ -21,7 +21,7 @@ class QuorumStep(Step):
 
 
 def read_steps(
-    texts: Sequence[str], cluster: Cluster, own: Mapping[str, str] | None = None
+    texts: Sequence[str], cluster: Cluster, own: Collection[str] = ()
 ) -> list[QuorumStep]:
     """Raises `StepError` for the first step that cannot be read or is impossible."""
     start = QuorumStep("", "", frozenset(), Situation.healthy(cluster))
@@ -29,17 +29,17 @@ def read_steps(
 
 
 def read_step(
-    text: str, cluster: Cluster, before: Situation, own: Mapping[str, str] | None = None
+    text: str, cluster: Cluster, before: Situation, own: Collection[str] = ()
 ) -> QuorumStep:
     """A family's `own` steps, as the kit reads them, have no events."""
-    step = kit.read_step(text, cluster, before, {"force": "force", **(own or {})})
+    step = kit.read_step(text, cluster, before, ("force", *own))
     events: Iterable[Event] = ()
     if step.kind == "force":
         _refuse_unforceable(step.nodes, cluster, before)
         events = [("set_expected", step.nodes)]
     elif step.after != before:
         events = events_between(cluster, before, step.after)
-    return QuorumStep(text, step.kind, step.nodes, step.after, tuple(events))
+    return QuorumStep(text, step.kind, step.nodes, step.after, tuple(events), service=step.service)
 
 
 def _refuse_unforceable(nodes: Nodes, cluster: Cluster, before: Situation) -> None:

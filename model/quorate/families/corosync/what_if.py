@@ -1,6 +1,6 @@
 """Every outcome of given steps, for `quorate what-if`."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -19,12 +19,13 @@ from quorate.families.corosync.explanation import (
 )
 from quorate.families.corosync.model import Simulation, TooManyStates, standings
 from quorate.families.corosync.steps import QuorumStep, events_between, read_steps, why_open
-from quorate.families.kit.names import StepError
-from quorate.families.kit.steps import Situation, count_past, titles_of
+from quorate.families.kit.steps import OWN_KINDS, Situation, count_past, titles_of
 from quorate.families.kit.what_if import course_of, starting
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.spec.interpreter import SpecState, SpecStep
 from quorate.text import written
+
+ORDER_OF_MESSAGES = "the order in which nodes hear from each other"
 
 
 def what_if(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], *, now: bool) -> WhatIf:
@@ -33,10 +34,9 @@ def what_if(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], *, now:
 
 
 def _from_healthy(loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str]) -> WhatIf:
-    try:
-        steps = read_steps(texts, cluster)
-    except StepError as error:
-        raise InputError(str(error)) from None
+    steps = read_steps(texts, cluster, OWN_KINDS)
+    if any(step.kind == "fail" for step in steps):
+        raise InputError("corosync runs no services; give the files of Pacemaker or Proxmox VE too")
     if cluster.unmodelled:
         return WhatIf(loaded, texts, reason=cluster.unmodelled[0].reason)
     if reason_open := why_open(cluster, steps):
@@ -62,7 +62,7 @@ def _answer(
         after = (counts.pop() or "No node runs.") if len(counts) == 1 else "The counts may differ."
         effects.append(after)
     titles, past = titles_of(texts, "All nodes run in one ring."), count_past(texts)
-    course = course_of(titles, effects[past:])
+    course = course_of(texts, titles, effects[past:])
     outcomes: dict[str, WhatIfOutcome] = {}
     for run in runs:
         views = [standings(simulation.instance, step.state) for step in run if not step.action]
@@ -83,26 +83,30 @@ def _answer(
             partial(table_of(cluster, moments).picture, f"{written(cluster.name)}: {summary}"),
         )
         outcomes.setdefault(repr(rings), outcome)
-    assumptions = [*QuorumScenario(cluster, steps=("",)).sentences()]
-    if cluster.device and any(step.kind == "split" for step in steps):
-        assumptions.append(
-            "all sides of a split reach the QDevice, unless its site or node says no"
-        )
     answer = WhatIf(loaded, [step.text for step in steps], [*outcomes.values()], course=course)
     return replace(
         answer,
-        depends_on=() if answer.certain else ("the order in which nodes hear from each other",),
-        assumptions=assumptions,
-        next_failure=_next_failure(cluster, steps, [run[-1].state for run in runs])
-        if all(outcome.running for outcome in answer.outcomes)
-        else "",
+        depends_on=() if answer.certain else (ORDER_OF_MESSAGES,),
+        assumptions=[*assumptions_of(cluster, {step.kind for step in steps})],
+        find_next_failure=partial(_next_failure, cluster, steps, [run[-1].state for run in runs]),
     )
+
+
+def assumptions_of(cluster: Cluster, kinds: Collection[str]) -> Iterator[str]:
+    """For steps of these kinds."""
+    yield from QuorumScenario(cluster, steps=("",)).sentences()
+    if cluster.device and "split" in kinds:
+        yield "all sides of a split reach the QDevice, unless its site or node says no"
+    if "standby" in kinds or "maintenance" in kinds:
+        yield "corosync runs on in standby and maintenance, so the node keeps its vote"
 
 
 def _next_failure(
     cluster: Cluster, steps: Sequence[QuorumStep], states: Sequence[SpecState]
 ) -> str:
     """Tries each single crash, and the loss of the QDevice."""
+    if not all(state["quorate"] for state in states):
+        return ""
     simulation = Simulation.of(cluster)
     last = steps[-1].after if steps else Situation.healthy(cluster)
 
@@ -110,12 +114,14 @@ def _next_failure(
         ends = simulation.after(states, events_between(cluster, last, after))
         return not all(state["quorate"] for state in ends)
 
-    failures = []
-    if needed := [n for n in last.running if can_stop(replace(last, running=last.running - {n}))]:
-        failures.append(f"a crash of {listed(cluster, needed, 'or')}")
     has_device = cluster.device is not None and not last.witness_is_down
-    if has_device and can_stop(replace(last, witness_is_down=True)):
-        failures.append("the loss of the QDevice")
+    try:
+        needed = [n for n in last.running if can_stop(replace(last, running=last.running - {n}))]
+        failures = [f"a crash of {listed(cluster, needed, 'or')}"] if needed else []
+        if has_device and can_stop(replace(last, witness_is_down=True)):
+            failures.append("the loss of the QDevice")
+    except TooManyStates:
+        return "the effect of a further failure is unknown"
     if not failures:
         return "some node stays quorate after any one more crash"
     return f"after that, {', or '.join(failures)} can leave no node quorate"

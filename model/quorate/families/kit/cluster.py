@@ -1,9 +1,12 @@
 """What every cluster has, as immutable values: nodes, sites, links, risks and promises."""
 
+import enum
 from collections.abc import Mapping
 from dataclasses import KW_ONLY, dataclass, field, replace
+from decimal import Decimal
 from functools import cached_property
-from typing import ClassVar, Literal, Self, TypeAlias, get_args
+from itertools import combinations
+from typing import ClassVar, Literal, Self, TypeAlias, assert_never, get_args
 
 from quorate.errors import Place
 from quorate.families.kit.settings import Unmodelled
@@ -68,6 +71,41 @@ class Risk:
     paths: tuple[str, ...] = ()
     witness: bool = False
     accepted: bool = False
+
+
+class Failing(enum.Enum):
+    """A kind of component that fails as a whole."""
+
+    NODE = "node"
+    WITNESS = "witness"
+    PATH = "path"
+    """The path of one node to the witness."""
+    LINK = "link"
+    """A link between two sites."""
+    SITE = "site"
+    RISK = "risk"
+
+    @property
+    def assumed(self) -> Decimal:
+        """The availability in per cent that is assumed if the file gives none. These are round
+        numbers to start with and not measurements. Users should replace them."""
+        match self:
+            case Failing.NODE | Failing.WITNESS | Failing.LINK:
+                return Decimal("99.9")
+            case Failing.PATH | Failing.SITE | Failing.RISK:
+                return Decimal("99.99")
+            case _:
+                assert_never(self)
+
+
+@dataclass(frozen=True)
+class Availability:
+    """How many per cent of the time a component works: the one with this `name`, or every one of
+    its kind for which nothing else is given."""
+
+    of: Failing
+    percent: Decimal
+    name: str | None = None
 
 
 @dataclass(frozen=True)
@@ -140,6 +178,7 @@ class Cluster:
     promises: Promises = Promises()
     unmodelled: tuple[Unmodelled, ...] = ()
     accepted: tuple[Accepted, ...] = field(default=(), compare=False)
+    availabilities: tuple[Availability, ...] = field(default=(), compare=False)
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
     now: Now | None = field(default=None, compare=False)
 
@@ -149,6 +188,14 @@ class Cluster:
 
     def nodes_in(self, *sites: str) -> Nodes:
         return frozenset(node.name for node in self.nodes if node.site in sites)
+
+    @cached_property
+    def all_links(self) -> tuple[Link, ...]:
+        """The declared links, and one between any two sites without one."""
+        joined = {frozenset(link.sites) for link in self.links}
+        pairs = combinations((site.name for site in self.sites), 2)
+        others = (Link(" - ".join(pair), pair) for pair in pairs if frozenset(pair) not in joined)
+        return (*self.links, *others)
 
     @property
     def witness(self) -> Witness | None:
@@ -187,7 +234,7 @@ class Cluster:
 
     def outage_of(self, risk: Risk) -> Outage:
         def are_linked(one: str | None, other: str | None) -> bool:
-            links = {link.name for link in self.links if set(link.sites) == {one, other}}
+            links = {link.name for link in self.all_links if set(link.sites) == {one, other}}
             return not links or not links <= set(risk.links)
 
         down = self.nodes_in(*risk.sites).union(risk.nodes)

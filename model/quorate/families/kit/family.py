@@ -15,6 +15,7 @@ from quorate.checker.notes import Note
 from quorate.errors import InputError
 from quorate.families.kit import promises
 from quorate.families.kit.cluster import Cluster
+from quorate.report.text.availability import Availability
 
 
 class ClusterFamily(Family[C]):
@@ -77,6 +78,11 @@ class ClusterFamily(Family[C]):
         cluster = self.cluster_of(config)
         witness = cluster.witness_name if cluster.witness else "none"
         return {"nodes": str(len(cluster.nodes)), "witness": witness}
+
+    def availability(self, loaded: Loaded[Any]) -> Availability:
+        from quorate.families.kit.availability import availability  # noqa: PLC0415
+
+        return availability(loaded, self.cluster_of(loaded.config))
 
     def encode(self, scenario: Any) -> Mapping[str, Any]:
         return dict(scenario.to_json())

@@ -54,8 +54,8 @@ class Simulation:
             [text.strip() for text in texts],
             [*outcomes.values()],
             depends_on=["the order of events"] if len(outcomes) > 1 else [],
-            course=course_of(titles, effects),
-            next_failure=self._next_failure([run[-1] for run in stages[-1]]),
+            course=course_of(texts, titles, effects),
+            find_next_failure=partial(self._next_failure, [run[-1] for run in stages[-1]]),
         )
 
     def _serving(self, state: SpecState) -> list[list[Node]]:

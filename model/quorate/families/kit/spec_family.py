@@ -17,7 +17,6 @@ from quorate.errors import InputError, Place
 from quorate.families.kit import promises, stored
 from quorate.families.kit.cluster import MOST_FAULTS, MOST_NODES, Cluster
 from quorate.families.kit.family import ClusterFamily
-from quorate.families.kit.names import StepError
 from quorate.families.kit.promises import Faults, Promise
 from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
 from quorate.families.kit.scenario import SpecProblem, SpecScenario, ask, listed
@@ -201,10 +200,7 @@ class SpecFamily(ClusterFamily[_C]):
 
     def _from_healthy(self, loaded: Loaded[_C], texts: Sequence[str]) -> WhatIf:
         config = loaded.config
-        try:
-            read_steps(texts, config)
-        except StepError as error:
-            raise InputError(str(error)) from None
+        read_steps(texts, config)
         if config.unmodelled:
             return WhatIf(loaded, texts, reason=config.unmodelled[0].reason)
         scenario = ClusterScenario(type(self), config, Faults(steps=tuple(texts)))

@@ -1,10 +1,11 @@
 """Reads the steps of `what-if`, such as `crash A,B`, and says what each leaves of the cluster."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from itertools import accumulate
 from typing import TypeVar
 
-from quorate.families.kit.cluster import Cluster, Nodes, Now
+from quorate.families.kit.cluster import Cluster, Nodes, Now, Risk
 from quorate.families.kit.names import StepError, bare, names_in, nearest
 from quorate.text import enumerated, written
 
@@ -14,18 +15,37 @@ MOST_STEPS, MOST_CHARACTERS = 20, 5000
 
 _WITH_NAMES = ("crash", "shutdown", "stop", "start", "isolate", "split", "lose-site")
 _WITHOUT_NAMES = ("lose-witness", "repair-witness", "heal")
+_OF_LINKS = ("lose-link", "repair-link")
+OWN_KINDS = ("reboot", "standby", "maintenance", "end-standby", "end-maintenance", "fail")
+"""What these do is up to each family. Maintenance is standby, except for Pacemaker."""
+SYNONYMS = {
+    **dict.fromkeys(("drain", "pause"), "standby"),
+    **dict.fromkeys(("unstandby", "online", "resume", "end-drain", "end-pause"), "end-standby"),
+}
+SLOW_REBOOT = "a reboot is a shutdown and a start, and the cluster settles between them"
+NOT_IN_TWO = (
+    "quorate follows lost links only while the nodes stay together, or fall into two parts that "
+    "no node connects"
+)
+
+
+class UnknownStep(StepError):
+    """The step makes sense, but no model says what follows."""
 
 
 @dataclass(frozen=True)
 class Situation:
     """`networks` are the sets of nodes that reach each other, and `hidden` the nodes that the
-    network keeps from the witness."""
+    network keeps from the witness. Both follow from `failed_links` and `splits`, which has the
+    sides of each split with the nodes that it hides."""
 
     running: Nodes
     networks: frozenset[Nodes]
     isolated: Nodes = frozenset()
     hidden: Nodes = frozenset()
     witness_is_down: bool = False
+    failed_links: frozenset[str] = frozenset()
+    splits: tuple[tuple[Sequence[Nodes], Nodes], ...] = field(default=(), compare=False)
 
     @classmethod
     def healthy(cls, cluster: Cluster) -> "Situation":
@@ -45,18 +65,75 @@ class Situation:
 
 @dataclass(frozen=True)
 class Step:
-    """`nodes` are those that it names, also by their sites."""
+    """`nodes` are those that it names, also by their sites. `service` is what fails."""
 
     text: str
     kind: str
     nodes: Nodes
     after: Situation
+    service: str = field(default="", kw_only=True)
 
 
 class Past(str):
     """A step that leads to what a status shows. It is not one of the user's, and has no number."""
 
     __slots__ = ()
+
+
+class Half(str):
+    """The shutdown or the start of a `reboot`. Both have its number."""
+
+    __slots__ = ("reboot",)
+    reboot: str
+
+    @property
+    def is_second(self) -> bool:
+        return self.startswith("start ")
+
+
+class AtOnce(str):
+    """A step in which all of a `risk` fails at once."""
+
+    __slots__ = ("risk",)
+    risk: Risk
+
+    @classmethod
+    def of(cls, risk: Risk) -> "AtOnce":
+        step = cls(risk.name)
+        step.risk = risk
+        return step
+
+
+def word_and_rest(text: str) -> tuple[str, str]:
+    word, rest = [*text.split(maxsplit=1), "", ""][:2]
+    return word, rest.strip()
+
+
+def with_halves(texts: Iterable[str]) -> Iterator[str]:
+    """Each reboot as a shutdown and a start, so that the answer shows the time between."""
+    for text in texts:
+        word, rest = word_and_rest(text)
+        if bare(word) != "reboot" or isinstance(text, AtOnce):
+            yield text
+            continue
+        for half in (Half(f"shutdown {rest}"), Half(f"start {rest}")):
+            half.reboot = text.strip()
+            yield half
+
+
+def numbers_of(texts: Sequence[str]) -> list[int]:
+    """The number that the user knows each step by; 0 for those of the past."""
+    return [*accumulate(int(not (isinstance(t, Past) or _is_second_half(t))) for t in texts)]
+
+
+def _is_second_half(text: str) -> bool:
+    return isinstance(text, Half) and text.is_second
+
+
+def title_of(text: str) -> str:
+    if isinstance(text, Half):
+        return f"{written(text.reboot)} ({'up again' if text.is_second else 'down'})"
+    return written(text.strip())
 
 
 def count_past(texts: Sequence[str]) -> int:
@@ -69,7 +146,7 @@ def titles_of(texts: Sequence[str], healthy: str) -> list[str]:
     start = (
         f"As the status shows, after {written(' and '.join(texts[:past]))}." if past else healthy
     )
-    return [start, *(f"{written(text.strip())}." for text in texts[past:])]
+    return [start, *(f"{title_of(text)}." for text in texts[past:])]
 
 
 def steps_until_now(cluster: Cluster) -> list[str]:
@@ -85,17 +162,18 @@ def steps_until_now(cluster: Cluster) -> list[str]:
 def follow(texts: Sequence[str], start: _T, take: Callable[[_T, str], _T]) -> list[_T]:
     """What `take` makes of each step and of what it made before. Raises `StepError` for too many
     steps, and gives one from `take` the number and text of its step."""
-    if len(texts) > MOST_STEPS:
-        reason = f"{len(texts)} steps are more than the {MOST_STEPS} that quorate follows"
+    numbers = numbers_of(texts)
+    if (count := max(numbers, default=0)) > MOST_STEPS:
+        reason = f"{count} steps are more than the {MOST_STEPS} that quorate follows"
         raise StepError(f"{reason}; use fewer", MOST_STEPS)
     states = [start]
     for index, text in enumerate(texts):
         try:
-            states.append(take(states[-1], text.strip()))
+            states.append(take(states[-1], text if isinstance(text, AtOnce) else text.strip()))
         except StepError as error:
-            number = index + 1 - count_past(texts)
-            step = f"step {number}" if number > 0 else "the step to the status"
-            raise StepError(f"{step}, {written(text[:200])!r}: {error}", index) from None
+            step = f"step {numbers[index]}" if numbers[index] else "the step to the status"
+            given = text.reboot if isinstance(text, Half) else text
+            raise type(error)(f"{step}, {written(given[:200])!r}: {error}", index) from None
     return states[1:]
 
 
@@ -105,25 +183,35 @@ def read_steps(texts: Sequence[str], cluster: Cluster) -> list[Step]:
     return follow(texts, start, lambda last, text: read_step(text, cluster, last.after))
 
 
-def read_step(
-    text: str, cluster: Cluster, before: Situation, own: Mapping[str, str] | None = None
-) -> Step:
-    """`own` has the kinds of a family's own steps, by their first words. These take running nodes,
-    and leave the situation as it is."""
+def read_step(text: str, cluster: Cluster, before: Situation, own: Collection[str] = ()) -> Step:
+    """`own` has the kinds of steps that the family follows itself, among `OWN_KINDS` or others.
+    They take running nodes, or a service, and leave the situation as it is."""
+    if isinstance(text, AtOnce):
+        after = after_risk(cluster, text.risk, before)
+        return Step(text, "crash", before.running - after.running, after)
     if len(text) > MOST_CHARACTERS:
         raise StepError(f"it is longer than {MOST_CHARACTERS} characters; write one step")
-    word, rest = [*text.split(maxsplit=1), "", ""][:2]
-    kind = _kind_of(word, cluster, own or {})
+    word, rest = word_and_rest(text)
+    kind = _kind_of(word, cluster, own)
     if kind in _WITHOUT_NAMES and rest:
         raise StepError(f"{kind} takes no name; write each step by itself")
     if kind not in _WITHOUT_NAMES and not rest:
         raise StepError("a name is missing; put the whole step in quotation marks")
+    if kind in OWN_KINDS and kind not in own:
+        remedy = "; write a shutdown and a start" if kind == "reboot" else ""
+        raise UnknownStep(f"quorate does not model this step here{remedy}")
+    if kind == "fail":
+        return Step(text, kind, frozenset(), before, service=rest)
     if kind == "lose-site":
         nodes, after = _site_loss(rest, cluster, before)
+    elif kind in _OF_LINKS:
+        named = links_in(rest, [link.name for link in cluster.all_links])
+        links = before.failed_links | named if kind == "lose-link" else before.failed_links - named
+        nodes, after = frozenset(), _connected(cluster, replace(before, failed_links=links))
     else:
         sides = _sides_in(rest, cluster, with_sites=kind == "split")
         nodes = frozenset[str]().union(*sides)
-        if kind not in (*_WITH_NAMES, *_WITHOUT_NAMES):
+        if kind in own:
             _refuse(nodes - before.running, "is down; start it first")
             return Step(text, kind, nodes, before)
         if kind != "split" and len(sides) > 1:
@@ -134,20 +222,65 @@ def read_step(
     return Step(text, kind, nodes, after)
 
 
-def _kind_of(word: str, cluster: Cluster, own: Mapping[str, str]) -> str:
-    kinds = {kind: kind for kind in (*_WITH_NAMES, *_WITHOUT_NAMES)} | dict(own)
-    synonyms = {f"{verb}-{cluster.witness_name}": f"{verb}-witness" for verb in ("lose", "repair")}
-    for spelling, kind in (kinds | synonyms).items():
+def _kind_of(word: str, cluster: Cluster, own: Collection[str]) -> str:
+    kinds = [*dict.fromkeys((*_WITH_NAMES, *_WITHOUT_NAMES, *_OF_LINKS, *own, *OWN_KINDS))]
+    for verb in ("lose", "repair"):
+        if bare(word) == bare(f"{verb}-{cluster.witness_name}"):
+            return f"{verb}-witness"
+    return kind_among(word, kinds)
+
+
+def kind_among(word: str, kinds: Sequence[str]) -> str:
+    """The kind of step that begins with this word, in any vendor's spelling."""
+    spellings = {kind: kind for kind in kinds} | SYNONYMS
+    for spelling, kind in spellings.items():
         if bare(spelling) == bare(word):
             return kind
-    if word and (near := nearest(word, kinds)):
-        raise StepError(f"there is no such step; did you mean {near!r}?")
-    first_words: dict[str, str] = {}
-    for spelling, kind in kinds.items():
-        first_words.setdefault(kind, spelling)
-    raise StepError(
-        f"there is no such step; begin with {enumerated([*first_words.values()], 'or')}"
+    near = nearest(word, spellings) if word else None
+    remedy = f"did you mean {near!r}?" if near else f"begin with {enumerated(kinds, 'or')}"
+    raise StepError(f"there is no such step; {remedy}")
+
+
+def links_in(text: str, known: Sequence[str]) -> frozenset[str]:
+    if not known:
+        raise StepError("this cluster has no links between sites; declare sites, or write a split")
+    return frozenset(name for side in names_in(text, known, "link") for name in side)
+
+
+def service_in(text: str, known: Sequence[str], what: str) -> str:
+    if not known:
+        raise StepError(f"this cluster has no {what}; leave the step out")
+    first, *others = (name for side in names_in(text, known, what) for name in side)
+    if others:
+        raise StepError(f"fail takes one {what}; write a step for each")
+    return first
+
+
+def after_risk(cluster: Cluster, risk: Risk, before: Situation) -> Situation:
+    """Raises `UnknownStep`."""
+    witness, paths = cluster.witness, frozenset(risk.paths)
+    in_lost_site = bool(witness and not witness.on_node and witness.site in risk.sites)
+    after = replace(
+        before,
+        running=before.running - cluster.nodes_in(*risk.sites) - {*risk.nodes},
+        witness_is_down=before.witness_is_down or risk.witness or in_lost_site,
+        failed_links=before.failed_links.union(risk.links),
+        splits=(*before.splits, ((), paths)),
     )
+    return _connected(cluster, after)
+
+
+def _connected(cluster: Cluster, situation: Situation) -> Situation:
+    """With the networks and hidden nodes that its splits and failed links make."""
+    outage = cluster.outage_of(Risk("", links=tuple(situation.failed_links)))
+    if not outage.is_modelled:
+        raise UnknownStep(NOT_IN_TWO)
+    everybody = frozenset(cluster.names)
+    networks, hidden = {everybody}, frozenset[str]()
+    for sides, more in (*situation.splits, ([outage.cuts_off], outage.hides_witness)):
+        parts = (*sides, everybody.difference(*sides))
+        networks, hidden = {net & part for net in networks for part in parts}, hidden | more
+    return replace(situation, networks=frozenset(filter(None, networks)), hidden=hidden)
 
 
 def _sides_in(text: str, cluster: Cluster, *, with_sites: bool) -> list[Nodes]:
@@ -210,9 +343,8 @@ def _divided(
 ) -> Situation:
     """The nodes that are on none of the `sides` make one more."""
     sides = [*sides, frozenset(cluster.names).difference(*sides)]
-    networks = frozenset(filter(None, (net & side for net in before.networks for side in sides)))
-    hidden = before.hidden | _hidden_by(cluster, sides, isolated)
-    return replace(before, networks=networks, isolated=before.isolated | isolated, hidden=hidden)
+    splits = (*before.splits, (sides, _hidden_by(cluster, sides, isolated)))
+    return _connected(cluster, replace(before, splits=splits, isolated=before.isolated | isolated))
 
 
 def _hidden_by(cluster: Cluster, sides: Sequence[Nodes], isolated: Nodes) -> Nodes:

@@ -3,6 +3,7 @@ acceptances. Its keys are in docs/reference/promises.md."""
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from decimal import Decimal
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -14,7 +15,9 @@ from quorate.families.kit.cluster import (
     FAULTS,
     MOST_FAULTS,
     Accepted,
+    Availability,
     Cluster,
+    Failing,
     Link,
     Promises,
     Risk,
@@ -50,7 +53,7 @@ class Table:
         return self.origin.place((*self.path, *keys))
 
     def only(self, *keys: str) -> "Table":
-        """Figures of availability are allowed everywhere; no answer here depends on them."""
+        """Every table may have the key availability."""
         for key in self.values:
             if key not in {*keys, "availability"}:
                 near = nearest(key, keys)
@@ -67,6 +70,13 @@ class Table:
         if isinstance(value, list) and len(value) > MOST_ROWS:
             raise InputError(f"this has over {MOST_ROWS} entries; remove some", self.place(key))
         return value
+
+    def percent(self, key: str) -> Decimal | None:
+        if (value := self.values.get(key)) is None:
+            return None
+        if type(value) not in {int, float} or not 0 <= value <= 100:
+            raise InputError("write 0 to 100 per cent here, such as 99.95", self.place(key))
+        return Decimal(str(value))
 
     def text(self, key: str) -> str:
         if not (value := self.get(key, str) or "").strip():
@@ -165,8 +175,26 @@ def supplemented(
         places={**cluster.places, **{f"accept.{n}": place for n, place in enumerate(places)}},
     )
     cluster = _with_witness(cluster, table.table("witness"))
+    cluster = replace(cluster, availabilities=tuple(_availabilities(cluster, table)))
     cluster = replace(cluster, promises=_promises(cluster, table.table("survives"), read))
     return cluster, [*_assumptions(cluster, table.place("sites"))]
+
+
+def _availabilities(cluster: Cluster, table: Table) -> Iterator[Availability]:
+    """The other keys of the rows have been checked."""
+    kinds = {f"{of.value}s": of for of in Failing if of is not Failing.WITNESS}
+    usual = table.table("availability").only(*kinds)
+    for key, of in kinds.items():
+        if (percent := usual.percent(key)) is not None:
+            yield Availability(of, percent)
+        for index, values in enumerate(table.get(key, list) or ()):
+            if isinstance(values, dict):
+                row = Table(values, table.origin, (*table.path, key, index))
+                if (percent := row.percent("availability")) is not None:
+                    name = row.name("name", cluster.names, key) if of is Failing.NODE else None
+                    yield Availability(of, percent, name or row.text("name"))
+    if (percent := table.table("witness").percent("availability")) is not None:
+        yield Availability(Failing.WITNESS, percent)
 
 
 def _with_witness(cluster: _C, table: Table) -> _C:

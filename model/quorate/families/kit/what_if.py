@@ -2,32 +2,59 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from itertools import groupby
 from typing import Any, TypeAlias
 
 from quorate.checker.family import Loaded
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
-from quorate.families.kit.cluster import Cluster
-from quorate.families.kit.steps import steps_until_now
+from quorate.families.kit.cluster import Cluster, Risk
+from quorate.families.kit.names import StepError
+from quorate.families.kit.steps import (
+    MOST_STEPS,
+    SLOW_REBOOT,
+    AtOnce,
+    UnknownStep,
+    numbers_of,
+    steps_until_now,
+    with_halves,
+)
 from quorate.report.text.what_if import WhatIf
-from quorate.text import enumerated, written
+from quorate.text import LISTED, abridged, enumerated, written
 
 Answer: TypeAlias = Callable[[Sequence[str]], WhatIf]
 
+MOST_FOR_NEXT_FAILURE = 16
+"""Nodes. Each takes a question of its own."""
+
 
 def starting(
-    loaded: Loaded[Any], cluster: Cluster, texts: Sequence[str], answer: Answer, *, now: bool
+    loaded: Loaded[Any],
+    cluster: Cluster,
+    texts: Sequence[str],
+    answer: Answer,
+    *,
+    now: bool,
+    follows_reboots: bool = False,
 ) -> WhatIf:
-    """`answer` follows steps from a healthy cluster. With `now`, it gets those first that lead to
-    what the status shows. Without, the result says where the status differs."""
+    """`answer` follows steps from a healthy cluster, and may raise `StepError`. Unless it
+    `follows_reboots`, it gets their halves. With `now`, it gets the steps first that lead to what
+    the status shows. Without, the result says where the status differs."""
     if now and cluster.now is None:
         reason = (
             f"no status says which nodes are down; add {cluster.status_name}, or leave out --now"
         )
         raise InputError(reason, loaded.source)
-    first = steps_until_now(cluster)
+    first, own = steps_until_now(cluster), [*(texts if follows_reboots else with_halves(texts))]
+
+    def after(past: Sequence[str]) -> WhatIf:
+        result = replace(_answered(loaded, answer, [*past, *own]), steps=[*map(str.strip, texts)])
+        if result.reason or len(own) == len(texts):
+            return result
+        return replace(result, assumptions=[*result.assumptions, SLOW_REBOOT])
+
     if not now:
-        result = answer(texts)
+        result = after([])
         if not first or result.reason:
             return result
         shown = "; ".join(note.text for note in loaded.notes if note.kind is NoteKind.NOW)
@@ -35,18 +62,81 @@ def starting(
         return replace(result, course=[line, *result.course])
     if cluster.now and cluster.now.doubt:
         return WhatIf(loaded, texts, reason=cluster.now.doubt)
-    result = answer([*first, *texts])
-    if not first:
-        return result
-    result = replace(result, steps=result.steps[len(first) :])
-    if result.reason:
+    result = after(first)
+    if not first or result.reason:
         return result
     steps = enumerated([f'"{written(step)}"' for step in first])
     assumed = f"what the status lacks is down, and not just cut off, as after {steps}"
     return replace(result, assumptions=[assumed, *result.assumptions])
 
 
-def course_of(titles: Sequence[str], effects: Sequence[str]) -> list[str]:
+def _answered(loaded: Loaded[Any], answer: Answer, texts: Sequence[str]) -> WhatIf:
+    try:
+        return answer(texts)
+    except UnknownStep as error:
+        return WhatIf(loaded, texts, reason=str(error))
+    except StepError as error:
+        raise InputError(str(error)) from None
+
+
+def course_of(texts: Sequence[str], titles: Sequence[str], effects: Sequence[str]) -> list[str]:
     """A line for the start, and for each of the user's steps."""
-    labels = ["Start:", *(f"{number}." for number in range(1, len(titles)))]
+    labels = ["Start:", *(f"{number}." for number in numbers_of(texts) if number)]
     return [" ".join(parts) for parts in zip(labels, titles, effects, strict=True)]
+
+
+def next_failure(cluster: Cluster, texts: Sequence[str], answer: Answer) -> str:
+    """Which one more crash, or loss of the witness or a site, can stop the cluster or a service
+    that is sure to run after the steps."""
+    before = answer(texts)
+    if not all(len(outcome.running) == 1 for outcome in before.outcomes):
+        return ""
+    if len(cluster.nodes) > MOST_FOR_NEXT_FAILURE or max([0, *numbers_of(texts)]) >= MOST_STEPS:
+        limits = f"{MOST_FOR_NEXT_FAILURE} nodes and {MOST_STEPS - 1} steps"
+        return f"further failures are tried only for up to {limits}"
+    faults = {("a crash of", written(n)): Risk("", nodes=(n,)) for n in cluster.names}
+    faults |= {("the loss of", written(s.name)): Risk("", sites=(s.name,)) for s in cluster.sites}
+    if cluster.witness:
+        faults["the loss of", f"the {cluster.witness_name}"] = Risk("", witness=True)
+    stops, harms, unknown = [], [], []
+    sure, harmed = _sure_to_run(before), set[str]()
+    for fault, risk in faults.items():
+        after = _answered(
+            before.loaded, answer, [*texts, AtOnce.of(replace(risk, name=" ".join(fault)))]
+        )
+        if after.reason:
+            unknown.append(fault)
+        elif not all(outcome.running for outcome in after.outcomes):
+            stops.append(fault)
+        elif lost := {*sure} - {*_sure_to_run(after)}:
+            harms.append(fault)
+            harmed |= lost
+    names = enumerated(abridged([written(name) for name in sure if name in harmed], LISTED), "or")
+    clauses = [
+        sentence.replace("{}", _either(some), 1)
+        for some, sentence in (
+            (stops, "{} can stop the cluster"),
+            (harms, f"{{}} may stop {names}"),
+            (unknown, "the effect of {} is unknown"),
+        )
+        if some
+    ]
+    if clauses:
+        return f"after that, {'; '.join(clauses)}"
+    kinds = [
+        "node",
+        *["site"] * bool(cluster.sites),
+        *[cluster.witness_name] * bool(cluster.witness),
+    ]
+    return f"all that runs now runs again after the loss of any one more {enumerated(kinds, 'or')}"
+
+
+def _sure_to_run(answer: WhatIf) -> list[str]:
+    services = [service for outcome in answer.outcomes for service in outcome.services]
+    doubtful = {service.name for service in services if not service.runs}
+    return [*dict.fromkeys(s.name for s in services if s.name not in doubtful)]
+
+
+def _either(faults: Sequence[tuple[str, str]]) -> str:
+    groups = groupby(faults, key=lambda fault: fault[0])
+    return ", or ".join(f"{how} {enumerated([n for _, n in same], 'or')}" for how, same in groups)

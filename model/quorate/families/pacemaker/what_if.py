@@ -1,40 +1,48 @@
-"""What Pacemaker makes of the rings that given steps leave, for `quorate what-if`."""
+"""Every outcome of given steps, for `quorate what-if`."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from functools import lru_cache, partial
+from functools import partial
 
 from quorate.checker.family import Loaded
-from quorate.families.corosync.explanation import listed
-from quorate.families.corosync.steps import read_steps
-from quorate.families.corosync.what_if import what_if as quorum_what_if
-from quorate.families.kit.cluster import Nodes, Now
+from quorate.families.corosync.explanation import as_json, counted, listed
+from quorate.families.corosync.model import TooManyStates
+from quorate.families.corosync.what_if import assumptions_of
+from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.runs import Cell, Look, Row, RunTable
-from quorate.families.kit.steps import Situation, Step
-from quorate.families.kit.what_if import starting
+from quorate.families.kit.steps import count_past, titles_of
+from quorate.families.kit.what_if import course_of, next_failure, starting
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.explanation import causes_of
-from quorate.families.pacemaker.fencing.doubts import doubt_about
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
-from quorate.families.pacemaker.fencing.simulation import (
-    MOST_IN_RACE,
-    Ending,
-    RaceTooLarge,
-    endings,
-)
+from quorate.families.pacemaker.fencing.simulation import MOST_IN_RACE, Ending, RaceTooLarge
 from quorate.families.pacemaker.placement import scheduler_of
-from quorate.families.pacemaker.simulation import Placed, TooManyPlacements, placements, running
+from quorate.families.pacemaker.simulation import TooManyPlacements, running
+from quorate.families.pacemaker.steps import (
+    WHO_FENCES_FIRST,
+    Course,
+    Open,
+    Stage,
+    courses_of,
+    placed_without,
+)
 from quorate.families.pacemaker.units import Key
 from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from quorate.text import agreeing, written
 
 _ASSUMED = (
-    "the steps follow each other before Pacemaker acts",
+    "Pacemaker finishes its work after each step",
     "fence devices work, a fenced node stays off, and a delay is longer than fencing takes",
     "every lost node is fenced, although Pacemaker may spare an idle one that is lost with the DC",
     "an isolated node reaches no fence device but an SBD disk",
     "replicas are in sync, and every start and stop succeeds",
 )
+_ASSUMED_FOR = {
+    "standby": "a standby outlasts a reboot",
+    "fail": "a monitor notices that the resource fails, it keeps failing on that node alone, and "
+    "no failure expires or is cleaned up; where scores decide, what it must run beside may or may "
+    "not move with it",
+}
 
 
 def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatIf:
@@ -43,65 +51,98 @@ def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatI
 
 def _answer(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     config = loaded.config
-    # The steps begin with those to the status, if that is asked for, and there may be none.
-    answer = quorum_what_if(loaded, replace(config.corosync, now=Now()), texts, now=True)
-    if answer.reason:
-        return answer
-    steps = read_steps(texts, config.corosync)
-    last, stopped = _last(config, steps), _stopped(config, steps)
-    if reason := next(filter(None, _reasons(config, steps)), ""):
-        return WhatIf(loaded, texts, reason=reason)
+    reasons = [*_reasons(config)]
     try:
-        outcomes = [
-            _outcome(config, steps, quorum, ending)
-            for quorum in answer.outcomes
-            for ending in endings(config, last, quorum.running, stopped)
-        ]
+        courses, kinds = courses_of(config, texts)
+    except Open as error:
+        reasons.append(str(error))
+    except TooManyStates:
+        reasons.append("the order of messages leaves too many states open")
+    except TooManyPlacements:
+        reasons.append("scores leave too many placements open")
     except RaceTooLarge:
-        reason = f"the sides can fence each other, which quorate follows for {MOST_IN_RACE} nodes"
-        return WhatIf(loaded, texts, reason=f"{reason} at most")
-    depends_on, assumptions = [*answer.depends_on], [*answer.assumptions, *_ASSUMED]
-    if len(outcomes) > len(answer.outcomes):
-        depends_on.append("which side fences first")
-        if fencing_of(config).stagger == BY_PRIORITY:
-            assumptions.append(BY_PRIORITY)
-    return replace(
-        answer, outcomes=outcomes, depends_on=depends_on, assumptions=assumptions, next_failure=""
+        most = f"{MOST_IN_RACE} nodes at most"
+        reasons.append(f"the sides can fence each other, which quorate follows for {most}")
+    if reasons:
+        return WhatIf(loaded, texts, reason=reasons[0])
+    titles, effects = titles_of(texts, "All nodes run in one ring."), []
+    for number in range(count_past(texts), len(texts) + 1):
+        stages = [course.stages[number] for course in courses]
+        effects.append(_effects(config, stages, is_last=number == len(texts)))
+    outcomes: dict[str, WhatIfOutcome] = {}
+    for course in courses:
+        outcome = _outcome(config, course, titles)
+        outcomes.setdefault(repr((outcome.summary, outcome.services)), outcome)
+    causes = [*dict.fromkeys(cause for course in courses for cause in course.causes)]
+    return WhatIf(
+        loaded,
+        texts,
+        [*outcomes.values()],
+        depends_on=causes if len(outcomes) > 1 else [],
+        course=course_of(texts, titles, effects),
+        assumptions=[*_assumptions(config, kinds, causes)],
+        find_next_failure=partial(next_failure, config.corosync, texts, partial(_answer, loaded)),
     )
 
 
-def _last(config: Config, steps: Sequence[Step]) -> Situation:
-    return steps[-1].after if steps else Situation.healthy(config.corosync)
-
-
-def _stopped(config: Config, steps: Sequence[Step]) -> Nodes:
-    """The nodes that are down after leaving in order, and so need no fencing."""
-    stopped, before = frozenset[str](), frozenset(config.names)
-    for step in steps:
-        if step.kind in {"shutdown", "stop"}:
-            stopped |= before - step.after.running
-        before = step.after.running
-        stopped -= before
-    return stopped
-
-
-def _reasons(config: Config, steps: Sequence[Step]) -> Iterator[str]:
-    """Why there is no answer."""
+def _reasons(config: Config) -> Iterator[str]:
+    """Why there is no answer, whatever the steps."""
+    yield from (setting.reason for setting in config.corosync.unmodelled)
     yield from (setting.reason for setting in config.unmodelled if not setting.resources)
     if config.maintenance_mode:
         yield "in maintenance-mode, Pacemaker neither fences nor recovers anything"
-    if not config.stonith_enabled:
-        return
-    if any(step.after.partitions[1:] for step in steps[:-1]):
-        yield "fencing ends a split at once, so quorate follows one only as the last step"
-    last = _last(config, steps)
-    is_split = len(last.partitions) > 1
-    if is_split or set(config.names) - last.running - _stopped(config, steps):
-        devices = {device.name for device in config.devices}
-        yield from (s.reason for s in config.unmodelled if devices.intersection(s.resources))
-        yield doubt_about(config, "crash")
-    if is_split:
-        yield from (doubt_about(config, "takeover"), doubt_about(config, "race"))
+
+
+def _assumptions(config: Config, kinds: Collection[str], causes: Sequence[str]) -> Iterator[str]:
+    yield from assumptions_of(config.corosync, kinds)
+    yield from _ASSUMED
+    yield from (text for kind, text in _ASSUMED_FOR.items() if kind in kinds)
+    if WHO_FENCES_FIRST in causes and fencing_of(config).stagger == BY_PRIORITY:
+        yield BY_PRIORITY
+
+
+def _effects(config: Config, stages: Sequence[Stage], *, is_last: bool) -> str:
+    """The outcomes say what fencing does after the last step."""
+    counts = {counted(config.corosync, stage.votes) for stage in stages}
+    votes = (counts.pop() or "No node runs.") if len(counts) == 1 else "The counts may differ."
+    results = sorted({"; ".join(_fencing(config, stage.ending)) for stage in stages})
+    if is_last or not any(results):
+        return votes
+    return f"{votes} Then {', or '.join(text or 'nobody is fenced' for text in results)}."
+
+
+def _fencing(config: Config, ending: Ending) -> list[str]:
+    return [
+        f"{listed(config.corosync, nodes)} {agreeing(nodes, 'is', 'are')} {what}"
+        for nodes, what in (
+            (ending.fenced, "fenced"),
+            (ending.reset, "reset by SBD"),
+            (ending.surviving, "taken for fenced, but not stopped"),
+            (ending.unclean, "UNCLEAN"),
+        )
+        if nodes
+    ]
+
+
+def _services(config: Config, course: Course) -> Iterator[Service]:
+    config = course.configured(config)
+    scheduler = scheduler_of(config)
+    stuck = [failure for failure in course.failures if failure.reaction.effect == "stays"]
+    for resource in config.resources:
+        if not (goal := scheduler.goal(resource)) or resource.members[0].is_fence_device:
+            continue
+        for primitive, node, (_, reason) in stuck:
+            if (failed := config.resource[primitive]) is resource:
+                text = f"has failed on {written(node)}, and is not moved: {reason}"
+                # Other instances of a clone run on, and another may be promoted.
+                yield Service(resource.name, (), text, None if resource.clone else False)
+                break
+            if any(config.resource[key.primitive] is failed for key in scheduler.cone([goal])):
+                text = f"unknown: it depends on {written(failed.name)}, which has failed"
+                yield Service(resource.name, (), text, None)
+                break
+        else:
+            yield _fate(config, resource, goal, course.ending, course.situation.running)
 
 
 def _fate(config: Config, resource: Resource, goal: Key, ending: Ending, up: Nodes) -> Service:
@@ -121,7 +162,7 @@ def _fate(config: Config, resource: Resource, goal: Key, ending: Ending, up: Nod
     for ring in ending.rings:
         lost = frozenset(config.names) - ring
         try:
-            outcomes = _placements(config, goal, lost)
+            outcomes = placed_without(config, goal, lost)
         except TooManyPlacements:
             return Service(name, (), "unknown: scores leave too many placements open", None)
         ends = [running(config, placed)[goal] for placed in outcomes]
@@ -151,68 +192,49 @@ def _fate(config: Config, resource: Resource, goal: Key, ending: Ending, up: Nod
     return Service(name, places, "; and at the same time ".join(texts), runs)
 
 
-@lru_cache(maxsize=4096)
-def _placements(config: Config, goal: Key, lost: Nodes) -> list[Placed]:
-    return placements(config, [goal], lost)
-
-
-def _outcome(
-    config: Config, steps: Sequence[Step], quorum: WhatIfOutcome, ending: Ending
-) -> WhatIfOutcome:
-    cluster, scheduler = config.corosync, scheduler_of(config)
-    up = _last(config, steps).running - ending.fenced - ending.reset
-    services = [
-        _fate(config, resource, goal, ending, up)
-        for resource in config.resources
-        if (goal := scheduler.goal(resource)) and not resource.members[0].is_fence_device
-    ]
-    parts = [
-        f"{listed(cluster, nodes)} {agreeing(nodes, 'is', 'are')} {what}"
-        for nodes, what in (
-            (ending.fenced, "fenced"),
-            (ending.reset, "reset by SBD"),
-            (ending.surviving, "taken for fenced, but not stopped"),
-            (ending.unclean, "UNCLEAN"),
-        )
-        if nodes
-    ]
-    sides = " | ".join(listed(cluster, ring) for ring in ending.rings)
-    acting = f"{sides or 'no node'} may run resources"
+def _outcome(config: Config, course: Course, titles: Sequence[str]) -> WhatIfOutcome:
+    cluster, votes = config.corosync, course.stages[-1].votes
+    ending = replace(course.ending, fenced=course.fenced, reset=course.reset)
+    services, parts = [*_services(config, course)], _fencing(config, ending)
+    parts += (f"{written(f.primitive)} has failed on {written(f.node)}" for f in course.failures)
+    sides = [[node for node in config.names if node in ring] for ring in ending.rings]
+    resting = {node.name for node in course.configured(config).nodes if node.standby}
+    if resting := resting & frozenset[str]().union(*ending.rings):
+        parts.append(f"{listed(cluster, resting)} {agreeing(resting, 'is', 'are')} in standby")
+    hosts = " | ".join(listed(cluster, ring - resting) for ring in ending.rings if ring - resting)
+    acting = f"{hosts or 'no node'} may run resources"
     parts.append(f"split brain: {acting}" if len(ending.rings) > 1 else acting)
-    summary = "; ".join(parts)
+    summary, off = "; ".join(parts), ending.fenced | ending.reset
 
     def cell(node: str) -> Cell:
-        if node not in up:
+        if node not in course.situation.running:
             return _cell_of_lost(node, ending)
         names = tuple(written(service.name) for service in services if node in service.nodes)
-        return Cell(("may run:",), Look.ACTIVE, names) if names else Cell(("up",), Look.IDLE)
+        idle = Cell(("standby" if node in resting else "up",), Look.IDLE)
+        return Cell(("may run:",), Look.ACTIVE, names) if names else idle
 
-    rows = [
-        Row(
-            f"{written(step.text)}.",
-            [
-                Cell(("up",), Look.IDLE)
-                if node in step.after.running
-                else Cell(("down",), Look.DOWN)
-                for node in config.names
-            ],
-        )
-        for step in steps
-    ]
-    start = Row("All nodes are online.", [Cell(("up",), Look.IDLE)] * len(config.nodes))
-    rows = [start, *rows, Row("Pacemaker acts.", [*map(cell, config.names)])]
+    def picture() -> str:
+        up, down = Cell(("up",), Look.IDLE), Cell(("down",), Look.DOWN)
+        rows = [
+            Row(title, [up if node in stage.votes else down for node in config.names])
+            for title, stage in zip(titles, course.stages[-len(titles) :], strict=True)
+        ]
+        rows.append(Row("Pacemaker acts.", [*map(cell, config.names)]))
+        return RunTable(config.names, rows).picture(f"{written(config.name)}: {summary}")
+
+    counts = [("votes", counted(cluster, votes))] if votes else []
     return WhatIfOutcome(
-        [[node for node in config.names if node in ring] for ring in ending.rings],
+        sides,
         summary,
-        [*quorum.details, *((written(s.name), s.text) for s in services)],
+        [*counts, *((written(service.name), service.text) for service in services)],
         {
-            **quorum.data,
-            "fenced": sorted(ending.fenced | ending.reset),
+            "nodes": as_json(votes),
+            "fenced": sorted(off),
             "resources": {s.name: {"text": s.text, "nodes": sorted(s.nodes)} for s in services},
         },
-        partial(RunTable(config.names, rows).picture, f"{written(config.name)}: {summary}"),
+        picture,
         services,
-        [node for node in config.names if node in ending.fenced | ending.reset],
+        [node for node in config.names if node in off],
     )
 
 

@@ -23,7 +23,7 @@ from quorate.families.corosync.spec import Node
 from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.names import StepError
 from quorate.families.kit.scenario import ask
-from quorate.families.kit.steps import Situation, follow
+from quorate.families.kit.steps import OWN_KINDS, Situation, UnknownStep, follow, service_in
 from quorate.families.proxmox import spec
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.model import Cut, Rules
@@ -32,13 +32,6 @@ from quorate.spec.interpreter import Interpreter, SpecState, key
 from quorate.text import written
 
 _MOST_COURSES = 128
-_OWN_STEPS = {
-    "maintenance": "enter_maintenance",
-    "drain": "enter_maintenance",
-    "end-maintenance": "leave_maintenance",
-    "resume": "leave_maintenance",
-    "reboot": "reboot",
-}
 _NONE: Nodes = frozenset()
 States: TypeAlias = tuple[SpecState, ...]
 
@@ -254,7 +247,7 @@ class Simulator:
         return staged
 
     def _step(self, course: Course, text: str) -> Iterator[Course]:
-        step = quorum.read_step(text, self.config.cluster, course.situation, _OWN_STEPS)
+        step = quorum.read_step(text, self.config.cluster, course.situation, OWN_KINDS)
         for after in self._taken(course, step):
             yield from self._settled(after)
 
@@ -263,8 +256,14 @@ class Simulator:
         cluster = self.config.cluster
         if step.kind == "reboot":
             return self._rebooted(course, step.nodes)
-        if step.kind in {"enter_maintenance", "leave_maintenance"}:
-            is_entering = step.kind == "enter_maintenance"
+        if step.kind == "fail":
+            service_in(step.service, [*self.guests], "HA guest")
+            raise UnknownStep(
+                "quorate does not model a guest that fails by itself, which Proxmox VE restarts "
+                "and relocates as often as max_restart and max_relocate allow"
+            )
+        if step.kind in OWN_KINDS:
+            is_entering = step.kind in {"standby", "maintenance"}
             _refuse_change_of_mode(course, step.nodes, is_entering=is_entering)
             return [self._in_mode(course, step.nodes, is_entering=is_entering)]
         if reason := quorum.why_open(cluster, [step]):

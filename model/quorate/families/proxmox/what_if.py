@@ -3,18 +3,16 @@
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import lru_cache, partial
 from typing import Any
 
 from quorate.checker.family import Loaded
-from quorate.errors import InputError
 from quorate.families.corosync.explanation import as_json, counted, listed, quorate_rings
 from quorate.families.corosync.model import TooManyStates
-from quorate.families.kit.names import StepError
 from quorate.families.kit.runs import Row, RunTable
 from quorate.families.kit.scenario import ask
 from quorate.families.kit.steps import count_past, titles_of
-from quorate.families.kit.what_if import course_of, starting
+from quorate.families.kit.what_if import course_of, next_failure, starting
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.explanation import STYLE, called, cells, why_down
 from quorate.families.proxmox.model import Rules
@@ -33,16 +31,20 @@ _ASSUMPTIONS = (
 
 def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatIf:
     """Raises `InputError` for a step that cannot be read or is impossible."""
-    return starting(loaded, loaded.config.cluster, texts, partial(_from_healthy, loaded), now=now)
+    cluster, answer = loaded.config.cluster, partial(_from_healthy, loaded)
+    return starting(loaded, cluster, texts, answer, now=now, follows_reboots=True)
+
+
+@lru_cache(maxsize=4)
+def _simulator(config: Config) -> Simulator:
+    return Simulator(config)
 
 
 def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     config = loaded.config
-    simulator = Simulator(config)
+    simulator = _simulator(config)
     try:
         courses = simulator.run(texts)
-    except StepError as error:
-        raise InputError(str(error)) from None
     except Open as error:
         return WhatIf(loaded, texts, reason=str(error))
     except TooManyStates:
@@ -55,11 +57,14 @@ def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     for number in range(count_past(texts), len(texts) + 1):
         possible = {_effects(config, course.stages[number]) for course in courses}
         effects.append(possible.pop() if len(possible) == 1 else "What follows may differ.")
-    lines = course_of(titles, effects)
+    lines = course_of(texts, titles, effects)
     endings = [[*_by_choice(simulator, course)] for course in courses]
     outcomes = [_outcome(simulator, course, titles) for same in endings for course in same]
     outcomes = [*{repr((o.summary, o.details, o.data)): o for o in outcomes}.values()]
-    answer = WhatIf(loaded, texts, outcomes, course=lines, assumptions=_ASSUMPTIONS)
+    further = partial(next_failure, config.cluster, texts, partial(_from_healthy, loaded))
+    answer = WhatIf(
+        loaded, texts, outcomes, course=lines, assumptions=_ASSUMPTIONS, find_next_failure=further
+    )
     has_reboot = any("reboot" in text.casefold() for text in texts)
     causes = {
         "the nodes that the manager chooses": any(same[1:] for same in endings),

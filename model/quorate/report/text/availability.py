@@ -2,6 +2,8 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from decimal import ROUND_DOWN, Decimal, localcontext
+from fractions import Fraction
 from typing import Any, Protocol, runtime_checkable
 
 from quorate.checker.family import Loaded
@@ -9,6 +11,44 @@ from quorate.errors import ALL_AS_EXPECTED, UNDECIDED
 from quorate.report.text.notes import warnings
 from quorate.report.text.table import Table, flowing, plain_columns
 from quorate.text import escaped
+
+MINUTES = 365 * 24 * 60
+"""Minutes in a year."""
+
+_JSON_DIGITS = 40
+"""Decimal places of a share. Floats would have only sixteen; more than this would mean nothing."""
+
+NOT_TOLD_APART = Fraction(1, 100_000)
+"""Smaller differences are not shown. Five minutes a year is as long as one failover, and failovers
+are not counted at all."""
+
+_DIGITS = 3
+"""Decimal places of a percentage. One unit of the last one is also about five minutes a year."""
+
+
+def percent(share: Fraction) -> str:
+    """The share as a percentage, rounded down, with only as many digits as mean something."""
+    if share in (0, 1):
+        return f"{share * 100} %"
+    if 1 - share < NOT_TOLD_APART:
+        return "more than 99.999 %"
+    digits = 2 if 1 - share >= Fraction(1, 100) else _DIGITS
+    whole, behind = divmod(int(100 * share * 10**digits), 10**digits)
+    return f"{whole}.{behind:0{digits}} %"
+
+
+def minutes(share: Fraction) -> str:
+    """The minutes of a year that are missing from the share."""
+    missing = 1 - share
+    return "under 6" if 0 < missing < NOT_TOLD_APART else f"{float(missing * MINUTES):.0f}"
+
+
+def share_as_json(lost: str, share: Fraction) -> dict[str, Any]:
+    """`lost` is the way in which things fail. The share is a string, so that no digit is lost."""
+    with localcontext(prec=_JSON_DIGITS + 2):
+        exact = Decimal(share.numerator) / Decimal(share.denominator)
+        digits = f"{exact.quantize(Decimal(1).scaleb(-_JSON_DIGITS), ROUND_DOWN):f}"
+    return {"lost": lost, "share": digits, "minutes_a_year_without": float((1 - share) * MINUTES)}
 
 
 @dataclass(frozen=True)

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any, Protocol, runtime_checkable
 
 from quorate.checker.family import Loaded
@@ -43,7 +44,8 @@ class WhatIfOutcome:
 @dataclass(frozen=True)
 class WhatIf:
     """Every outcome of `steps`, or the `reason` why they are not known. `course` has a line for the
-    start and for each step, and `next_failure` is the last sentence."""
+    start and for each step, and `find_next_failure` makes the last sentence, which takes further
+    questions."""
 
     loaded: Loaded[Any]
     steps: Sequence[str]
@@ -51,9 +53,13 @@ class WhatIf:
     depends_on: Sequence[str] = ()
     course: Sequence[str] = ()
     assumptions: Sequence[str] = ()
-    next_failure: str = ""
+    find_next_failure: Callable[[], str] = field(default=str, compare=False, repr=False)
     reason: str | None = None
     written: Written = field(default_factory=Written)
+
+    @cached_property
+    def next_failure(self) -> str:
+        return self.find_next_failure()
 
     @property
     def certain(self) -> bool:

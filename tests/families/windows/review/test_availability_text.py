@@ -4,7 +4,8 @@ from fractions import Fraction
 
 import pytest
 
-from quorate.families.windows.availability.text import difference, minutes, percent
+from quorate.families.windows.availability.text import difference
+from quorate.report.text.availability import minutes, percent
 
 
 @pytest.mark.parametrize(

@@ -2,8 +2,6 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from decimal import ROUND_DOWN, Decimal, localcontext
-from fractions import Fraction
 from functools import cached_property
 from typing import Any
 
@@ -19,7 +17,6 @@ from quorate.families.windows.availability.estimates import (
 )
 from quorate.families.windows.availability.fault_sets import FaultSets
 from quorate.families.windows.availability.lost_claims import Lost, lost_claims
-from quorate.families.windows.availability.shares import MINUTES
 from quorate.families.windows.availability.text import (
     fault_tables,
     not_counted,
@@ -33,10 +30,8 @@ from quorate.families.windows.counting.situations import LostQuorum
 from quorate.families.windows.counting.thresholds import Losses
 from quorate.families.windows.importers import Imported, Touches
 from quorate.report.html.pages import Picture
+from quorate.report.text.availability import share_as_json
 from quorate.report.text.table import Table
-
-DIGITS = 40
-"""Decimal places of a share. Floats would have only sixteen; more than this would mean nothing."""
 
 
 def data(
@@ -85,20 +80,7 @@ def _strength(strength: Strength) -> dict[str, Any]:
 
 
 def _shares(shares: Shares) -> list[dict[str, Any]]:
-    return [
-        {
-            "lost": way.value,
-            "share": _digits(share),
-            "minutes_a_year_without": float((1 - share) * MINUTES),
-        }
-        for way, share in shares.items()
-    ]
-
-
-def _digits(share: Fraction) -> str:
-    with localcontext(prec=DIGITS + 2):
-        exact = Decimal(share.numerator) / Decimal(share.denominator)
-        return f"{exact.quantize(Decimal(1).scaleb(-DIGITS), ROUND_DOWN):f}"
+    return [share_as_json(way.value, share) for way, share in shares.items()]
 
 
 def _sets(way: Losses, fault_sets: FaultSets) -> dict[str, Any]:

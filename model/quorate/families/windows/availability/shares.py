@@ -122,9 +122,6 @@ def _odds(wiring: Wiring, name: str, brings: int) -> _Odds:
 MOST_STATES = 1 << 14
 """The number of cases to look at. More would take too long."""
 
-MINUTES = 365 * 24 * 60
-"""Minutes in a year."""
-
 
 class TooManyTogetherError(QuorateError):
     """There are so many sites, links and risks that looking at all their combinations would take

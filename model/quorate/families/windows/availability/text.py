@@ -14,7 +14,6 @@ from quorate.families.windows.availability.estimates import (
 )
 from quorate.families.windows.availability.fault_sets import AnyOf, FaultSet, FaultSets
 from quorate.families.windows.availability.lost_claims import Lost
-from quorate.families.windows.availability.shares import MINUTES
 from quorate.families.windows.config import (
     Cluster,
     Exposure,
@@ -25,35 +24,12 @@ from quorate.families.windows.config import (
 )
 from quorate.families.windows.counting.thresholds import Losses
 from quorate.families.windows.membership.claims.claimed_cluster import assumed_of_pool
+from quorate.report.text.availability import MINUTES, NOT_TOLD_APART, minutes, percent
 from quorate.report.text.table import Table
 from quorate.text import enumerated, escaped, written
 
 NAMED = 4
 """If there are more nodes than this, they are counted instead of named."""
-
-NOT_TOLD_APART = Fraction(1, 100_000)
-"""Smaller differences are not shown. Five minutes a year is as long as one failover, and failovers
-are not counted at all."""
-
-_DIGITS = 3
-"""Decimal places of a percentage. One unit of the last one is also about five minutes a year."""
-
-
-def percent(share: Fraction) -> str:
-    """The share as a percentage, rounded down, with only as many digits as mean something."""
-    if share in (0, 1):
-        return f"{share * 100} %"
-    if 1 - share < NOT_TOLD_APART:
-        return "more than 99.999 %"
-    digits = 2 if 1 - share >= Fraction(1, 100) else _DIGITS
-    whole, behind = divmod(int(100 * share * 10**digits), 10**digits)
-    return f"{whole}.{behind:0{digits}} %"
-
-
-def minutes(share: Fraction) -> str:
-    """The minutes of a year that are missing from the share."""
-    missing = 1 - share
-    return "under 6" if 0 < missing < NOT_TOLD_APART else f"{float(missing * MINUTES):.0f}"
 
 
 def difference(share: Fraction, before: Fraction) -> str:

@@ -1,7 +1,7 @@
 """Describes a cluster with immutable values that answer small questions, without solver, files or
 clock."""
 
-from quorate.families.kit.cluster import Risk
+from quorate.families.kit.cluster import Availability, Failing, Risk
 from quorate.families.windows.config.cluster import MOST_NODES, MOST_SECONDS, Cluster
 from quorate.families.windows.config.dependencies import (
     HERE,
@@ -21,9 +21,7 @@ from quorate.families.windows.config.errors import (
     RefusedError,
 )
 from quorate.families.windows.config.exposure import (
-    Availability,
     Exposure,
-    Failing,
     SiteLink,
     check_exposure,
     exposure_after,

@@ -1,44 +1,17 @@
 """Facts about a cluster beyond its configuration: links between sites, shared risks, and how
 reliable each part is."""
 
-import enum
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from functools import cached_property
 from itertools import chain, combinations
-from typing import assert_never
 
-from quorate.families.kit.cluster import Risk
+from quorate.families.kit.cluster import Availability, Failing, Risk
 from quorate.families.windows.config.cluster import Cluster
 from quorate.families.windows.config.errors import Attribute, Element, Item, Reason, refused
 from quorate.families.windows.config.names import one_of, refuse_bad_names, refuse_unknown_nodes
 from quorate.families.windows.config.witnesses import Witness
-
-
-class Failing(enum.Enum):
-    """A kind of component that fails as a whole."""
-
-    NODE = "node"
-    WITNESS = "witness"
-    PATH = "path"
-    """The path of one node to the witness."""
-    LINK = "link"
-    """A link between two sites."""
-    SITE = "site"
-    RISK = "risk"
-
-    @property
-    def assumed(self) -> Decimal:
-        """The availability in per cent that is assumed if the file gives none. These are round
-        numbers to start with and not measurements. Users should replace them."""
-        match self:
-            case Failing.NODE | Failing.WITNESS | Failing.LINK:
-                return Decimal("99.9")
-            case Failing.PATH | Failing.SITE | Failing.RISK:
-                return Decimal("99.99")
-            case _:
-                assert_never(self)
 
 
 @dataclass(frozen=True)
@@ -47,16 +20,6 @@ class SiteLink:
 
     name: str
     sites: tuple[str, ...]
-
-
-@dataclass(frozen=True)
-class Availability:
-    """How many per cent of the time a component works: the one with this `name`, or every one of
-    its kind for which nothing else is given."""
-
-    of: Failing
-    percent: Decimal
-    name: str | None = None
 
 
 @dataclass(frozen=True)

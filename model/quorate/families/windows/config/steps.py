@@ -7,13 +7,26 @@ from dataclasses import dataclass, replace
 from typing import assert_never
 
 from quorate.families.kit.names import StepError as StepError  # noqa: PLC0414
-from quorate.families.kit.names import bare, names_in, nearest
+from quorate.families.kit.names import names_in
+from quorate.families.kit.steps import (
+    MOST_CHARACTERS,
+    NOT_IN_TWO,
+    Half,
+    UnknownStep,
+    kind_among,
+    links_in,
+    numbers_of,
+    service_in,
+    title_of,
+    with_halves,
+    word_and_rest,
+)
+from quorate.families.kit.steps import MOST_STEPS as MOST_STEPS  # noqa: PLC0414
 from quorate.families.windows.config.cluster import Cluster
-from quorate.text import enumerated, written
+from quorate.families.windows.config.exposure import SiteLink
+from quorate.text import written
 
-MOST_STEPS = 20
 MOST_NODES_WITH_STEPS = 64
-MOST_CHARACTERS = 5000
 
 
 class StepKind(enum.Enum):
@@ -29,9 +42,27 @@ class StepKind(enum.Enum):
     LOSE_WITNESS = "lose-witness"
     REPAIR_WITNESS = "repair-witness"
     HEAL = "heal"
+    LOSE_LINK = "lose-link"
+    REPAIR_LINK = "repair-link"
+    DRAIN = "standby"
+    RESUME = "end-standby"
 
 
 _WITHOUT_NAMES = {StepKind.LOSE_WITNESS, StepKind.REPAIR_WITNESS, StepKind.HEAL}
+_OF_LINKS = {StepKind.LOSE_LINK, StepKind.REPAIR_LINK}
+_OF_PAUSES = {StepKind.DRAIN, StepKind.RESUME}
+_REPAIRS = {
+    StepKind.START,
+    StepKind.RESUME,
+    StepKind.REPAIR_WITNESS,
+    StepKind.REPAIR_LINK,
+    StepKind.HEAL,
+}
+_KINDS = {
+    **{kind.value: kind for kind in StepKind},
+    "maintenance": StepKind.DRAIN,
+    "end-maintenance": StepKind.RESUME,
+}
 _ONE_NODE = {StepKind.SHUTDOWN, StepKind.STOP, StepKind.FORCE, StepKind.ISOLATE}
 
 
@@ -55,7 +86,10 @@ class Snapshot:
 class Faulty:
     """What the steps alone say. The machines of the nodes in `off` are off. The cluster service of
     those in `stopped` is off unless the stop was refused. `networks` are the sets of nodes that
-    reach each other. A witness on a node also fails with that node, without `witness_lost`."""
+    reach each other. A witness on a node also fails with that node, without `witness_lost`.
+    The `lost_links` keep the pairs of sites in `apart` from each other, and the `hidden` nodes from
+    the witness. `is_split` after split or isolate. Of the `paused` nodes, steps have `drained`
+    some."""
 
     networks: frozenset[frozenset[str]]
     off: frozenset[str] = frozenset()
@@ -63,6 +97,12 @@ class Faulty:
     isolated: frozenset[str] = frozenset()
     lost_sites: frozenset[str] = frozenset()
     witness_lost: bool = False
+    paused: frozenset[str] = frozenset()
+    drained: frozenset[str] = frozenset()
+    lost_links: frozenset[str] = frozenset()
+    apart: frozenset[frozenset[str]] = frozenset()
+    hidden: frozenset[str] = frozenset()
+    is_split: bool = False
 
     @classmethod
     def at_start(cls, cluster: Cluster, now: Snapshot | None) -> "Faulty":
@@ -73,19 +113,22 @@ class Faulty:
         # The share of a node works while only its cluster service is down.
         stopped = down & host if now.witness_works else frozenset()
         lost = now.witness_works is False and not down & host
-        return cls(frozenset({nodes}), down - stopped, stopped, witness_lost=lost)
+        return cls(
+            frozenset({nodes}), down - stopped, stopped, witness_lost=lost, paused=now.paused
+        )
 
 
 @dataclass(frozen=True)
 class ScriptStep:
     """A step as it was written, the nodes of each of its `sides`, its `site`, and what is faulty
-    `after` it. Only a split has several sides."""
+    `after` it. Only a split has several sides. The two halves of a reboot have one `number`."""
 
     text: str
     kind: StepKind
     sides: tuple[frozenset[str], ...]
     site: str
     after: Faulty
+    number: int = 0
 
     @property
     def nodes(self) -> frozenset[str]:
@@ -99,9 +142,13 @@ def witness_host(cluster: Cluster) -> frozenset[str]:
 
 
 def read_steps(
-    texts: Sequence[str], cluster: Cluster, now: Snapshot | None = None
+    texts: Sequence[str],
+    cluster: Cluster,
+    now: Snapshot | None = None,
+    links: Sequence[SiteLink] | None = None,
 ) -> tuple[ScriptStep, ...]:
-    """Raises `StepError` for the first step that cannot be read or is impossible."""
+    """Raises `StepError` for the first step that cannot be read or is impossible. `links` is None
+    for a promise, which has no steps for links, roles, pauses or reboots."""
     if len(texts) > MOST_STEPS:
         reason = f"{len(texts)} steps are more than the {MOST_STEPS} that quorate follows"
         raise StepError(f"{reason}; use fewer", MOST_STEPS)
@@ -111,21 +158,40 @@ def read_steps(
             f"allows, and this cluster has {len(cluster.nodes)}; use a smaller one"
         )
     steps, faulty = [], Faulty.at_start(cluster, now)
-    for index, text in enumerate(texts):
+    texts = texts if links is None else [*with_halves(texts)]
+    for number, text in zip(numbers_of(texts), texts, strict=True):
         try:
-            step = _step(text.strip(), cluster, faulty)
+            step = _step(text.strip(), cluster, faulty, links)
             faulty = _after(step, cluster, faulty)
         except StepError as error:
-            raise StepError(f"step {index + 1}, {written(text)!r}: {error}", index) from None
-        steps.append(replace(step, after=faulty))
+            given = text.reboot if isinstance(text, Half) else text
+            raise type(error)(f"step {number}, {written(given)!r}: {error}", number - 1) from None
+        title = title_of(text) if isinstance(text, Half) else step.text
+        steps.append(replace(step, text=title, after=faulty, number=number))
     return tuple(steps)
 
 
-def _step(text: str, cluster: Cluster, before: Faulty) -> ScriptStep:
+def _step(
+    text: str, cluster: Cluster, before: Faulty, links: Sequence[SiteLink] | None
+) -> ScriptStep:
     if len(text) > MOST_CHARACTERS:
         raise StepError(f"it is longer than {MOST_CHARACTERS} characters; write one step")
-    word, rest = [*text.split(maxsplit=1), "", ""][:2]
-    kind = _kind(word)
+    word, rest = word_and_rest(text)
+    word = kind_among(word, [*_KINDS, "reboot", "fail"])
+    kind = _KINDS.get(word)
+    if links is None and kind in {None, *_OF_LINKS, *_OF_PAUSES}:
+        remedy = "; write a shutdown and a start" if word == "reboot" else ""
+        raise UnknownStep(f"quorate does not model this step here{remedy}")
+    if not rest and kind in {None, *_OF_LINKS, *_OF_PAUSES}:
+        raise StepError("a name is missing; put the whole step in quotation marks")
+    if kind is None:
+        service_in(rest, cluster.group_names, "role")
+        raise UnknownStep(
+            "what-if does not follow a role that fails by itself; the claims of quorate check "
+            "about that role do"
+        )
+    if kind in _OF_LINKS:
+        return _link_step(ScriptStep(text, kind, (), "", before), rest, cluster, links or ())
     if kind in _WITHOUT_NAMES:
         if rest:
             raise StepError(f"{kind.value} takes no name; write each step by itself")
@@ -164,14 +230,40 @@ def _step(text: str, cluster: Cluster, before: Faulty) -> ScriptStep:
     return ScriptStep(text, kind, tuple(map(frozenset, sides)), "", before)
 
 
-def _kind(word: str) -> StepKind:
-    kinds = {bare(kind.value): kind for kind in StepKind}
-    if bare(word) in kinds:
-        return kinds[bare(word)]
-    words = [kind.value for kind in StepKind]
-    near = nearest(word, words) if word else None
-    remedy = f"did you mean {near!r}?" if near else f"begin with {enumerated(words, 'or')}"
-    raise StepError(f"there is no such step; {remedy}")
+def _link_step(
+    step: ScriptStep, names: str, cluster: Cluster, links: Sequence[SiteLink]
+) -> ScriptStep:
+    """Its only side, if it has one, is what the lost links newly cut off."""
+    before, named = step.after, links_in(names, [link.name for link in links])
+    is_lost = step.kind is StepKind.LOSE_LINK
+    lost = before.lost_links | named if is_lost else before.lost_links - named
+    if lost == before.lost_links:
+        raise StepError("this changes nothing; leave the step out")
+    working = {frozenset(link.sites) for link in links if link.name not in lost}
+    apart = frozenset(frozenset(link.sites) for link in links) - working
+    after = replace(before, lost_links=lost, apart=apart)
+    if apart == before.apart:
+        return replace(step, after=after)
+    if not is_lost:
+        if apart or before.is_split:
+            raise UnknownStep(
+                "quorate follows the repair of a link only if the network is whole after it"
+            )
+        whole = frozenset({frozenset(cluster.node_names)})
+        return replace(step, after=replace(after, networks=whole, hidden=frozenset()))
+
+    def cut_from(site: str | None) -> frozenset[str]:
+        return frozenset(node.name for node in cluster.nodes if {node.site, site} in apart)
+
+    sides = {cut_from(node.site) for node in cluster.nodes}
+    if any(sides) and (len(sides) != 2 or sum(map(len, sides)) != len(cluster.nodes)):
+        raise UnknownStep(NOT_IN_TWO)
+    if cluster.witness and cluster.witness.kind.reached_over_network:
+        after = replace(after, hidden=cut_from(cluster.site_of_witness))
+    side = min(sides, key=sorted)
+    if not any(network & side and network - side for network in before.networks):
+        return replace(step, after=after)
+    return replace(step, sides=(side,), after=_divided(after, [side]))
 
 
 def _after(step: ScriptStep, cluster: Cluster, before: Faulty) -> Faulty:
@@ -183,7 +275,19 @@ def _after(step: ScriptStep, cluster: Cluster, before: Faulty) -> Faulty:
 
     if kind in {StepKind.CRASH, StepKind.SHUTDOWN, StepKind.STOP, StepKind.ISOLATE}:
         refuse(nodes & before.off, "is down already; start it first")
+    if cluster.pool and kind not in _REPAIRS and before.drained - before.off - nodes:
+        raise UnknownStep("quorate does not model what a drained node's drives do for the pool")
     match kind:
+        case StepKind.LOSE_LINK | StepKind.REPAIR_LINK:
+            return step.after
+        case StepKind.DRAIN:
+            refuse(nodes & (before.off | before.stopped), "is down; start it first")
+            refuse(nodes & before.paused, "is paused already; leave the step out")
+            return replace(before, paused=before.paused | nodes, drained=before.drained | nodes)
+        case StepKind.RESUME:
+            refuse(nodes & (before.off | before.stopped), "is down; start it first")
+            refuse(nodes - before.paused, "is not paused; leave the step out")
+            return replace(before, paused=before.paused - nodes, drained=before.drained - nodes)
         case StepKind.CRASH | StepKind.SHUTDOWN:
             return replace(before, off=before.off | nodes, stopped=before.stopped - nodes)
         case StepKind.STOP:
@@ -199,17 +303,20 @@ def _after(step: ScriptStep, cluster: Cluster, before: Faulty) -> Faulty:
                 lost_sites=before.lost_sites - back,
             )
         case StepKind.ISOLATE:
-            return replace(_divided(before, step.sides), isolated=before.isolated | nodes)
+            return replace(
+                _divided(before, step.sides), isolated=before.isolated | nodes, is_split=True
+            )
         case StepKind.SPLIT:
             left_out = frozenset(cluster.node_names) - nodes - before.off - before.stopped
             if len(step.sides) > 1:
                 refuse(left_out, "is on no side; add it to one")
-            return _divided(before, step.sides[:-1] or step.sides)
+            return replace(_divided(before, step.sides[:-1] or step.sides), is_split=True)
         case StepKind.HEAL:
-            if len(before.networks) == 1:
+            if len(before.networks) == 1 and not before.lost_links:
                 raise StepError("the network is whole; heal follows split or isolate")
             whole = frozenset({frozenset(cluster.node_names)})
-            return replace(before, networks=whole, isolated=frozenset())
+            healed = replace(before, networks=whole, isolated=frozenset(), is_split=False)
+            return replace(healed, lost_links=frozenset(), apart=frozenset(), hidden=frozenset())
         case StepKind.LOSE_SITE:
             has_witness = cluster.site_of_witness == step.site and not witness_host(cluster)
             if nodes <= before.off and (before.witness_lost or not has_witness):

@@ -34,7 +34,7 @@ from quorate.families.windows.membership.rules.limits import settled
 from quorate.families.windows.membership.rules.spec import majority_accepts, rest_keeps_quorum
 from quorate.families.windows.membership.rules.step import chosen_members, winner
 from quorate.families.windows.membership.rules.witness import may_be_reached, start_from_latest
-from quorate.families.windows.membership.state import INSIDE, OUTSIDE, MembershipState
+from quorate.families.windows.membership.state import BOTH, INSIDE, OUTSIDE, MembershipState
 from quorate.system import (
     Action,
     ActionKind,
@@ -133,12 +133,13 @@ class Script:
         """The whole model. It has crashes and the loss of the witness and of sites in any case."""
         kinds = [step.kind for step in self.steps]
         stops = [k is StepKind.SHUTDOWN for k in kinds if k in {StepKind.SHUTDOWN, StepKind.STOP}]
-        cuts = None if {StepKind.SPLIT, StepKind.ISOLATE} & {*kinds} else 0
+        cuts = None if {StepKind.SPLIT, StepKind.ISOLATE, StepKind.LOSE_LINK} & {*kinds} else 0
+        paths = None if any(faulty.hidden for faulty in self.faulty) else 0
         networks = [len(faulty.networks) for faulty in self.faulty]
         # Each network that a cut adds may run one more cluster, but only after force.
         most = 1 + sum(max(0, after - before) for before, after in pairwise(networks))
         assumptions = Assumptions(
-            faults=Faults(power=0, link=0, path=0, partition=cuts, isolation=cuts),
+            faults=Faults(power=0, link=0, path=paths, partition=cuts, isolation=cuts),
             planned_stop=len(stops),
             shutdowns=tuple(stops),
             force=self.forces or StepKind.START_PREVENTED in kinds,
@@ -165,7 +166,7 @@ class Script:
         kinds = {step.kind for step in self.steps}
         yield "the cluster settles after each step, and nothing else fails"
         yield "all members store a change of the configuration, which may happen at any time"
-        if kinds & {StepKind.START, StepKind.START_PREVENTED, StepKind.HEAL}:
+        if kinds & {StepKind.START, StepKind.START_PREVENTED, StepKind.HEAL, StepKind.REPAIR_LINK}:
             yield "nodes that come back together all join before the votes are adjusted"
         witness = self.cluster.witness
         if StepKind.SPLIT in kinds and witness and witness.kind.reached_over_network:
@@ -198,6 +199,10 @@ class Script:
     def step_at(self, state: State) -> int:
         """The index of the step that happens now or next."""
         return self._parts[int(state[self.position.name])][0]
+
+    def number_after(self, steps: int) -> int:
+        """The number of the last of so many steps, as the user counts."""
+        return self.steps[min(steps, len(self.steps)) - 1].number if steps and self.steps else 0
 
     def is_last(self, state: State) -> bool:
         return state[self.position.name] == len(self._parts)
@@ -246,8 +251,16 @@ class Script:
                 yield _if(state.witness_up, ActionLabel.WITNESS_FAILURE)
             case StepKind.REPAIR_WITNESS:
                 yield _if(Not(state.witness_up), ActionLabel.WITNESS_RETURN)
-            case StepKind.HEAL:
-                yield [_Move(ActionLabel.HEAL.value, _TRUE, {state.side: sets.everything})]
+            case StepKind.DRAIN | StepKind.RESUME:
+                # M6: a paused node stays a member, and votes.
+                yield [_Move(SKIP, _TRUE)]
+            case StepKind.LOSE_LINK:
+                yield from self._link_losses(step, before)
+            case StepKind.REPAIR_LINK if step.after.apart == before.apart:
+                yield [_Move(SKIP, _TRUE)]
+            case StepKind.HEAL | StepKind.REPAIR_LINK:
+                heals = _Move(ActionLabel.HEAL.value, _TRUE, {state.side: sets.everything})
+                yield [heals if len(before.networks) > 1 else _Move(SKIP, _TRUE)]
                 if state.witness is not None:
                     lost = may_be_reached(state) & ~state.paths
                     yield _if(some(lost), ActionLabel.PATH_RETURN, {state.side: lost})
@@ -256,6 +269,17 @@ class Script:
         if host & before.stopped & step.after.off:
             # The machine still ran the share, although its cluster service was stopped.
             yield _if(state.witness_up, ActionLabel.WITNESS_FAILURE)
+
+    def _link_losses(self, step: ScriptStep, before: Faulty) -> Iterator[_Part]:
+        """Paths fail first, so that a side that still reaches the witness gets it."""
+        state, hidden = self.state, step.after.hidden - before.hidden
+        for node in (state.sets.of([name]) for name in state.names if name in hidden):
+            yield _if(meets(node, state.paths), ActionLabel.PATH_FAILURE, {state.node: node})
+        if step.sides:
+            given = self._cut(state.sets.of(step.nodes), BOTH)
+            yield [_Move(ActionLabel.PARTITION.value, _TRUE, given)]
+        elif not hidden:
+            yield [_Move(SKIP, _TRUE)]
 
     def _stops(self, node: Members, *, switches_off: bool) -> Iterator[_Move]:
         state, given = self.state, {self.state.node: node}
@@ -595,7 +619,8 @@ class Script:
             what = "a step that hits two running clusters at once"
         elif self.steps[index].kind is StepKind.FORCE:
             what = "forcing quorum on a node that reaches a running cluster"
-        return f"step {index + 1}, {written(self.steps[index].text)}: quorate does not model {what}"
+        step = self.steps[index]
+        return f"step {step.number}, {written(step.text)}: quorate does not model {what}"
 
     def explanation(self, trace: Trace, context: Context) -> Explanation:
         """The run in the words of the membership model, without the actions that change nothing."""

@@ -11,11 +11,9 @@ from quorate.drawing.metrics import text_width
 from quorate.drawing.shapes import FRAME, TEXT, Block, Box, Line, Shape, Words
 from quorate.families.windows.availability.estimates import Shares, in_each_way, ways_that_differ
 from quorate.families.windows.availability.figures import Figures
-from quorate.families.windows.availability.shares import MINUTES, TooManyTogetherError
+from quorate.families.windows.availability.shares import TooManyTogetherError
 from quorate.families.windows.availability.text import (
-    NOT_TOLD_APART,
     may_lose_storage,
-    minutes,
     variation_in_words,
 )
 from quorate.families.windows.counting.thresholds import Losses
@@ -23,6 +21,7 @@ from quorate.families.windows.membership.claims.shared_risks import title_of
 from quorate.report.files.renderer import Render
 from quorate.report.html.answers import Answer, Link
 from quorate.report.html.pages import Picture
+from quorate.report.text.availability import MINUTES, NOT_TOLD_APART, minutes
 from quorate.text import shortened, written
 
 SIZE = 10.0

@@ -9,7 +9,9 @@ from typing import Any
 from quorate.checker.family import Loaded
 from quorate.checker.model import Context
 from quorate.errors import InputError
+from quorate.families.kit.steps import SLOW_REBOOT, UnknownStep
 from quorate.families.windows.config import Group
+from quorate.families.windows.config.exposure import links_of
 from quorate.families.windows.config.steps import Snapshot, StepError, StepKind, read_steps
 from quorate.families.windows.importers import Imported, Touches
 from quorate.families.windows.membership.picture.diagram import diagram
@@ -25,15 +27,28 @@ _OF_OWNERS = frozenset(
     | {"failback-happens", "failback-by-policy", "failback-needs-cause", "can-be-drained"}
 )
 """A setting that affects none of these claims may keep a role offline, but does not move it."""
+_NEVER_IDLE = {
+    StepKind.DRAIN,
+    StepKind.RESUME,
+    StepKind.LOSE_LINK,
+    StepKind.REPAIR_LINK,
+    StepKind.HEAL,
+}
+"""They happen, even if the model of membership has no action for them."""
 
 
 def what_if(loaded: Loaded[Imported], texts: Sequence[str], *, now: bool) -> WhatIf:
     config = loaded.config
     snapshot = _snapshot(loaded) if now else None
     try:
-        script = Script(config.cluster, read_steps(texts, config.cluster, snapshot), snapshot)
+        steps = read_steps(
+            texts, config.cluster, snapshot, links_of(config.cluster, config.exposure)
+        )
+    except UnknownStep as error:
+        return WhatIf(loaded, texts, reason=str(error))
     except StepError as error:
         raise InputError(str(error)) from None
+    script = Script(config.cluster, steps, snapshot)
     for setting in config.unmodelled:
         if setting.affects_membership:
             return WhatIf(loaded, texts, reason=escaped(setting.reason))
@@ -74,7 +89,7 @@ class _Answer:
             depends_on=[*dict.fromkeys(questions)],
             course=[*self._course()],
             assumptions=[*self._assumptions()],
-            next_failure=self._last_sentence(),
+            find_next_failure=self._last_sentence,
         )
 
     def _assumptions(self) -> Iterator[str]:
@@ -88,6 +103,13 @@ class _Answer:
             yield "a role with preferred owners starts on the first that can run it"
         if cluster.groups:
             yield "no role is moved by hand or to balance load"
+        steps = self.script.steps
+        if any(step.kind is StepKind.DRAIN for step in steps):
+            yield "a drain pauses the node, which keeps its vote, and moves the roles that can go"
+        if any(step.kind is StepKind.RESUME for step in steps):
+            yield "a node resumes without failback"
+        if len({step.number for step in steps}) < len(steps):
+            yield SLOW_REBOOT
 
     def _histories(self, running: Running) -> set[History]:
         return {h for key in self.outcomes.ends[running] for h in self.outcomes.histories[key]}
@@ -99,7 +121,7 @@ class _Answer:
         yield f"{start}: {_either({self._runs(h.running[0]) for h in every})}{lost}."
         for index, step in enumerate(self.script.steps):
             results = _either({self._result(history, index) for history in every})
-            yield f"{index + 1}. {written(step.text)}: {results}."
+            yield f"{step.number}. {written(step.text)}: {results}."
 
     def _result(self, history: History, index: int) -> str:
         before, after = history.running[index : index + 2]
@@ -110,7 +132,7 @@ class _Answer:
             elif self.script.steps[index].nodes in before:
                 why = "it is the last node"
             return f"refused, because {why}"
-        if index not in history.effective:
+        if index not in history.effective and self.script.steps[index].kind not in _NEVER_IDLE:
             is_down = self.script.steps[index].kind in {StepKind.CRASH, StepKind.SHUTDOWN}
             return f"no effect, because it is {'down' if is_down else 'up'} already"
         pause = " after an outage" if index in history.outages and before and after else ""
@@ -163,7 +185,9 @@ class _Answer:
             "votes": [self._tally_data(tally) for tally in votes],
             "forced": names.ordered(maybe_forced),
             "waiting": names.ordered(waiting),
-            "refused_steps": sorted({index + 1 for h in histories for index in h.refused}),
+            "refused_steps": sorted(
+                {self.script.steps[i].number for h in histories for i in h.refused}
+            ),
             "interrupted": _known({bool(h.outages) for h in histories}),
             "pool_online": None if self.script.cluster.pool is None else _known(pool),
             "roles": [

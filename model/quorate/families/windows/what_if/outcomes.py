@@ -154,16 +154,19 @@ class Outcomes:
                 continue
             action, step = runs.came_from[key][1].action, self.script.step_at(runs.states[before])
             reacts = self.script.rules.action[action].kind is ActionKind.CLUSTER
-            when = f"after step {step + (not reacts)}" if step or not reacts else "at the start"
+            when = self._when(step + (not reacts))
             rivals = [(t.action, after) for t, after in runs.following[before]]
             choices += self._differences(key, [k for a, k in rivals if a == action], when)
             others = {
                 a for a, k in rivals if a != action and self._possible[k] - self._possible[key]
             }
             if others:
-                when = f"after step {step}" if step else "at the start"
+                when = self._when(step)
                 choices.append(self._order(action, others, key if reacts else before, when))
         return [*dict.fromkeys(choices)]
+
+    def _when(self, steps: int) -> str:
+        return f"after step {self.script.number_after(steps)}" if steps else "at the start"
 
     def _differences(self, key: Packed, rivals: Sequence[Packed], when: str) -> Iterator[Choice]:
         """In what the state differs from the most similar ones that have other outcomes."""

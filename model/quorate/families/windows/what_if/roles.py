@@ -4,6 +4,7 @@ order of the nodes is open, all that may take the role are named."""
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from functools import cached_property
+from typing import NamedTuple
 
 from quorate.families.windows.config import FailbackPolicy, Group
 from quorate.families.windows.config.steps import ScriptStep, StepKind
@@ -24,6 +25,13 @@ class Location:
     why: str = ""
 
 
+class _Owner(NamedTuple):
+    """A role `is_held` offline if it came to the node while that was paused (M6)."""
+
+    node: str
+    is_held: bool = False
+
+
 @dataclass(frozen=True)
 class Roles:
     """The roles of a cluster in one outcome: `running` after any of the `histories`. `pool` says
@@ -36,9 +44,13 @@ class Roles:
 
     def location(self, group: Group) -> Location:
         followed = [self._followed(group, history) for history in self.histories]
-        owners = frozenset[str]().union(*(nodes for nodes, _ in followed))
+        owned = frozenset[_Owner]().union(*(some for some, _ in followed))
+        owners = frozenset(owner.node for owner in owned)
         places = frozenset(filter(None, (owners & nodes for nodes in self.running)))
         obstacles = [*self._obstacles(group, owners, was_moved=any(moved for _, moved in followed))]
+        if held := {owner for owner in owned if owner.is_held}:
+            is_certain = held == owned and owners <= self.script.faulty[-1].paused
+            obstacles.append(("a paused node brings no role online", is_certain))
         if not places:
             why = _NO_REPLICA if group.automatic_failover_set else "no possible owner runs"
             return Location(places, False, why if self.running else "")
@@ -71,6 +83,10 @@ class Roles:
                 networks = self.script.faulty[-1].networks
                 if beside and any(nodes & owners and not nodes & beside for nodes in networks):
                     yield "its storage is on the other side of the split", False
+                apart = self.script.faulty[-1].apart
+                own = (node.site for node in cluster.nodes if node.name in owners)
+                if sites and any(all({site, far} in apart for far in sites) for site in own):
+                    yield "the links to its storage are down", False
         if group.name in self._exported and self._exported[group.name][1]:
             yield "it was not online in the export", not was_moved
         if not was_moved:
@@ -108,20 +124,23 @@ class Roles:
         able = frozenset(cluster.can_run(group))
         return able if now is None else able & now.members or able
 
-    def _followed(self, group: Group, history: History) -> tuple[frozenset[str], bool]:
+    def _followed(self, group: Group, history: History) -> tuple[frozenset[_Owner], bool]:
         """Its possible owners at the end, and whether it may have been started again."""
-        owners, was_moved = self._first_owners(group), False
+        owners, was_moved = frozenset(map(_Owner, self._first_owners(group))), False
         before = history.running[0]
         for index, after in enumerate(history.running):
             step = self.script.steps[index - 1] if index else None
             # Nodes that were no members of a cluster that went on know nothing of the role.
             kept = frozenset[str]().union(*(() if index - 1 in history.outages else before))
-            moved = set[str]()
+            moved, paused = set[_Owner](), self.script.faulty[index].paused
             for nodes in after:
                 earlier = frozenset[str]().union(*(old for old in before if old & nodes & kept))
-                for owner in owners & earlier or owners:
-                    was_moved |= owner not in nodes & earlier
-                    moved |= self._next(group, owner, nodes, earlier, step)
+                for owner in {own for own in owners if own.node in earlier} or owners:
+                    has_stayed = owner.node in nodes & earlier
+                    was_moved |= not has_stayed
+                    for node in self._next(group, owner.node, nodes, earlier, step):
+                        is_new = not has_stayed or node != owner.node
+                        moved.add(_Owner(node, node in paused) if is_new else owner)
             owners, before = frozenset(moved) or owners, after
         return owners, was_moved
 
@@ -134,13 +153,16 @@ class Roles:
         step: ScriptStep | None,
     ) -> set[str]:
         """Where it goes from `owner` in the cluster of `members`, which had `earlier` ones."""
-        cluster, now = self.script.cluster, self.script.now
+        cluster = self.script.cluster
         listed = group.node_list(cluster.node_names)
         able = group.possible_owners(tuple(node for node in listed if node in members))
-        paused = now.paused if now is not None else frozenset()
+        paused = (step.after if step else self.script.faulty[0]).paused
         awake = [node for node in able if node not in paused]
         place = listed.index(owner)
         if owner in members & earlier:
+            if step and step.kind is StepKind.DRAIN and owner in step.nodes:
+                # F4 does not say which node is the best. What cannot move stays.
+                return {*awake} or {owner}
             better = [n for n in awake if n in group.preferred_owners and listed.index(n) < place]
             if not (group.failback.goes_back and better and members - earlier):
                 return {owner}

@@ -1,0 +1,335 @@
+"""How much of the time a cluster runs, and the smallest sets of faults that stop it.
+
+No rule is repeated here: each set of faults is one question to the family's `what_if`.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from decimal import Decimal
+from fractions import Fraction
+from functools import cached_property
+from itertools import combinations
+from math import comb, prod
+from typing import Any, Literal, TypeAlias
+
+from quorate.checker.family import Loaded
+from quorate.families.kit.cluster import Cluster, Failing, Risk
+from quorate.families.kit.steps import AtOnce
+from quorate.report.text.availability import Availability, minutes, percent, share_as_json
+from quorate.report.text.table import Table
+from quorate.report.text.what_if import Simulator, WhatIf
+from quorate.text import abridged, enumerated, number_of, written
+
+MOST_WORK = 3000
+"""Questions times nodes and services, which keeps the answer within seconds on any machine."""
+MOST_SETS = 5000
+_MOST_ROWS, _NAMED = 12, 3
+_AT_ONCE = "all at once"
+_NOT_COUNTED = (
+    "storage other than the nodes' own",
+    "the network to the clients",
+    "splits within a site",
+    "the software itself",
+    "the time that a failover, a restart or a repair takes",
+)
+
+Fate: TypeAlias = Literal["runs", "stops", "may stop", "unknown"]
+
+
+@dataclass(frozen=True)
+class _Part:
+    """`given` is its availability in per cent, if the user gave one. `takes` is what it takes
+    down."""
+
+    of: Failing
+    name: str
+    words: str
+    takes: Risk
+    given: Decimal | None
+
+    @cached_property
+    def share(self) -> Fraction:
+        return Fraction(self.of.assumed if self.given is None else self.given) / 100
+
+
+_Faults: TypeAlias = tuple[_Part, ...]
+
+
+@dataclass(frozen=True)
+class _Case:
+    """For this `share` of the time, just these `faults` are present. `fates` has that of the
+    cluster, and then those of the services."""
+
+    faults: _Faults
+    share: Fraction
+    fates: tuple[Fate, ...]
+
+
+@dataclass(frozen=True)
+class _Strength:
+    """Of the cluster, or of `services` that fare alike. It runs for at `least` and at `most` these
+    shares of the time. `sets` are the smallest after which it is not sure to run."""
+
+    services: Sequence[str]
+    least: Fraction
+    most: Fraction
+    sets: Sequence[tuple[_Faults, Fate]]
+
+
+def availability(loaded: Loaded[Any], cluster: Cluster) -> Availability:
+    heading = f"{cluster.name}: {number_of(len(cluster.nodes), 'node')}"
+    heading += f" and a {cluster.witness_name}" if cluster.witness else ""
+    family = loaded.family
+    if not isinstance(family, Simulator):
+        return Availability(loaded, heading, reason=f"there is no what-if for {family.name}")
+    healthy = family.what_if(loaded, [], now=False)
+    if healthy.reason:
+        return Availability(loaded, heading, reason=healthy.reason)
+    figures = _Figures(family, loaded, cluster, healthy)
+    if reason := figures.why_unknown():
+        return Availability(loaded, heading, reason=reason)
+    return Availability(loaded, heading, [*figures.tables()], [*figures.remarks()], figures.data())
+
+
+def _parts(cluster: Cluster) -> Iterator[_Part]:
+    given = {(one.of, one.name): one.percent for one in cluster.availabilities}
+
+    def part(of: Failing, name: str, words: str, takes: Risk) -> _Part:
+        return _Part(of, name, words, takes, given.get((of, name), given.get((of, None))))
+
+    for name in cluster.names:
+        yield part(Failing.NODE, name, written(name), Risk("", nodes=(name,)))
+    if witness := cluster.witness:
+        words = f"the {cluster.witness_name}"
+        yield part(Failing.WITNESS, cluster.witness_name, words, Risk("", witness=True))
+        for name in cluster.names if witness.reached_by is None else witness.reached_by:
+            path = f"the path of {written(name)} to {words}"
+            yield part(Failing.PATH, name, path, Risk("", paths=(name,)))
+    for name in (link.name for link in cluster.all_links):
+        yield part(Failing.LINK, name, f"the link {written(name)}", Risk("", links=(name,)))
+    for name in (site.name for site in cluster.sites):
+        yield part(Failing.SITE, name, f"the site {written(name)}", Risk("", sites=(name,)))
+    yield from (part(Failing.RISK, risk.name, written(risk.name), risk) for risk in cluster.risks)
+
+
+def _together(cluster: Cluster, faults: _Faults) -> Risk:
+    """Without what makes no difference, so that many sets of faults share one question."""
+    risks, witness = [fault.takes for fault in faults], cluster.witness
+    sites = {site for risk in risks for site in risk.sites}
+    down = cluster.nodes_in(*sites).union(*(risk.nodes for risk in risks))
+    is_lost = any(risk.witness for risk in risks)
+    is_lost |= bool(witness and not witness.on_node and witness.site in sites)
+    paths = set() if is_lost else {node for risk in risks for node in risk.paths} - down
+    links = {link for risk in risks for link in risk.links}
+    return Risk("", (*sorted(down),), (), (*sorted(links),), (*sorted(paths),), is_lost)
+
+
+def _fate(possible: set[bool | None]) -> Fate:
+    return "runs" if possible == {True} else "stops" if possible == {False} else "may stop"
+
+
+def _fates(answer: WhatIf, services: Sequence[str]) -> tuple[Fate, ...]:
+    """Two sides that both run count as a stop."""
+    if answer.reason:
+        unknown: Fate = "unknown"
+        return (unknown,) * (1 + len(services))
+    runs = [{s.name: s.runs for s in outcome.services} for outcome in answer.outcomes]
+    own = _fate({len(outcome.running) == 1 for outcome in answer.outcomes})
+    return own, *(_fate({one[name] for one in runs}) for name in services)
+
+
+def _in_words(faults: _Faults) -> str:
+    return enumerated([fault.words for fault in faults])
+
+
+def _named(services: Sequence[str]) -> str:
+    return enumerated(abridged([*map(written, services)], _NAMED)) if services else "the cluster"
+
+
+class _Figures:
+    """Tries no fault, each single one, each pair and so on, as far as the limits allow."""
+
+    def __init__(
+        self, family: Simulator, loaded: Loaded[Any], cluster: Cluster, healthy: WhatIf
+    ) -> None:
+        self.cluster, self.healthy, self.parts = cluster, healthy, [*_parts(cluster)]
+        every = [service.name for service in healthy.outcomes[0].services]
+        fates = dict(zip(every, _fates(healthy, every)[1:], strict=True))
+        self.services = [name for name in every if fates[name] == "runs"]
+        self.left_out = [name for name in every if fates[name] != "runs"]
+        self.cases: list[_Case] = []
+        self.reasons: list[str] = []
+        known = {_together(cluster, ()): _fates(healthy, self.services)}
+        most = MOST_WORK // (len(cluster.nodes) + len(every))
+        for size in range(len(self.parts) + 1):
+            if size > 1 and len(self.cases) + comb(len(self.parts), size) > MOST_SETS:
+                break
+            risks = {some: _together(cluster, some) for some in combinations(self.parts, size)}
+            if size > 1 and len({*known, *risks.values()}) > most:
+                break
+            for faults, risk in risks.items():
+                if risk not in known:
+                    step = AtOnce.of(replace(risk, name=f"the loss of {_in_words(faults)}"))
+                    answer = family.what_if(loaded, [step], now=False)
+                    known[risk] = _fates(answer, self.services)
+                    self.reasons += filter(None, [answer.reason])
+                share = prod(1 - p.share if p in faults else p.share for p in self.parts)
+                self.cases.append(_Case(faults, Fraction(share), known[risk]))
+
+    def why_unknown(self) -> str | None:
+        """Figures would say nothing if no single crash has an answer."""
+        crashes = self.cases[1 : 1 + len(self.cluster.nodes)]
+        return self.reasons[0] if all(case.fates[0] == "unknown" for case in crashes) else None
+
+    @property
+    def most_tried(self) -> int | None:
+        """The size of the largest sets that were tried; None if all were."""
+        size = len(self.cases[-1].faults)
+        return None if size == len(self.parts) else size
+
+    @cached_property
+    def strengths(self) -> Sequence[_Strength]:
+        alike: dict[tuple[Fate, ...], list[str]] = {}
+        for index, name in enumerate(self.services, 1):
+            alike.setdefault(tuple(case.fates[index] for case in self.cases), []).append(name)
+        own = self._strength([], [case.fates[0] for case in self.cases])
+        return [own, *(self._strength(names, fates) for fates, names in alike.items())]
+
+    def _strength(self, services: Sequence[str], fates: Sequence[Fate]) -> _Strength:
+        least, most = Fraction(0), Fraction(1)
+        sets: list[tuple[_Faults, Fate]] = []
+        for case, fate in zip(self.cases, fates, strict=True):
+            if fate == "runs":
+                least += case.share
+                continue
+            if fate != "unknown":
+                most -= case.share
+            # A set that is not sure to stop it does not hide a larger one that is.
+            hiding = (
+                faults for faults, other in sets if other in {"stops", fate} or fate == "unknown"
+            )
+            is_own = not services or case.fates[0] not in {"stops", fate}
+            if is_own and not any({*faults} <= {*case.faults} for faults in hiding):
+                sets.append((case.faults, fate))
+        return _Strength(services, least, most, sets)
+
+    def tables(self) -> Iterator[Table]:
+        own, *others = self.strengths
+        yield Table(
+            "The share of the time in which it runs (failovers and software not counted)",
+            ("what runs", "of the time", "minutes a year without"),
+            tuple((_named(strength.services), *_shares(strength)) for strength in self.strengths),
+            "NOT COUNTED, so a service is available for less of the time than this: "
+            f"{enumerated(_NOT_COUNTED)}.",
+        )
+        rows = [(_in_words(faults), fate, str(len(faults))) for faults, fate in own.sets]
+        header = ("what has to fail together", "the cluster", "faults")
+        if rows:
+            yield Table("What can stop the cluster", header, *self._shown(rows))
+        stranded = [
+            (_in_words(faults), _named(strength.services), fate, str(len(faults)))
+            for strength in others
+            for faults, fate in strength.sets
+        ]
+        if stranded:
+            yield Table(
+                "What can stop a service, while the cluster may keep running",
+                ("what has to fail together", "services", "effect", "faults"),
+                *self._shown(sorted(stranded, key=lambda row: int(row[-1]))),
+            )
+
+    @staticmethod
+    def _shown(rows: Sequence[tuple[str, ...]]) -> tuple[tuple[tuple[str, ...], ...], str]:
+        more = len(rows) - _MOST_ROWS
+        below = f"The JSON lists {more} more, none of them smaller." if more > 0 else ""
+        return tuple(rows[:_MOST_ROWS]), below
+
+    def remarks(self) -> Iterator[str]:
+        cluster = self.cluster
+        yield (
+            "The faults of a set happen at once, in a cluster in which all nodes ran, and each "
+            "answer is that of what-if. The cluster runs if exactly one side does. What may stop "
+            "counts as stopped."
+        )
+        if (size := self.most_tried) is not None:
+            rest = 1 - sum(case.share for case in self.cases)
+            harmless = "" if self.strengths[0].sets else " None of them stops the cluster."
+            yield (
+                f"Only sets of up to {number_of(size, 'fault')} were tried.{harmless} Larger ones "
+                f"count as stops, and make up {minutes(Fraction(1 - rest))} of the minutes a year."
+            )
+        if self.reasons:
+            yield f"What is unknown counts as a stop. The first such case is {self.reasons[0]}."
+        if self.left_out:
+            yield f"Left out, as not sure to run even without a fault: {_named(self.left_out)}."
+        if not cluster.risks:
+            which = "no shared risks" if cluster.sites else "neither sites nor shared risks"
+            yield f"The files name {which}; name racks, switches and power feeds with --with."
+        kinds = {
+            Failing.WITNESS: f"the {cluster.witness_name}",
+            Failing.PATH: f"each path to the {cluster.witness_name}",
+        }
+        texts = [f"{kinds.get(of, f'each {of.value}')} {of.assumed} %" for of in self._assumed]
+        if texts:
+            yield (
+                f"ASSUMED, because no file says it: {enumerated(texts)} of the time. These are "
+                "round numbers, not measurements; give your own with --with."
+            )
+        if self.healthy.assumptions:
+            yield f"Assumed by what-if: {'; '.join(self.healthy.assumptions)}."
+
+    @property
+    def _assumed(self) -> list[Failing]:
+        return [*dict.fromkeys(part.of for part in self.parts if part.given is None)]
+
+    def data(self) -> dict[str, Any]:
+        """In the shape that the schema of results has for Windows."""
+        return {
+            "strengths": [*map(self._strength_data, self.strengths)],
+            "risks": [*self._risks_data()],
+            "one_more_or_less": [],
+            "assumed": [of.value for of in self._assumed],
+            "exact": all(strength.least == strength.most for strength in self.strengths),
+            "storage_pool": None,
+            "not_counted": [*_NOT_COUNTED],
+        }
+
+    def _strength_data(self, strength: _Strength) -> dict[str, Any]:
+        sets = {
+            "lost": _AT_ONCE,
+            "most_shared": self.most_tried,
+            "every": self.most_tried is None,
+            "hangs_on_a_choice": any(fate == "may stop" for _, fate in strength.sets),
+            "in_any_order": False,
+            "sets": [
+                [
+                    {"of": part.of.value, "any": 1, "among": [part.name], "left": 1}
+                    for part in faults
+                ]
+                for faults, _ in strength.sets
+            ],
+            "certain": [fate == "stops" for _, fate in strength.sets],
+            "quorum_lost": [None] * len(strength.sets),
+        }
+        shares = [share_as_json(_AT_ONCE, strength.least)]
+        return {"groups": [*strength.services], "shares": shares, "fault_sets": [sets]}
+
+    def _risks_data(self) -> Iterator[dict[str, Any]]:
+        for case in self.cases:
+            if [part.of for part in case.faults] == [Failing.RISK] and {*case.fates} != {"runs"}:
+                own, *others = case.fates
+                lost = (n for n, fate in zip(self.services, others, strict=True) if fate != "runs")
+                yield {
+                    "risk": case.faults[0].name,
+                    "stops_cluster": own != "runs",
+                    "hangs_on_a_choice": own in {"may stop", "unknown"},
+                    "groups": [*lost] if own == "runs" else [],
+                }
+
+
+def _shares(strength: _Strength) -> tuple[str, str]:
+    """The bounds are named only where they show."""
+    share, without = percent(strength.least), minutes(strength.least)
+    if without == minutes(strength.most) or share.startswith("more than"):
+        return share, without
+    return f"at least {share}", f"at most {without}"
