@@ -58,6 +58,7 @@ class AlternatingBit(q.Spec):
 
     @q.always
     def once_and_in_order(self) -> bool:
+        """Each item is delivered once, and in order."""
         return self.in_order
 
     @q.leads_to

@@ -40,6 +40,7 @@ class Bakery(q.Spec):
 
     @q.always
     def one_is_served(self) -> bool:
+        """At most one customer is served at a time."""
         return sum(q.at(self.customer, c, "served") for c in Customer) <= 1
 
     @q.leads_to

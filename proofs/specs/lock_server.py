@@ -55,6 +55,7 @@ class LockServer(q.Spec):
 
     @q.always
     def mutual_exclusion(self, a: Client, b: Client) -> bool:
+        """No two clients hold the lock at once."""
         return a == b or not (a in self.holders and b in self.holders)
 
     @q.leads_to

@@ -81,6 +81,7 @@ class Paxos(q.Spec):
 
     @q.always
     def agreement(self, a: Value, b: Value) -> bool:
+        """At most one value is chosen."""
         return a == b or not (a in self.chosen and b in self.chosen)
 
     @q.sometimes

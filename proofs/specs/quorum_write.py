@@ -47,6 +47,7 @@ class QuorumWrite(q.Network, messages=Write | Ack, loses=True, repeats=True):
 
     @q.always
     def durable(self) -> bool:
+        """A write that is done is stored on a majority."""
         return not self.done or q.majority(self.stored)
 
     @q.leads_to

@@ -65,6 +65,7 @@ class RaftElection(q.Spec):
 
     @q.always
     def one_leader_in_a_term(self, a: Node, b: Node) -> bool:
+        """No two nodes lead in the same term."""
         both_lead = self.role[a] == "leader" and self.role[b] == "leader"
         return a == b or not both_lead or self.term[a] != self.term[b]
 

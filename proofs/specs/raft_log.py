@@ -62,6 +62,7 @@ class RaftLog(q.Spec):
 
     @q.always
     def commits_stand(self) -> bool:
+        """No two different entries are committed at one index."""
         return len(dict(self.committed)) == len(self.committed)
 
     @q.end

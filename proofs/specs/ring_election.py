@@ -55,6 +55,7 @@ class RingElection(q.Spec):
 
     @q.always
     def one_leader(self, a: Node, b: Node) -> bool:
+        """At most one node becomes the leader."""
         return a == b or not (a in self.leaders and b in self.leaders)
 
     @q.sometimes

@@ -29,6 +29,7 @@ class ToyConsensus(q.Spec):
 
     @q.always
     def agreement(self, a: Value, b: Value) -> bool:
+        """At most one value is decided."""
         return a == b or not (a in self.decided and b in self.decided)
 
     @q.each_step

@@ -40,6 +40,7 @@ class TwoPhase(q.Spec):
 
     @q.always
     def consistent(self, a: RM, b: RM) -> bool:
+        """No resource manager commits while another aborts."""
         return not (self.rm[a] == "committed" and self.rm[b] == "aborted")
 
     @q.sometimes

@@ -1,4 +1,5 @@
 import json
+import re
 from dataclasses import dataclass
 from typing import Annotated, Literal
 
@@ -6,10 +7,12 @@ import pytest
 
 import quorate as q
 from quorate.checker.model import Context
+from quorate.checker.specs.cells import Cell
 from quorate.checker.specs.events import events
 from quorate.checker.specs.explanation import explain
+from quorate.checker.specs.run_picture import CHANGED_FILL
 from quorate.spec.values import changes, from_json, to_json
-from tests.spec_examples import played
+from tests.spec_examples import played, spec
 
 
 class Node(q.Sort):
@@ -122,6 +125,116 @@ def test_steps_are_in_the_lane_of_who_acts_with_the_messages_that_they_take_or_n
 
 def test_a_run_without_received_messages_is_a_table():
     assert "Each row is the state after its step" in explained("x", ASK).picture()
+
+
+def drawn(explanation, key):
+    """The texts of the picture whose keys begin so, with a line each."""
+    labels = re.findall(rf'^\t"{key}[^"]*" \[label="(.*?)"', explanation.picture(), re.MULTILINE)
+    return [line for label in labels for line in re.split(r"\\[ln]", label) if line]
+
+
+def forgetful():
+    calls = [("vote", node, "value1") for node in ("node1", "node2")]
+    calls += [("decide", "value1"), ("restart", "node1")]
+    calls += [("vote", node, "value2") for node in ("node1", "node3")]
+    run = played(spec("toy_consensus", "Forgetful"), *calls, ("decide", "value2"))
+    return explain(*run, Context("agreement", "it fails"))
+
+
+def test_the_title_says_what_is_violated_and_what_the_variant_breaks():
+    assert drawn(forgetful(), "title") == [
+        "Violated: “At most one value is decided”",
+        "Broken on purpose: A node does not write to disk that it has voted.",
+    ]
+    assert drawn(explained("never-done", *ROUND), "title") == [
+        "“Never done” is violated: phase[node2] = 'done'"
+    ]
+
+
+def test_a_title_has_at_most_two_lines():
+    class Wordy(Echo, violates="never_done"):
+        __doc__ = "It is broken in many ways. " * 20
+
+    first, second = drawn(explain(*played(Wordy, *ROUND), Context("never-done", "")), "title")
+    assert first.startswith("“Never done” is violated")
+    assert second.endswith(" …")
+
+
+def test_faults_and_the_steps_that_the_original_would_not_take_are_tagged():
+    assert {n: [tag.text for tag in tags] for n, tags in forgetful().tags().items()} == {
+        4: ["fault", "ToyConsensus refuses this step"],
+        7: ["violates agreement"],
+    }
+
+
+def test_only_the_member_that_is_new_is_marked():
+    marked = re.findall(rf'"value 2 (\d) box (\d)" .*{CHANGED_FILL}', forgetful().picture())
+    assert marked == [("0", "1"), ("1", "1")]
+    assert drawn(forgetful(), "value 4 0") == ["node2", "removed: node1"]
+
+
+@pytest.mark.parametrize(
+    ("kind", "before", "now", "added", "removed"),
+    [
+        ("list", "a", "aa", {1}, []),
+        ("list", "ab", "b", set(), ["a"]),
+        ("list", "ab", "ba", {0, 1}, []),
+        ("set", "ab", "bc", {1}, ["a"]),
+        ("fields", "ab", "ac", {1}, []),
+    ],
+)
+def test_a_cell_knows_its_new_and_removed_items(kind, before, now, added, removed):
+    old, new = Cell(kind, tuple(before)), Cell(kind, tuple(now))
+    assert (new.added(old), new.removed(old)) == (added, removed)
+
+
+class Counting(q.Spec):
+    count: int = 0
+
+    @q.action
+    def tick(self) -> None:
+        self.count += 1
+
+    @q.fault
+    def slip(self) -> None:
+        self.count -= 1
+
+    @q.always
+    def small(self) -> bool:
+        return self.count < 29
+
+
+def test_a_long_run_folds_its_routine_steps_and_keeps_its_faults():
+    run = played(Counting, *[("tick",)] * 10, ("slip",), *[("tick",)] * 20)
+    explanation = explain(*run, Context("small", "it fails"))
+    assert drawn(explanation, "step") == [
+        "Start",
+        "1. tick()",
+        "2 to 10, folded: 9 of tick",
+        "11. slip()",
+        "12 to 28, folded: 17 of tick",
+        "29. tick()",
+        "30. tick()",
+        "31. tick()",
+    ]
+    assert drawn(explanation, "value 28 ") == ["26"]
+
+
+def test_a_folded_chart_keeps_the_senders_of_what_its_last_steps_receive():
+    idle = [("ask", "node1", "node1")] * 30
+    explanation = explained("never-done", ASK, *idle, ROUND[1], *idle, ROUND[2])
+    assert drawn(explanation, "fold") == [
+        "2 to 31, folded: 30 of ask",
+        "33 to 60, folded: 28 of ask",
+    ]
+    assert explanation.picture().count("dir=forward") == 2
+
+
+def test_a_process_shows_only_the_local_variables_that_its_author_named():
+    run = played(spec("bakery", "Bakery"), *[("customer", "customer1")] * 2)
+    explanation = explain(*run, Context("x", "it fails"))
+    assert drawn(explanation, "value 2 4") == ["highest=0", "other=customer2"]
+    assert "rest_of_line" not in explanation.picture() + explanation.text()
 
 
 def test_itf_has_maps_sets_variants_and_the_arguments():

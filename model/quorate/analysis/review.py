@@ -1,10 +1,11 @@
 """Writes the page for a design review, and the same answers as data."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 from time import monotonic
+from typing import Any
 
 from quorate.analysis.check import Show, check_loaded, file_labels, ignore
 from quorate.analysis.loading import AnyPath, load_all, optional_path
@@ -13,6 +14,7 @@ from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.failures import Failed, Parts, attempted
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection
+from quorate.checker.specs.files import Settings, Sizes, SpecScenario
 from quorate.errors import InputError
 from quorate.report.files.labels import labels
 from quorate.report.files.output import ArtifactWriter, as_far_as_possible
@@ -27,7 +29,9 @@ from quorate.report.files.writing import (
 from quorate.report.formats import Formats
 from quorate.report.html.pages import today
 from quorate.report.html.review import Review, ReviewBuilder, Reviewer, page
+from quorate.report.html.spec_review import SpecReview, spec_page, spec_review
 from quorate.report.reports import Checked, CheckReport, Written
+from quorate.report.text.specs import are_of_specs
 
 SEARCH_SECONDS = 45.0
 """The search for a repair may delay the page by at most this."""
@@ -41,14 +45,14 @@ class Reviewed:
     they also name the parts that are missing on it."""
 
     checked: Checked
-    review: Review | None
+    review: Review | SpecReview | None
     page: Path | None
     problems: Sequence[str]
 
 
 @dataclass(frozen=True)
 class ReviewReport(CheckReport):
-    """The report of `check`, with the `reviews` of the same clusters."""
+    """The report of `check`, with the `reviews` of the same clusters and specs."""
 
     reviews: Sequence[Reviewed]
 
@@ -63,10 +67,15 @@ def review(
     supplement: AnyPath | None = None,
     limits: Limits | None = None,
     progress: Show = ignore,
+    sizes: Mapping[str, Sizes] | None = None,
+    constants: Mapping[str, Any] | None = None,
 ) -> ReviewReport:
-    """Checks the cluster in each file, and writes its page into the folder `output`, with pictures,
-    certificates, JSON, JUnit XML and SARIF. Raises `InputError` if the input cannot be used."""
-    return ReviewReport.of([*review_each(paths, Path(output), supplement, limits, progress)])
+    """Checks the cluster or specs in each file, and writes its page into the folder `output`, with
+    pictures, certificates, JSON, JUnit XML and SARIF. `sizes` and `constants` replace those of
+    specs. Raises `InputError` if the input cannot be used."""
+    settings = Settings(sizes or {}, constants or {})
+    every = review_each(paths, Path(output), supplement, limits, progress, settings=settings)
+    return ReviewReport.of([*every])
 
 
 def review_each(
@@ -75,15 +84,19 @@ def review_each(
     supplement: AnyPath | None,
     limits: Limits | None,
     show: Show,
+    *,
+    settings: Settings | None = None,
 ) -> Iterator[Reviewed]:
-    """As `review`, with each cluster as soon as it is done."""
+    """As `review`, with each file as soon as it is done."""
     today()  # A bad date is refused before any work is done.
     with renderer(wanted=True) as render:
         writer = ArtifactWriter(folder, render)
         writer.ready()
-        every = load_all(paths, supplement)
+        every = load_all(paths, supplement, settings)
         for loaded in every:
-            if loaded.family is CLAIM_FILES and len({c.subject for c in loaded.config.files}) > 1:
+            claims = loaded.config.files if loaded.family is CLAIM_FILES else ()
+            are_specs = all(isinstance(claim.scenario, SpecScenario) for claim in claims)
+            if not are_specs and len({claim.subject for claim in claims}) > 1:
                 reason = "a review is about one subject, and these claims have several"
                 raise InputError(f"{reason}; use quorate check or verify", loaded.source)
         names = labels(loaded.config for loaded in every)
@@ -99,31 +112,45 @@ def review_each(
             yield _review(checked, html, render, limits or Limits(), progress)
 
 
-def _review(
-    checked: Checked, path: Path, render: Render, limits: Limits, progress: Progress
-) -> Reviewed:
-    loaded, parts = checked.loaded, Parts([*checked.written.failed])
+def _of_cluster(
+    checked: Checked, parts: Parts, render: Render, limits: Limits, progress: Progress
+) -> ReviewBuilder:
+    loaded = checked.loaded
     with progress.doing("looking for changes that help"):
         search = partial(find_advice, loaded, limits, checked.results, monotonic() + SEARCH_SECONDS)
         advice = parts.made("what to change", search, without_search(loaded, checked.results))
     kind = loaded.family.review_builder if isinstance(loaded.family, Reviewer) else ReviewBuilder
-    builder = kind(checked, advice, render, limits.seconds, parts)
-    with progress.doing("checking what the cluster survives"):
-        contents = attempted(builder.review)
+    return kind(checked, advice, render, limits.seconds, parts)
+
+
+def _review(
+    checked: Checked, path: Path, render: Render, limits: Limits, progress: Progress
+) -> Reviewed:
+    parts, builder = Parts([*checked.written.failed]), None
+    contents: Review | SpecReview | Failed
+    if are_of_specs(checked.results):
+        with progress.doing("storing states for the explorer"):
+            contents = attempted(spec_review, checked, render, parts)
+    else:
+        builder = _of_cluster(checked, parts, render, limits, progress)
+        with progress.doing("checking what the cluster survives"):
+            contents = attempted(builder.review)
     pages = list[Path]()
 
     def write_page(_: Written) -> None:
-        if isinstance(contents, Review):
-            write_sealed(path, page(contents))
+        if not isinstance(contents, Failed):
+            write_sealed(
+                path, page(contents) if isinstance(contents, Review) else spec_page(contents)
+            )
             pages.append(path)
 
     def write_data(_: Written) -> None:
         data, junit, sarif = map(path.with_suffix, _DATA)
-        more = attempted(builder.json_keys)
+        more = attempted(builder.json_keys) if builder else {}
         write(
             data, json_text([{**checked.to_json(), **({} if isinstance(more, Failed) else more)}])
         )
-        for error in Formats(junit, sarif).write([checked.suite]):
+        for error in Formats(junit, sarif).write(checked.suites):
             raise error
 
     written = as_far_as_possible(write_page, write_data)

@@ -1,4 +1,4 @@
-"""The commands that write pages about clusters."""
+"""The commands that write pages about clusters and specs."""
 
 from collections.abc import Sequence
 from pathlib import Path
@@ -8,6 +8,7 @@ import click
 from quorate.analysis.audit import audit as audit_folder
 from quorate.analysis.review import ReviewReport, review_each
 from quorate.checker.parallel.run import Limits
+from quorate.checker.specs.files import Settings
 from quorate.cli.shared import (
     PATH,
     files_argument,
@@ -19,11 +20,14 @@ from quorate.cli.shared import (
     scheduler_option,
     supplement_option,
     with_limits,
+    with_settings,
 )
 from quorate.cli.streams import Printer, StatusLine, complain
 from quorate.errors import Place
 from quorate.report.html import audit as audit_text
+from quorate.report.html.spec_review import SpecReview
 from quorate.report.text import check as check_text
+from quorate.report.text import specs as spec_text
 from quorate.report.text.table import flowing
 
 
@@ -36,28 +40,38 @@ from quorate.report.text.table import flowing
     text="Folder for the pages, the pictures, the certificates and the answers as data.",
 )
 @supplement_option
+@with_settings
 @with_limits
 @scheduler_option
-def review(files: Sequence[Path], output: Path, supplement: Path | None, limits: Limits) -> None:
+def review(
+    files: Sequence[Path], output: Path, supplement: Path | None, limits: Limits, settings: Settings
+) -> None:
     """Write a page for the design review of the cluster in each FILE.
 
     The page opens from disk and needs no network. It starts with the result and the answers. Then
     it shows how the cluster fails, what to change, the configuration as it was read, what the
     cluster survives, and what all of this assumes.
+
+    For a file of specs, it has the properties, what their verdicts cover, the runs, and an explorer
+    in which the reader picks the next step.
     """
     printer, reviews = Printer(leaves_files=True), []
-    for reviewed in review_each(files, output, supplement, limits, StatusLine().write):
+    show = StatusLine().write
+    for reviewed in review_each(files, output, supplement, limits, show, settings=settings):
         reviews.append(reviewed)
         for problem in reviewed.problems:
             complain(problem)
         if reviewed.review is None:
             printer.lines(check_text.lines(reviewed.checked))
             continue
-        answers = (
-            f"{answer.mark.value}: {answer.question} {answer.verdict}. {answer.sentence}"
-            for answer in reviewed.review.answers
-        )
-        printer.lines(map(flowing, (reviewed.review.description, "", *answers, "")))
+        if isinstance(reviewed.review, SpecReview):
+            printer.lines(spec_text.lines(reviewed.checked.results, reviewed.checked.notes))
+        else:
+            answers = (
+                f"{answer.mark.value}: {answer.question} {answer.verdict}. {answer.sentence}"
+                for answer in reviewed.review.answers
+            )
+            printer.lines(map(flowing, (reviewed.review.description, "", *answers, "")))
         if reviewed.page:
             printer.lines([f"Page: {Place.of(reviewed.page)}"])
         printer.lines([f"{reviewed.review.mark.name}: {reviewed.review.why}"])

@@ -433,3 +433,8 @@ def place_of(owner: Any, key: str = "") -> Place:
         return Place(inspect.getsourcefile(owner) or "", inspect.getsourcelines(owner)[1], key)
     except (OSError, TypeError):
         return Place(owner.__name__, key=key)
+
+
+def summary(owner: object) -> str:
+    """The first paragraph of a docstring, on one line."""
+    return " ".join((owner.__doc__ or "").strip().partition("\n\n")[0].split())

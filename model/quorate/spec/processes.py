@@ -20,6 +20,8 @@ from quorate.text import enumerated
 START, END = "start", "end"
 PC, LOCALS = ".pc", ".locals"
 """After the name of a process, the names of its two attributes."""
+REST = "rest_of_line_"
+"""Begins the names of the local variables that hold the rest of a `for` loop."""
 
 _LONGEST_LOOP = 1000
 
@@ -180,7 +182,7 @@ class _Returns(ast.NodeTransformer):
 
 def _rest(loop: ast.For) -> str:
     """The variable for the items that are still to come."""
-    return f"rest_of_line_{loop.lineno}"
+    return f"{REST}{loop.lineno}"
 
 
 def _parsed(text: str, place: ast.stmt) -> list[Any]:

@@ -14,6 +14,7 @@ from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.model import SpecModel
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
 from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.instance import summary as summary  # noqa: PLC0414 - the kit imports it from here
 from quorate.spec.language import Role, Spec
 from quorate.spec.types import SortType
 from quorate.system import (
@@ -64,11 +65,6 @@ class _CoverOf:
 
 def claim_name(method: str) -> str:
     return method.replace("_", "-")
-
-
-def summary(owner: object) -> str:
-    """The first paragraph of a docstring, on one line."""
-    return " ".join((owner.__doc__ or "").strip().partition("\n\n")[0].split())
 
 
 def spec_claim(scenario: OfSpec, method: str, /, cover: str = "", **parts: Any) -> Claim:

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from quorate.checker.specs.cells import visible
 from quorate.spec.debugger import states_of
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
@@ -34,14 +35,13 @@ class Event:
     lane: str
     changes: Sequence[Change]
     received: dict[Any, int]
-    is_network_fault: bool = False
 
 
 def events(instance: SpecInstance, run: SpecRun) -> list[Event]:
     if issubclass(instance.spec, Network):
         return _on_network(instance, run)
     states = states_of(run)
-    changed = [changes(state, step.state) for state, step in zip(states, run.steps, strict=False)]
+    changed = [changes_in(instance, *pair) for pair in zip(states, run.steps, strict=False)]
     nodes = _node_sorts(instance)
     actors = [_actor(*pair, nodes) for pair in zip(run.steps, changed, strict=True)]
     others = _other_lanes(
@@ -59,7 +59,7 @@ def events(instance: SpecInstance, run: SpecRun) -> list[Event]:
 
 def changes_in(instance: SpecInstance, before: SpecState, step: SpecStep) -> list[Change]:
     """For a `q.Network`, with the messages that come and go in place of its attribute."""
-    changed = changes(before, step.state)
+    changed = changes(visible(before), visible(step.state))
     if not issubclass(instance.spec, Network):
         return changed
     if _is_network_fault(step):
@@ -121,7 +121,7 @@ def _on_network(instance: SpecInstance, run: SpecRun) -> list[Event]:
             for message in change.added:
                 waiting = senders.setdefault(exact(message), [])
                 waiting.insert(0 if _is_network_fault(step) else len(waiting), number)
-        result.append(Event(lane, own, received, _is_network_fault(step)))
+        result.append(Event(lane, own, received))
     return result
 
 

@@ -10,7 +10,8 @@ from typing import Any
 from quorate.checker.explanation import Heading, Outline, OutlineStep, heading
 from quorate.checker.model import Context
 from quorate.checker.specs.events import Event, changes_in, events
-from quorate.checker.specs.run_picture import picture
+from quorate.checker.specs.highlights import departures, faults, rows
+from quorate.checker.specs.run_picture import Story, Tag, picture
 from quorate.spec.debugger import (
     NO_ERRORS,
     SAFETY,
@@ -20,7 +21,7 @@ from quorate.spec.debugger import (
     raised_at,
     states_of,
 )
-from quorate.spec.instance import SpecInstance
+from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.interpreter import SpecError, SpecRun
 from quorate.spec.language import Role
 from quorate.spec.types import UnsupportedType
@@ -60,7 +61,9 @@ def explain(
             elif named.role in (*SAFETY, Role.LEMMA):
                 violation = debugger.violation(named, states_of(run))
     ending = f"{capital(escaped(context.violation))}."
-    return SpecExplanation(instance, run, replace(top, kind="spec"), violation, ending)
+    is_wanted = any(method.name == name for method in instance.with_role(Role.SOMETIMES))
+    top = replace(top, kind="spec")
+    return SpecExplanation(instance, run, top, violation, ending, fails=not is_wanted)
 
 
 def explain_run(
@@ -189,8 +192,43 @@ class SpecExplanation:
     def itf(self) -> dict[str, Any]:
         return to_itf(self.instance, self.run)
 
+    @property
+    def headline(self) -> str:
+        """What went wrong, in the words of the property's docstring if it has one."""
+        violation = self.violation
+        if violation is None:
+            return self.ending.removesuffix(".")
+        if violation.error:
+            return next(self.conclusion()).removesuffix(".")
+        if said := summary(violation.method.function):
+            return f"Violated: “{escaped(said.removesuffix('.'))}”"
+        name = f"“{capital(violation.method.name.replace('_', ' '))}” is violated"
+        if violation.method.role is Role.LEADS_TO:
+            return f"{name}: its goal is never reached"
+        return f"{name}: {enumerated([*assignments(self._read)])}" if self._read else name
+
+    def tags(self) -> dict[int, list[Tag]]:
+        """What is special about steps, by their numbers."""
+        instance, run, violation = self.instance, self.run, self.violation
+        tags = {number: [Tag("fault")] for number in faults(instance, run)}
+        for number, text in departures(instance, run).items():
+            tags.setdefault(number, []).append(Tag(text, is_wrong=True))
+        if violation and not violation.error:
+            if violation.method.role is Role.LEADS_TO:
+                number, text = violation.since, "the trigger holds"
+            else:
+                number, text = len(run.steps), f"violates {violation.method.name}"
+            tags.setdefault(number, []).append(Tag(text, is_wrong=True))
+        return tags
+
     def picture(self) -> str:
-        return picture(self.outline(), self.run, self._events, self._read, fails=self.fails)
+        spec, tags = self.instance.spec, self.tags()
+        title = [self.headline]
+        if spec.__violates__ and summary(spec):
+            title.append(f"Broken on purpose: {escaped(summary(spec))}")
+        folded = rows(self.run, self._events, tags, self._read)
+        story = Story(self.run, self._events, folded, tags, self._read)
+        return picture(title, self.outline(), story, fails=self.fails)
 
 
 _NOTHING = "nothing changes"

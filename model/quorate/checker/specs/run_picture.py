@@ -1,14 +1,18 @@
 """Draws a run of a spec: as a message sequence chart if steps pass messages, else as a chain of
 states in a table."""
 
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import accumulate, cycle, groupby
 from typing import Any
 
 from quorate.checker.explanation import Outline
+from quorate.checker.specs.cells import Cell, Path, cell, changing, paths, visible
 from quorate.checker.specs.events import NETWORK, Event, Transfer, is_mail
+from quorate.checker.specs.highlights import overlap
 from quorate.drawing.dot import dot_source
+from quorate.drawing.looks import COLOURS, Look
 from quorate.drawing.metrics import LEADING, text_width, wrapped
 from quorate.drawing.shapes import (
     ACTS,
@@ -27,51 +31,101 @@ from quorate.drawing.shapes import (
     column,
 )
 from quorate.spec.debugger import states_of
-from quorate.spec.interpreter import SpecRun, SpecStep
+from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.spec.language import Sort
-from quorate.spec.values import call, is_record, natural, ordered, place, shown
+from quorate.spec.values import call, is_record, natural, place, shown
+from quorate.text import abridged, capital
 
 SIZE, PAD, GAP = 10.0, 6.0, 10.0
-LEAST_WIDTH, WIDEST_CARD, WIDEST_CELL = 460.0, 320.0, 190.0
+LEAST_WIDTH, WIDEST_TITLE, WIDEST_CARD, WIDEST_CELL = 460.0, 800.0, 320.0, 190.0
+TITLE_SIZES = (14.0, 12.0)
+INSET = 3.0
+"""Between an item of a value and its frame."""
 TRACK = 7.0
 """The distance between arrows that run side by side."""
 MOST_COLUMNS = 14
 """With more, a dict gets one column and not one for each key."""
 
-CHANGED_FILL, WRONG_FILL, HEAD_FILL = "#FFF1DC", "#FBE6EE", "#E8EDF2"
-MESSAGE_COLORS = ("#0067A3", "#007A59", "#7B4FA3", "#7A5C00", "#00727F")
+HEAD_FILL = "#E8EDF2"
+CHANGED_FILL, FAULT_FILL, WRONG_FILL = (
+    COLOURS[k][0] for k in (Look.WAITING, Look.DOWN, Look.WRONG)
+)
+MESSAGE_COLORS = ("#0067A3", "#7B4FA3", "#7A5C00", "#24348F")
 """One for each class of messages. The words beside an arrow tell it too."""
 
-Path = tuple[Any, ...]
+
+@dataclass(frozen=True)
+class Tag:
+    """What is special about a step."""
+
+    text: str
+    is_wrong: bool = False
 
 
-def picture(
-    outline: Outline, run: SpecRun, events: Sequence[Event], read: Collection[Path], *, fails: bool
-) -> str:
-    """`read` are the parts of the last state that the violated property reads."""
+@dataclass(frozen=True)
+class Story:
+    """A run with the numbers of the steps in each of its `rows`, and the `tags` of steps. `read`
+    are the parts of the last state that the violated property reads."""
+
+    run: SpecRun
+    events: Sequence[Event]
+    rows: Sequence[range]
+    tags: Mapping[int, Sequence[Tag]]
+    read: Collection[Path]
+
+    def label(self, row: range) -> str:
+        steps = self.run.steps[row[0] - 1 : row[-1]]
+        if len(row) == 1:
+            return f"{row[0]}. {call(steps[0].action, steps[0].arguments)}"
+        counts = Counter(step.action for step in steps).items()
+        actions = ", ".join(abridged([f"{count} of {action}" for action, count in counts], 4))
+        return f"{row[0]} to {row[-1]}, folded: {actions}"
+
+    def look(self, number: int) -> tuple[str, str, float]:
+        """The fill, the stroke and the pen of a step."""
+        tags = self.tags.get(number, ())
+        if any(tag.is_wrong for tag in tags):
+            return WRONG_FILL, WRONG, 1.8
+        return (FAULT_FILL, TEXT, 1.8) if tags else (FAINT, FAINT_FRAME, 0.6)
+
+    def tag(self, number: int) -> str:
+        return capital("; ".join(tag.text for tag in self.tags.get(number, ())))
+
+    def tag_words(self, number: int, width: float) -> Block:
+        texts, color = [*filter(None, [self.tag(number)])], self.look(number)[1]
+        return _text(f"tag {number}", texts, width, bold=True, color=color)
+
+
+def picture(title: Sequence[str], outline: Outline, story: Story, *, fails: bool) -> str:
+    """The `title` has one or two sentences."""
+    states, events = [*map(visible, states_of(story.run))], story.events
     if any(map(_uses_network, events)):
-        body, fixed = _chart(run, events), dict(run.initial)
-        start, key = "Start", "An arrow is a message. One without an arrow is still on its way."
+        body, fixed, start = _chart(story), states[0], "Start"
+        key = "An arrow is a message. One without an arrow is still on its way"
+        key += ", or belongs to a folded step." if len(story.rows) < len(events) else "."
     elif len(outline.actors) > 1 and any(event.received for event in events):
-        body, fixed = _chart(run, events), dict(run.initial)
-        start, key = (
-            "Start",
-            "An arrow leads from the step that adds a message to a step that uses it.",
-        )
+        body, fixed, start = _chart(story), states[0], "Start"
+        key = "An arrow leads from the step that adds a message to a step that uses it."
     else:
-        states = states_of(run)
-        fixed = {n: v for n, v in run.initial.items() if all(s[n] == v for s in states)}
-        body = _table(run, [name for name in run.initial if name not in fixed], read)
-        start, key = "Never changes", "Each row is the state after its step. Bold: changed by it."
-        key += " Red: read by the method that fails." if read else ""
-    width, heading = max(body.width, LEAST_WIDTH), outline.heading
+        names = changing(states)
+        body, start = _table(story, states, names), "Never changes"
+        fixed = {name: value for name, value in states[0].items() if name not in names}
+        key = "Each row is the state after its step. Amber: new. Square boxes: a list. "
+        key += "Round boxes: a set."
+        key += " Red cells: read by the method that fails." if story.read else ""
+    needed = max(text_width(*line, True) for line in zip(title, TITLE_SIZES, strict=False))
+    width, heading = max(body.width, LEAST_WIDTH, min(needed, WIDEST_TITLE)), outline.heading
     color, fill = (WRONG, WRONG_FILL) if fails else (TEXT, FAINT)
     wrong, *reasons = outline.conclusion
     values = "; ".join(f"{name} = {shown(value)}" for name, value in fixed.items())
-    about = [f"{label.capitalize()}: {text.rstrip('.')}." for label, text in heading.lines()]
+    about = [
+        f"{label.capitalize()}: {text.rstrip('.')}."
+        for label, text in heading.lines()
+        if label != "claim" or text not in title[0] or needed > width
+    ]
     above = [
-        _text("title", [heading.title], width, size=15, bold=True, color=color),
-        _text("about", about, width, size=11),
+        _title(title, width, color),
+        _text("about", about, width),
         _text("start", [f"{start}: {values}."] if fixed else [], width, color=DOWN_TEXT),
     ]
     room = width - 2 * PAD
@@ -85,6 +139,21 @@ def picture(
         _text("legend", [key], width, size=9, color=DOWN_TEXT),
     ]
     return dot_source(heading.title, column(blocks, GAP), " ".join(outline.lines()))
+
+
+def _title(sentences: Sequence[str], width: float, color: str) -> Block:
+    """At most two lines."""
+    blocks, most = list[Block](), 2 // len(sentences)
+    for sentence, size, ink in zip(sentences, TITLE_SIZES, (color, TEXT), strict=False):
+        lines = wrapped(sentence, width + 0.01, size, True)
+        if len(lines) > most:
+            *first, last = wrapped(sentence, width - text_width(" …", size, True), size, True)[
+                :most
+            ]
+            lines = (*first, f"{last} …")
+        words = Words(f"title {len(blocks)}", 0, 0, width, lines, size, True, ink, left=True)
+        blocks.append(Block(width, words.height, (words,)))
+    return column(blocks, 3)
 
 
 def _uses_network(event: Event) -> bool:
@@ -110,10 +179,10 @@ def _line(*points: tuple[float, float], **look: Any) -> Line:
     return Line(SHEET, SHEET, points, **look)
 
 
-def _loop(run: SpecRun, tops: Sequence[float], bottom: float, right: float) -> Iterator[Shape]:
+def _loop(run: SpecRun, tops: Mapping[int, float], bottom: float, right: float) -> Iterator[Shape]:
     """An arrow from the end back to the first step that repeats. `tops` are those of the steps."""
     if run.loop_start is not None:
-        top = tops[run.loop_start] + PAD if run.loop_start < len(tops) else bottom - 16
+        top = tops[run.loop_start + 1] + PAD if run.loop_start + 1 in tops else bottom - 16
         points = (
             (right + 3, bottom - 3),
             (right + 18, bottom - 3),
@@ -129,70 +198,96 @@ def _loop_width(run: SpecRun) -> float:
     return 0.0 if run.loop_start is None else 72.0
 
 
-def _table(run: SpecRun, names: Sequence[str], read: Collection[Path]) -> Block:
-    states = states_of(run)
-    paths: list[Path] = []
-    for name in names:
-        values = [state[name] for state in states]
-        is_dict = all(isinstance(value, dict) for value in values)
-        paths += [(name, k) for k in ordered(set().union(*values))] if is_dict else [(name,)]
-    if len(paths) > MOST_COLUMNS:
-        paths = [(name,) for name in names]
-    cells = [[_cell(state, path) for path in paths] for state in states]
-    labels = ["Start", *(f"{n}. {call(s.action, s.arguments)}" for n, s in enumerate(run.steps, 1))]
-    widths = [min(max(text_width(label, SIZE) for label in labels), WIDEST_CARD) + 2 * PAD]
-    for index, path in enumerate(paths):
-        texts = [place(path) if len(path) == 1 else shown(path[1]), *(row[index] for row in cells)]
-        share = text_width(path[0], SIZE, True) / sum(other[0] == path[0] for other in paths)
-        widest = max(share, *(text_width(text, SIZE, True) for text in texts))
-        widths.append(min(widest, WIDEST_CELL) + 2 * PAD)
+def _value(key: str, now: Cell, before: Cell, color: str) -> Block:
+    """The items of a list or a set side by side in boxes, and fields below each other."""
+    new, is_boxed = now.added(before), now.kind in ("list", "set")
+    items = [(text, index in new, False) for index, text in enumerate(now.items)]
+    items += [(f"removed: {text}", False, True) for text in now.removed(before)]
+    if not now.items:
+        items.insert(0, ("[]" if now.kind == "list" else "{}", False, False))
+    shapes: list[Shape] = []
+    x = y = width = height = 0.0
+    for index, (text, is_new, is_gone) in enumerate(items):
+        room = min(text_width(text, SIZE, is_new), WIDEST_CELL)
+        ink = ACTS if is_gone else TEXT if is_new else color
+        words = _text(f"{key} {index}", [text], room, bold=is_new, color=ink, left=not is_boxed)
+        if x and (not is_boxed or x + room > WIDEST_CELL):
+            x, y = 0.0, height + 1
+        box = Box(f"{key} box {index}", x, y, room + 2 * INSET, words.height + INSET, pen=0.7)
+        style = "rounded" if now.kind == "set" else "solid"
+        if is_gone:
+            shapes.append(replace(box, stroke=ACTS, style=f"{style},dashed"))
+        elif is_new:
+            stroke = ACTS if is_boxed else CHANGED_FILL
+            shapes.append(replace(box, fill=CHANGED_FILL, stroke=stroke, style=style))
+        elif is_boxed and now.items:
+            shapes.append(replace(box, stroke=FRAME, style=style))
+        shapes += words.at(x + INSET, y + INSET / 2)
+        x = box.right + (0 if now.kind == "list" else 2)
+        width, height = max(width, box.right), max(height, box.bottom)
+    return Block(width, height, tuple(shapes))
+
+
+def _table(story: Story, states: Sequence[SpecState], names: Sequence[str]) -> Block:
+    columns = paths(states, names)
+    if len(columns) > MOST_COLUMNS:
+        columns = [(name,) for name in names]
+    rows = [range(1), *story.rows]
+    is_read = [any(overlap(path, part) for part in story.read) for path in columns]
+    values = [
+        [
+            _value(
+                f"value {row[-1]} {index}",
+                cell(states[row[-1]], path),
+                cell(states[max(row[0] - 1, 0)], path),
+                WRONG if row is rows[-1] and is_read[index] else DOWN_TEXT,
+            )
+            for index, path in enumerate(columns)
+        ]
+        for row in rows
+    ]
+    labels = ["Start", *map(story.label, story.rows)]
+    needed = [text_width(label, SIZE) for label in labels]
+    needed += [text_width(story.tag(number), SIZE, True) for number in story.tags]
+    widths = [min(max(needed), WIDEST_CARD) + 2 * PAD]
+    for index, path in enumerate(columns):
+        share = text_width(path[0], SIZE, True) / sum(other[0] == path[0] for other in columns)
+        head = max([share, *(text_width(shown(key), SIZE) for key in path[1:])])
+        widths.append(max(head, *(row[index].width for row in values)) + 2 * PAD)
     xs, line = list(accumulate(widths, initial=0.0)), SIZE * LEADING + PAD
     shapes: list[Shape] = []
 
-    def put(x: float, y: float, height: float, words: Block, fill: str) -> None:
-        box = Box(
-            f"cell {len(shapes)}", x, y, words.width + 2 * PAD, height, fill, FAINT_FRAME, 0.6
-        )
-        shapes.extend((box, *words.at(x + PAD, y + (height - words.height) / 2)))
+    def put(x: float, y: float, size: tuple[float, float], words: Block, fill: str) -> None:
+        box = Box(f"cell {len(shapes)}", x, y, *size, fill, FAINT_FRAME, 0.6)
+        shapes.extend((box, *words.at(x + PAD, y + (box.height - words.height) / 2)))
 
-    y = line * max(map(len, paths), default=0)
-    for name, group in groupby(enumerate(paths, 1), lambda pair: pair[1][0]):
-        columns = dict(group)
-        x, right = xs[min(columns)], xs[max(columns) + 1]
-        keys = {index: path[1] for index, path in columns.items() if path[1:]}
-        words = _text(f"head {name}", [name], right - x - 2 * PAD, bold=True, left=False)
-        put(x, 0, line if keys else y, words, HEAD_FILL)
+    y = line * max(map(len, columns), default=0)
+    for name, group in groupby(enumerate(columns, 1), lambda pair: pair[1][0]):
+        own = dict(group)
+        x, right = xs[min(own)], xs[max(own) + 1]
+        keys = {index: path[1] for index, path in own.items() if path[1:]}
+        words = _text(f"head {name}", [name], right - x - 2 * PAD, bold=True)
+        put(x, 0, (right - x, line if keys else y), words, HEAD_FILL)
         for index, key in keys.items():
-            words = _text(f"key {index}", [shown(key)], widths[index] - 2 * PAD, left=False)
-            put(xs[index], line, line, words, HEAD_FILL)
-    tops = []
-    for number, row in enumerate(cells):
-        tops.append(y)
-        looks = [(_text(f"step {number}", [labels[number]], widths[0] - 2 * PAD), FAINT)]
-        for index, (path, text) in enumerate(zip(paths, row, strict=True)):
-            is_new = number > 0 and text != cells[number - 1][index]
-            is_wrong = number == len(run.steps) and any(
-                part[: len(path)] == path[: len(part)] for part in read
-            )
-            color = WRONG if is_wrong else ACTS if is_new else DOWN_TEXT
-            room = widths[index + 1] - 2 * PAD
-            words = _text(
-                f"value {number} {index}", [text], room, bold=is_new, color=color, left=False
-            )
-            looks.append((words, WRONG_FILL if is_wrong else CHANGED_FILL if is_new else "white"))
-        height = max(words.height for words, _ in looks) + 2 * PAD
-        for x, (words, fill) in zip(xs, looks, strict=False):
-            put(x, y, height, words, fill)
+            words = _text(f"key {index}", [shown(key)], widths[index] - 2 * PAD)
+            put(xs[index], line, (widths[index], line), words, HEAD_FILL)
+    tops, frames = {}, []
+    for row, label, blocks in zip(rows, labels, values, strict=True):
+        number, room = row[0], widths[0] - 2 * PAD
+        tops[number] = y
+        words = column([_text(f"step {number}", [label], room), story.tag_words(number, room)], 0)
+        height = max(block.height for block in (words, *blocks)) + PAD + 2
+        fill, stroke, pen = story.look(number)
+        put(0, y, (widths[0], height), words, fill)
+        for index, block in enumerate(blocks, 1):
+            is_wrong = row is rows[-1] and is_read[index - 1]
+            fill = WRONG_FILL if is_wrong else FAINT if row[1:] else "white"
+            put(xs[index], y, (widths[index], height), block, fill)
+        if number in story.tags:
+            frames.append(Box(f"frame {number}", 0, y, xs[-1], height, "none", stroke, pen))
         y += height
-    shapes += _loop(run, tops[1:], y, xs[-1])
-    return Block(xs[-1] + _loop_width(run), y, tuple(shapes))
-
-
-def _cell(state: Mapping[str, Any], path: Path) -> str:
-    value = state[path[0]]
-    if len(path) == 1:
-        return shown(value)
-    return shown(value[path[1]]) if path[1] in value else "no key"
+    shapes += (*frames, *_loop(story.run, tops, y, xs[-1]))
+    return Block(xs[-1] + _loop_width(story.run), y, tuple(shapes))
 
 
 @dataclass(frozen=True)
@@ -236,7 +331,7 @@ def _routes(
     below the step that it leads to."""
     tracks: list[list[int]] = [[] for _ in set(lane_of.values())]
     arrows = []
-    passed = [(s, n, m) for n, e in enumerate(events, 1) for m, s in e.received.items()]
+    passed = [(s, n, m) for n in lane_of for m, s in events[n - 1].received.items() if s in lane_of]
     for source, target, message in sorted(passed, key=lambda arrow: arrow[:2]):
         gutter = lane_of[target] + (lane_of[source] > lane_of[target])
         ends = tracks[gutter]
@@ -257,14 +352,50 @@ def _lanes(run: SpecRun, events: Sequence[Event]) -> list[str]:
     return lanes
 
 
-def _chart(run: SpecRun, events: Sequence[Event]) -> Block:
+def _card(
+    story: Story, number: int, rows: Sequence[_Row], width: float, colors: Mapping[type, str]
+) -> tuple[Block, list[float]]:
+    """A step, and the height at which an arrow meets each of its rows."""
+    y, room, shapes, middles = PAD - 2, width - 2 * PAD, list[Shape](), []
+    is_tagged = number in story.tags
+    for index, row in enumerate(rows):
+        text = row.text if index else f"{number}. {row.text}"
+        message = row.receives if row.sends is None else row.sends
+        # The colours of messages cannot be read on the fill of a tagged step.
+        color = TEXT if is_tagged else colors.get(type(message), TEXT)
+        block = _text(f"row {number} {index}", [text], room, bold=not index, color=color)
+        middles.append(y + SIZE * LEADING / 2)
+        shapes += block.at(PAD, y)
+        y += block.height + 2
+    tag = story.tag_words(number, room)
+    look = story.look(number) if is_tagged else (FAINT, FRAME, 0.8)
+    frame = Box(f"step {number}", 0, 0, width, y + tag.height + PAD - 3, *look, "rounded")
+    return Block(width, frame.height, (frame, *shapes, *tag.at(PAD, y))), middles
+
+
+def _heads(lanes: Sequence[str], xs: Sequence[float], widths: Sequence[float]) -> Block:
+    names = [
+        _text(f"name {n}", [lane], widths[n] - 2 * PAD, size=11, bold=True, left=False)
+        for n, lane in enumerate(lanes)
+    ]
+    height, shapes = max(name.height for name in names) + 2 * PAD, list[Shape]()
+    for n, name in enumerate(names):
+        box = Box(f"lane {n}", xs[n], 0, widths[n], height, HEAD_FILL, FRAME, style="rounded")
+        shapes += (box, *name.at(xs[n] + PAD, PAD))
+    return Block(xs[-1] + widths[-1], height, tuple(shapes))
+
+
+def _chart(story: Story) -> Block:
     """Each step has a row of its own, and arrows run down between lanes, so none crosses a card."""
-    lanes = _lanes(run, events)
-    lane_of = {number: lanes.index(event.lane) for number, event in enumerate(events, 1)}
+    run, events = story.run, story.events
+    drawn = {row[0]: events[row[0] - 1] for row in story.rows if len(row) == 1}
+    lanes = _lanes(run, [*drawn.values()])
+    lane_of = {number: lanes.index(event.lane) for number, event in drawn.items()}
     cards = {n: list(_rows(run.steps[n - 1], events[n - 1])) for n in lane_of}
     widths = [text_width(lane, 11, True) for lane in lanes]
     for number, (title, *rows) in cards.items():
         needed = [text_width(f"{number}. {title.text}", SIZE, True)]
+        needed.append(text_width(story.tag(number), SIZE, True))
         needed += [text_width(row.text, SIZE) for row in rows]
         widths[lane_of[number]] = max(widths[lane_of[number]], *needed)
     widest = min(WIDEST_CARD, max(WIDEST_CELL, 3 * WIDEST_CARD / len(lanes)))
@@ -276,40 +407,33 @@ def _chart(run: SpecRun, events: Sequence[Event]) -> Block:
     sent = (row.sends for rows in cards.values() for row in rows if row.sends is not None)
     classes = dict.fromkeys(map(type, sent))
     colors = dict(zip(classes, cycle(MESSAGE_COLORS), strict=False))
-    shapes: list[Shape] = []
-    heads = [
-        _text(f"name {n}", [lane], widths[n] - 2 * PAD, size=11, bold=True, left=False)
-        for n, lane in enumerate(lanes)
-    ]
-    y = max(head.height for head in heads) + 2 * PAD
-    for n, head in enumerate(heads):
-        shapes.append(Box(f"lane {n}", xs[n], 0, widths[n], y, HEAD_FILL, FRAME, style="rounded"))
-        shapes += head.at(xs[n] + PAD, PAD)
+    heads = _heads(lanes, xs, widths)
+    shapes, y, right = [*heads.shapes], heads.height, heads.width
     ports: dict[tuple[int, Any, Any], float] = {}
-    tops, reached = [], [y] * len(lanes)
+    tops, reached = {}, [y] * len(lanes)
 
     def lifeline(lane: int, down_to: float) -> Line:
         x = xs[lane] + widths[lane] / 2
         return _line((x, reached[lane]), (x, down_to), stroke=FAINT_FRAME, style="dashed")
 
-    for number, rows in cards.items():
-        lane, top = lane_of[number], y + GAP
-        y, words = top + PAD - 2, list[Shape]()
-        for index, row in enumerate(rows):
-            text = row.text if index else f"{number}. {row.text}"
-            color = colors.get(type(row.receives if row.sends is None else row.sends), TEXT)
-            room = widths[lane] - 2 * PAD
-            block = _text(f"row {number} {index}", [text], room, bold=not index, color=color)
-            ports[number, row.sends, row.receives] = y + SIZE * LEADING / 2
-            words += block.at(xs[lane] + PAD, y)
-            y += block.height + 2
-        y += PAD - 3
-        fill, frame = (WRONG_FILL, WRONG) if events[number - 1].is_network_fault else (FAINT, FRAME)
-        card = Box(
-            f"step {number}", xs[lane], top, widths[lane], y - top, fill, frame, 0.8, "rounded"
-        )
-        shapes += [lifeline(lane, top), card, *words]
-        tops.append(top)
+    for numbers in story.rows:
+        number, top = numbers[0], y + GAP
+        if number not in cards:
+            label = _text(f"fold {number}", [story.label(numbers)], right - 2 * PAD, left=False)
+            y = top + label.height + PAD
+            bar = Box(f"step {number}", 0, top, right, y - top, "white", FRAME, 0.8, "dashed")
+            shapes += [lifeline(lane, top) for lane in range(len(lanes))]
+            shapes += (bar, *label.at(PAD, top + PAD / 2))
+            reached[:] = [y] * len(lanes)
+            continue
+        lane, rows = lane_of[number], cards[number]
+        shapes.append(lifeline(lane, top))
+        card, middles = _card(story, number, rows, widths[lane], colors)
+        shapes += card.at(xs[lane], top)
+        for row, middle in zip(rows, middles, strict=True):
+            ports[number, row.sends, row.receives] = top + middle
+        y = top + card.height
+        tops[number] = top
         reached[lane] = y
     shapes += [lifeline(lane, y + GAP) for lane in range(len(lanes))]
     for source, target, message, gutter, track in arrows:
@@ -321,6 +445,5 @@ def _chart(run: SpecRun, events: Sequence[Event]) -> Block:
         out, into = ports[source, message, None], ports[target, None, message]
         points = (start, out), (x, out), (x, into), (end, into)
         shapes.append(_line(*points, stroke=colors[type(message)], pen=1.3, arrow=True))
-    right = xs[-1] + widths[-1]
     shapes += _loop(run, tops, y + GAP, right)
     return Block(right + _loop_width(run), y + GAP, tuple(shapes))

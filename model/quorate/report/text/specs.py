@@ -8,15 +8,14 @@ from quorate.checker.any_size import INDUCTION
 from quorate.checker.notes import Note
 from quorate.checker.query import ProofFound
 from quorate.checker.results import Outcome, Result
-from quorate.checker.specs.claims import summary
 from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.files import SpecScenario, sizes_in_words
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
 from quorate.checker.specs.python_model import PythonModel
 from quorate.report.text.table import flowing
-from quorate.spec.instance import SpecInstance
-from quorate.spec.language import Role
+from quorate.spec.instance import SpecInstance, summary
+from quorate.spec.language import Role, Spec
 from quorate.spec.types import IntType
 from quorate.spec.values import call
 from quorate.system import Refuted
@@ -31,7 +30,7 @@ def are_of_specs(results: Sequence[Result]) -> bool:
     return bool(results) and all(isinstance(r.claim.scenario, SpecScenario) for r in results)
 
 
-def _scenario(result: Result) -> SpecScenario:
+def scenario_of(result: Result) -> SpecScenario:
     scenario = result.claim.scenario
     if not isinstance(scenario, SpecScenario):
         raise TypeError(f"{result.title} is not about a spec")
@@ -45,10 +44,14 @@ def _grouped(results: Iterable[Result], key: Callable[[Result], _Key]) -> dict[_
     return groups
 
 
-def _properties(results: Iterable[Result]) -> list[list[Result]]:
+def by_spec(results: Iterable[Result]) -> dict[type[Spec], list[Result]]:
+    return _grouped(results, lambda result: scenario_of(result).instance.spec)
+
+
+def properties(results: Iterable[Result]) -> list[list[Result]]:
     """The results of each property at all sizes. That an action can happen is no property."""
     promised = (result for result in results if result.is_promised)
-    return [*_grouped(promised, lambda r: (_scenario(r).instance.spec, r.claim.name)).values()]
+    return [*_grouped(promised, lambda r: (scenario_of(r).instance.spec, r.claim.name)).values()]
 
 
 def lines(
@@ -61,8 +64,8 @@ def lines(
 ) -> Iterator[str]:
     """With `every_run`, also the runs of variants that are broken on purpose, how to replay,
     and inferred lemmas. With `lemmas`, only the last of these, even if `quiet`."""
-    for spec, own in _grouped(results, lambda result: _scenario(result).instance.spec).items():
-        shown = [p for p in _properties(own) if not (quiet and all(r.as_expected for r in p))]
+    for spec, own in by_spec(results).items():
+        shown = [p for p in properties(own) if not (quiet and all(r.as_expected for r in p))]
         inferred = [*_inferred(spec.__name__, own)] if lemmas or every_run else []
         if lemmas and not inferred and not spec.__violates__:
             inferred = [escaped(f"No lemmas were inferred for {spec.__name__}."), ""]
@@ -70,19 +73,21 @@ def lines(
             if lemmas:
                 yield from inferred
             continue
-        constants = ", ".join(f"{n} = {value}" for n, value in _scenario(own[0]).constants.items())
+        constants = ", ".join(
+            f"{n} = {value}" for n, value in scenario_of(own[0]).constants.items()
+        )
         broken = f", broken on purpose{summary(spec) and ': '}{summary(spec)}"
         heading = f"{spec.__name__}{constants and f' ({constants})'}"
         yield flowing(escaped(heading + (broken if spec.__violates__ else "")))
         width = max((len(sizes[0].claim.name) for sizes in shown), default=0)
-        yield from (escaped(f"  {p[0].claim.name:{width}}  {_answer(p)}") for p in shown)
-        yield from (flowing(escaped(f"  {remark}")) for remark in _remarks(own))
+        yield from (escaped(f"  {p[0].claim.name:{width}}  {answer(p)}") for p in shown)
+        yield from (flowing(escaped(f"  {remark}")) for remark in remarks(own))
         yield ""
         yield from inferred
-    for sizes in _properties(results):
+    for sizes in properties(results):
         for result in [r for r in sizes if r.run and (every_run or not r.as_expected)][:1]:
             yield from _run(result, with_line=every_run)
-    for result in filter(_is_deadlock, results if every_run else ()):
+    for result in filter(is_deadlock, results if every_run else ()):
         yield from _run(result, with_line=True)
     if notes and not quiet:
         yield from (flowing(escaped(f"Note: {note.where}: {note.text}.")) for note in notes)
@@ -92,11 +97,11 @@ def lines(
 def _inferred(spec: str, results: Sequence[Result]) -> Iterator[str]:
     """A property that is proved for any size needs no other lemmas for one size."""
     proofs = [(r, r.answer.inferred) for r in results if isinstance(r.answer, ProofFound)]
-    general = {r.claim.name for r, _ in proofs if _scenario(r).is_for_any_size}
+    general = {r.claim.name for r, _ in proofs if scenario_of(r).is_for_any_size}
     methods = {
         method: None
         for result, inferred in proofs
-        if _scenario(result).is_for_any_size or result.claim.name not in general
+        if scenario_of(result).is_for_any_size or result.claim.name not in general
         for method in inferred
     }
     if methods:
@@ -118,11 +123,11 @@ def _run(result: Result, *, with_line: bool) -> Iterator[str]:
 def _sizes(results: Sequence[Result]) -> str:
     """ " for 3 and 7 Node", or nothing if the spec has no sort."""
     every = [
-        {**_scenario(r).sizes, **({} if r.trace is None else sizes_of(r.trace))} for r in results
+        {**scenario_of(r).sizes, **({} if r.trace is None else sizes_of(r.trace))} for r in results
     ]
     if not every[0]:
         return ""
-    if len(every[0]) > 1 or any(_scenario(result).is_for_any_size for result in results):
+    if len(every[0]) > 1 or any(scenario_of(result).is_for_any_size for result in results):
         return f" for {', and for '.join(map(sizes_in_words, every))}"
     (sort,) = every[0]
     return f" for {enumerated([str(sizes[sort]) for sizes in every])} {sort}"
@@ -137,16 +142,16 @@ def _verdict(result: Result) -> str:
 def _without_covered(results: Sequence[Result]) -> Sequence[Result]:
     """A proof for any size covers the sizes that agree with it in the other sorts."""
     general = [
-        result for result in results if _scenario(result).is_for_any_size and result.is_proved
+        result for result in results if scenario_of(result).is_for_any_size and result.is_proved
     ]
     if general and all(r.as_expected is not False for r in results):
-        fixed = [pair for pair in _scenario(general[0]).sizes.items() if isinstance(pair[1], int)]
-        others = [r for r in results if any(p not in _scenario(r).sizes.items() for p in fixed)]
+        fixed = [pair for pair in scenario_of(general[0]).sizes.items() if isinstance(pair[1], int)]
+        others = [r for r in results if any(p not in scenario_of(r).sizes.items() for p in fixed)]
         return [*general, *others]
     return results
 
 
-def _answer(results: Sequence[Result]) -> str:
+def answer(results: Sequence[Result]) -> str:
     """The verdicts of one property, the worst first, each with the sizes that it is about."""
     results = _without_covered(results)
     worst_first = sorted(results, key=lambda r: (r.as_expected is not False, r.is_undecided))
@@ -156,16 +161,16 @@ def _answer(results: Sequence[Result]) -> str:
         word = "PROVED" if result.condition else _verdict(result)
         if result.is_undecided and not parts and not results[0].as_expected:
             word = word.upper()
-        is_rest = parts and result.is_undecided and _scenario(same[-1]).is_for_any_size
+        is_rest = parts and result.is_undecided and scenario_of(same[-1]).is_for_any_size
         sizes = " for other sizes" if is_rest else _sizes(same)
         condition = f", if {result.condition}" if result.condition else ""
         parts.append(word + sizes + condition)
     first = results[0]
-    if _scenario(first).instance.spec.__violates__ and not first.is_undecided:
+    if scenario_of(first).instance.spec.__violates__ and not first.is_undecided:
         parts[0] += ", as intended" if first.as_expected else ", but it should be violated"
     elif all(isinstance(r.answer, ProofFound) and r.as_expected for r in results):
-        is_partial = _scenario(first).sizes and not any(
-            _scenario(r).is_for_any_size for r in results
+        is_partial = scenario_of(first).sizes and not any(
+            scenario_of(r).is_for_any_size for r in results
         )
         parts += ["other sizes were not checked"] if is_partial else []
     return "; ".join(parts)
@@ -181,7 +186,7 @@ def _may_be_shorter(result: Result) -> bool:
     return is_shown and isinstance(result.answer, Refuted) and not result.answer.shortest
 
 
-def _is_deadlock(result: Result) -> bool:
+def is_deadlock(result: Result) -> bool:
     return result.claim.is_warning and result.run is not None
 
 
@@ -197,12 +202,12 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
         yield f"Searched all {states:,} states{sizes}{alike}."
     if any(isinstance(result.answer, ProofFound) and result.answer.tried for result in results):
         yield "Other ints were not tried. To say that there are none, use q.Range."
-    scenario = _scenario(results[0])
+    scenario = scenario_of(results[0])
     if any(result.is_promised and isinstance(result.answer, ProofFound) for result in results):
         yield from _ranges(scenario.instance)
     if (refusal := scenario.not_compiled) and not scenario.instance.spec.__violates__:
         why = f"{refusal.place.relative()}: {refusal.reason}"
-        if scenario.sizes and not any(_scenario(result).is_for_any_size for result in results):
+        if scenario.sizes and not any(scenario_of(result).is_for_any_size for result in results):
             yield f"Run as plain Python. A proof for any size needs a change: {why}."
         elif not scenario.sizes and any(r.is_promised and r.is_undecided for r in results):
             yield f"Run as plain Python. A proof by invariants needs a change: {why}."
@@ -222,9 +227,9 @@ def _ranges(instance: SpecInstance) -> Iterator[str]:
 
 
 def _without_start(results: Sequence[Result]) -> list[str]:
-    general = (r for r in results if _scenario(r).is_for_any_size and r.verdict == "proved")
+    general = (r for r in results if scenario_of(r).is_for_any_size and r.verdict == "proved")
     first = next(general, None)
-    if first is None or not _scenario(first).instance.with_role(Role.INIT):
+    if first is None or not scenario_of(first).instance.with_role(Role.INIT):
         return []
     model = first.query.model()
     assert isinstance(model, AnySizeSpecModel)
@@ -253,17 +258,18 @@ def _unseen(result: Result) -> str:
     shown = result.claim.shown
     assert isinstance(shown, ShownMethod)
     how = "was not seen to" if result.is_undecided else "can never"
-    if any(action.name == shown.method for action in _scenario(result).instance.actions):
+    if any(action.name == shown.method for action in scenario_of(result).instance.actions):
         return f"Warning: the action {shown.method} {how} happen{_sizes([result])}."
     return f"Warning: {shown.method} {how} hold{_sizes([result])}."
 
 
-def _remarks(results: Sequence[Result]) -> Iterator[str]:
-    instance = _scenario(results[0]).instance
+def remarks(results: Sequence[Result]) -> Iterator[str]:
+    """What the verdicts about one spec cover and assume, and warnings."""
+    instance = scenario_of(results[0]).instance
     yield from _coverage(results)
     if longer := [result.claim.name for result in results if _may_be_shorter(result)]:
         yield f"A shorter run may refute {enumerated([*dict.fromkeys(longer)])}."
-    yield from map(_deadlock, filter(_is_deadlock, results))
+    yield from map(_deadlock, filter(is_deadlock, results))
     if all(result.claim.is_warning and result.is_undecided for result in results):
         yield "A brief search found no deadlock. With a @q.end, all states are searched."
     for assumed in dict.fromkeys(filter(None, (result.claim.assuming for result in results))):
@@ -275,7 +281,7 @@ def _remarks(results: Sequence[Result]) -> Iterator[str]:
     for reason, same in _grouped(undecided, lambda result: result.reason).items():
         names = enumerated([f"{result.claim.name}{_sizes([result])}" for result in same])
         yield f"Not decided: {names}: {reason}."
-        if any(_scenario(r).is_for_any_size and r.answer.engine == INDUCTION for r in same):
+        if any(scenario_of(r).is_for_any_size and r.answer.engine == INDUCTION for r in same):
             yield "That is no counterexample. A @q.lemma may complete the proof."
     if not instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEADS_TO, Role.SOMETIMES, Role.END):
         yield "Warning: there is no property; mark a method with @q.always."
@@ -284,11 +290,11 @@ def _remarks(results: Sequence[Result]) -> Iterator[str]:
 def _passed(results: Sequence[Result]) -> str:
     """How a property that is as expected counts in the last line."""
     first = results[0]
-    if _scenario(first).instance.spec.__violates__:
+    if scenario_of(first).instance.spec.__violates__:
         return "violated as intended"
     if first.claim.is_sometimes:
         return "reached"
-    scenario = _scenario(_without_covered(results)[0])
+    scenario = scenario_of(_without_covered(results)[0])
     if scenario.is_for_any_size and len({*map(str, scenario.sizes.values())}) == 1:
         return "proved for any size"
     return "proved for some sizes" if scenario.sizes else "proved"
@@ -296,19 +302,18 @@ def _passed(results: Sequence[Result]) -> str:
 
 def verdict_line(results: Sequence[Result]) -> str:
     """The last line, which agrees with the exit code."""
-    properties = _properties(results)
+    every = properties(results)
     for word, outcome in (("FAIL", Outcome.NOT_AS_EXPECTED), ("UNDECIDED", Outcome.UNDECIDED)):
-        if worst := [p for p in properties if any(r.outcome is outcome for r in p)]:
+        if worst := [p for p in every if any(r.outcome is outcome for r in p)]:
             first = worst[0][0]
-            name = f"{first.claim.name} of {_scenario(first).instance.spec.__name__}"
+            name = f"{first.claim.name} of {scenario_of(first).instance.spec.__name__}"
             more = f" (and {len(worst) - 1} more)" if len(worst) > 1 else ""
-            return escaped(f"{word}: {name}: {_answer(worst[0])}{more}.")
-    counts = Counter(map(_passed, properties))
+            return escaped(f"{word}: {name}: {answer(worst[0])}{more}.")
+    counts = Counter(map(_passed, every))
     parts = [f"{counts[how]} {how}" for how in sorted(counts)]
-    total = "1 property" if len(properties) == 1 else f"{len(properties)} properties"
-    dead = sum(_is_unseen(result) or _is_deadlock(result) for result in results)
-    by_spec = _grouped(results, lambda result: _scenario(result).instance.spec).values()
-    dead += sum(len(_without_start(own)) for own in by_spec)
+    total = "1 property" if len(every) == 1 else f"{len(every)} properties"
+    dead = sum(_is_unseen(result) or is_deadlock(result) for result in results)
+    dead += sum(len(_without_start(own)) for own in by_spec(results).values())
     warnings = f" ({number_of(dead, 'warning')})" if dead else ""
     conditions = "".join({f", if {r.condition}": None for r in results if r.condition})
     return f"PASS: {total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}."
