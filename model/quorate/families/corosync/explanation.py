@@ -1,6 +1,6 @@
 """Tells and draws a run of votequorum, with the counts that corosync-quorumtool would show."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any, TypeAlias
 
@@ -211,8 +211,12 @@ def split_causes(cluster: Cluster, now: Standings) -> dict[str, str]:
 
 
 def device_cause(cluster: Cluster, moment: Moment) -> str:
-    """How the QDevice has failed, if no node is quorate and its votes are all that a ring lacks."""
+    """That the QDevice makes two rings quorate. Or how it has failed, if no node is quorate and its
+    votes are all that a ring lacks."""
     now = moment.now.values()
+    with_vote = {s.ring for s in now if s.is_decided and s.is_quorate and s.device_votes}
+    if cluster.device and len(with_vote) > 1:
+        return f"{cluster.device.algorithm} lets two rings have the vote"
     is_missed = any(s.total < s.quorum <= s.total + cluster.device_votes for s in now)
     return moment.device_loss if is_missed and not quorate_rings(moment.now) else ""
 
@@ -239,11 +243,11 @@ class _Ending:
     def table(self) -> RunTable:
         cluster, last, is_real = self.cluster, self.moments[-1], not self.context.mutant
         table, now = table_of(cluster, self.moments), last.now
+        cause = device_cause(cluster, last) if is_real else ""
         if self._is_split_brain:
             quorate = [name for ring in quorate_rings(now) for name in ring]
-            return table.marked(quorate, split_causes(cluster, now) if is_real else {})
+            return table.marked(quorate, split_causes(cluster, now) if is_real else {}, cause)
         blocked = [name for name in now if now[name].is_decided and not now[name].is_quorate]
-        cause = device_cause(cluster, last) if is_real else ""
         return table.marked(blocked or now, witness_cause=cause)
 
     def conclusion(self) -> tuple[str, ...]:
@@ -345,6 +349,13 @@ def side_of(now: Standings, node: str) -> frozenset[str]:
     return frozenset(name for name in now if now[name].ring == now[node].ring)
 
 
+def _briefly(cluster: Cluster, nodes: Collection[str]) -> str:
+    if len(nodes) == len(cluster.nodes):
+        return "all"
+    sites = (site.name for site in cluster.sites if cluster.nodes_in(site.name) == set(nodes))
+    return next((f"the nodes in {written(site)}" for site in sites), listed(cluster, nodes))
+
+
 def device_cell(cluster: Cluster, moment: Moment) -> Cell | None:
     if not cluster.device:
         return None
@@ -354,9 +365,9 @@ def device_cell(cluster: Cluster, moment: Moment) -> Cell | None:
     voted = [name for name in now if now[name].is_decided and now[name].device_votes]
     lines = ["gives no vote" if all(s.is_decided for s in now.values()) else "no new vote yet"]
     if voted:
-        lines = [f"votes for {'all' if len(voted) == len(cluster.nodes) else named(voted)}"]
+        lines = [f"votes for {_briefly(cluster, voted)}"]
     if clients is not None and (lost := now.keys() - clients):
-        lines.append(f"no contact with {listed(cluster, lost)}")
+        lines.append(f"no contact with {_briefly(cluster, lost)}")
     return Cell(tuple(lines), Look.ACTIVE if voted else Look.IDLE, partition=clients or frozenset())
 
 

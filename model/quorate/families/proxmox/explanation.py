@@ -363,9 +363,8 @@ class _NamedRun:
 
     def device_cause(self) -> str:
         """Resets that follow do not change why quorum was lost."""
-        if self._states[-1]["quorate"]:
-            return ""
-        causes = (quorum.device_cause(self.config.cluster, votes) for votes in self._votes)
+        moments = self._votes[-1:] if self._states[-1]["quorate"] else self._votes
+        causes = (quorum.device_cause(self.config.cluster, moment) for moment in moments)
         return next(filter(None, causes), "")
 
     def ending(self) -> _Ending:
