@@ -7,12 +7,14 @@ claims. These are stored as claims of the family corosync. Its spec derives from
 """
 
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 from importlib import resources
 from pathlib import Path
 from typing import Any
 
 from quorate.checker.claim import Claim
 from quorate.checker.family import C, Chapter, Edit, Loaded
+from quorate.checker.layout import Layout, PlacedNode
 from quorate.checker.notes import Note
 from quorate.checker.trace_lines import Replayed
 from quorate.errors import Place
@@ -42,6 +44,10 @@ class QuorumFamily(ClusterFamily[C]):
 
     def remedies(self, config: C, claims: Sequence[Claim]) -> Iterable[str]:
         return quorum.remedies(self.cluster_of(config), claims)
+
+    def layout(self, config: C) -> Layout:
+        nodes = [PlacedNode(n.name, n.site, n.votes) for n in self.cluster_of(config).nodes]
+        return replace(super().layout(config), nodes=nodes)
 
 
 class Corosync(CorosyncFiles, QuorumFamily[Cluster]):

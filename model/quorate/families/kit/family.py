@@ -10,12 +10,14 @@ from typing import Any, ClassVar
 from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.family import C, Example, Family, Loaded
 from quorate.checker.files import shown
+from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Scenario
 from quorate.checker.notes import Note
 from quorate.errors import InputError
 from quorate.families.kit import promises
 from quorate.families.kit.cluster import Cluster
 from quorate.report.text.availability import Availability
+from quorate.families.kit.layout import layout_of, states_of
 
 
 class ClusterFamily(Family[C]):
@@ -83,6 +85,12 @@ class ClusterFamily(Family[C]):
         from quorate.families.kit.availability import availability  # noqa: PLC0415
 
         return availability(loaded, self.cluster_of(loaded.config))
+    def layout(self, config: C) -> Layout:
+        """Extend it with votes and storage."""
+        return layout_of(self.cluster_of(config))
+
+    def states(self, explanation: object) -> Sequence[ClusterState]:
+        return states_of(explanation)
 
     def encode(self, scenario: Any) -> Mapping[str, Any]:
         return dict(scenario.to_json())

@@ -8,6 +8,7 @@ from typing import Any
 from quorate.checker.claim import Claim
 from quorate.checker.family import Chapter, Edit, Loaded
 from quorate.checker.files import shown
+from quorate.checker.layout import Layout
 from quorate.checker.notes import Note
 from quorate.errors import Place
 from quorate.families.corosync.claims import quorum_claims
@@ -21,14 +22,14 @@ from quorate.families.proxmox.claims import (
     why_unknown,
     with_doubt,
 )
-from quorate.families.proxmox.config import Config
+from quorate.families.proxmox.config import Config, Storage
 from quorate.families.proxmox.readers.export import export_script
 from quorate.families.proxmox.readers.folder import read_config
 from quorate.families.proxmox.recognition import ProxmoxFiles
 from quorate.families.proxmox.scenarios import GuestScenario
 from quorate.families.proxmox.summary import describe, dump, notes
 from quorate.report.text.what_if import WhatIf
-from quorate.text import abridged, enumerated, written
+from quorate.text import LISTED, abridged, enumerated, written
 
 _PICTURES = ("no_reset_after_crash", "comes_back", "runs_once")
 
@@ -56,6 +57,11 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
 
     def with_cluster(self, config: Config, cluster: Cluster) -> Config:
         return replace(config, cluster=cluster)
+
+    def layout(self, config: Config) -> Layout:
+        used = {name for guest in config.guests for name in guest.storages}
+        storage = {s.name: _place_of(s) for s in config.storages if s.name in used}
+        return replace(super().layout(config), storage=storage)
 
     def export_script(self) -> str:
         return export_script()
@@ -106,3 +112,11 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
         from quorate.families.proxmox.what_if import what_if  # noqa: PLC0415
 
         return what_if(loaded, steps, now=now)
+
+
+def _place_of(storage: Storage) -> str:
+    kind = f"{storage.type}, {'shared' if storage.shared else 'local'}"
+    if storage.nodes is None:
+        return kind
+    nodes = enumerated(abridged([*map(written, storage.nodes)], LISTED))
+    return f"{kind}, on {nodes or 'no node'}"

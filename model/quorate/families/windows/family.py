@@ -13,6 +13,7 @@ from quorate.checker.advice import Advice
 from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.family import Chapter, ConfigFile, Example, Family, Loaded, Transient, Variant
 from quorate.checker.files import MOST_BYTES
+from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Mutant, Scenario
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import TEXT, Result, object_schema
@@ -279,6 +280,16 @@ class Windows(Family[Imported]):
         from quorate.families.windows.what_if.answer import what_if
 
         return what_if(loaded, steps, now=now)
+
+    def layout(self, config: Imported) -> Layout:
+        from quorate.families.windows.review.layout import layout_of
+
+        return layout_of(config)
+
+    def states(self, explanation: object) -> Sequence[ClusterState]:
+        from quorate.families.windows.review.layout import states_of
+
+        return states_of(explanation)
 
     def availability(self, loaded: Loaded[Any]) -> Availability:
         from quorate.families.windows.availability.figures import Figures

@@ -19,6 +19,7 @@ from markupsafe import Markup
 
 from quorate.checker.notes import NoteKind
 from quorate.checker.results import Outcome
+from quorate.drawing.looks import COLOURS, SITE
 from quorate.errors import InputError
 from quorate.report.text.changes import commands_heading, typed
 from quorate.report.text.results import listed
@@ -67,7 +68,7 @@ def render_page(template: str, *scripts: str, **values: object) -> str:
     """A whole page, with its style and its content policy. `scripts` name the files of the only
     code that may run."""
     folder = files(__package__) / "templates"
-    style = (folder / "page.css").read_text(encoding="utf-8")
+    style = (folder / "page.css").read_text(encoding="utf-8") + _colours()
     code = "".join((folder / script).read_text(encoding="utf-8") for script in scripts)
     allowed = ["default-src 'none'", "img-src data:", f"style-src {_digest(style)}"]
     allowed += [f"script-src {_digest(code)}"] if code else []
@@ -78,6 +79,15 @@ def render_page(template: str, *scripts: str, **values: object) -> str:
 def render(package: str, template: str, **values: object) -> Markup:
     """A template from the folder `templates` of the package. It may use those of quorate."""
     return Markup(_environment(package).get_template(template).render(**values))
+
+
+def _colours() -> str:
+    """The rules that give the map the colours of the pictures."""
+    rules = [
+        f"[data-look={look.name.lower()}] {{ --fill: {fill}; --stroke: {stroke}; }}\n"
+        for look, (fill, stroke) in COLOURS.items()
+    ]
+    return "".join((*rules, f":root {{ --site: {SITE}; }}\n"))
 
 
 def _digest(text: str) -> str:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any, Protocol, runtime_checkable
 
 from markupsafe import Markup
@@ -11,6 +11,7 @@ from markupsafe import Markup
 from quorate.checker.advice import Advice
 from quorate.checker.explanation import Outline
 from quorate.checker.failures import Failed, Parts, attempted
+from quorate.checker.layout import Mappable
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.query import Query
 from quorate.checker.results import Outcome, Result, Run
@@ -24,16 +25,23 @@ from quorate.report.html.answers import (
     overall,
     what_to_change,
 )
-from quorate.report.html.pages import Picture, render_page, today
+from quorate.report.html.cluster_map import ClusterMap, Replay
+from quorate.report.html.faults import Survey, survey
+from quorate.report.html.pages import Picture, render, render_page, today
 from quorate.report.reports import Checked, CheckReport, Written
+from quorate.report.text.availability import Estimator
 from quorate.report.text.check import variant_lines
 from quorate.report.text.questions import Mark
-from quorate.report.text.results import Folded
+from quorate.report.text.results import Folded, listed
 from quorate.report.text.table import Table
+from quorate.report.text.what_if import Simulator
 from quorate.version import __version__
 
 MOST_DRAWN = 12
 """Of the runs that only sections link to, this many get a picture."""
+
+MAP_SECONDS = 15.0
+"""The CPU time for the answers on the map, and again for those after the advised change."""
 
 
 @dataclass(frozen=True)
@@ -119,6 +127,7 @@ class Review:
     exit_code: int
     date: date
     missing: Sequence[str] = ()
+    map: ClusterMap | None = None
 
     @property
     def mark(self) -> Mark:
@@ -142,7 +151,7 @@ class Review:
 def page(review: Review) -> str:
     """The text of the file."""
     values = {"review": review, "version": __version__, "Mark": Mark}
-    return render_page("page.html.j2", "player.js", **values)
+    return render_page("page.html.j2", "player.js", "map.js", **values)
 
 
 @dataclass(frozen=True)
@@ -184,6 +193,7 @@ class ReviewBuilder:
             exit_code=CheckReport([replace(checked, written=Written())]).exit_code,
             date=today(),
         )
+        review = replace(review, map=made("the map", partial(self._map, review.runs), None))
         return replace(review, missing=[*self.not_examined(), *self.parts.missing])
 
     @cached_property
@@ -224,7 +234,11 @@ class ReviewBuilder:
 
     def sections(self) -> Iterable[Section]:
         """What comes between the configuration and the changes."""
-        return ()
+        loaded = self.checked.loaded
+        if not isinstance(loaded.family, Estimator):
+            return ()
+        html = render(__package__, "figures.html.j2", figures=loaded.family.availability(loaded))
+        return [Section("availability", "Availability", html)]
 
     def simplifications(self) -> Iterable[Simplification]:
         return ()
@@ -248,6 +262,31 @@ class ReviewBuilder:
     def json_keys(self) -> Mapping[str, Any]:
         """More keys for the data beside the page."""
         return {}
+
+    def _map(self, runs: Sequence[ShownRun]) -> ClusterMap | None:
+        loaded, family = self.checked.loaded, self.checked.loaded.family
+        if not (isinstance(family, Mappable) and isinstance(family, Simulator)):
+            return None
+
+        def surveyed(config: Any) -> Survey:
+            what_if = partial(family.what_if, replace(loaded, config=config), now=False)
+            return survey(family.layout(config), what_if, min(self.seconds, MAP_SECONDS))
+
+        replays = []
+        for run in runs:
+            if run.outline is None or run.result.run is None:
+                continue
+            if states := family.states(run.result.run.explanation):
+                steps = zip((step.text for step in run.outline.steps), states, strict=True)
+                replays.append(Replay(run.anchor, run.result.title, [*steps]))
+        repair = next((r for r in self.advice.repairs if r.commands.make), None)
+        return ClusterMap(
+            surveyed(loaded.config),
+            surveyed(repair.config) if repair else None,
+            listed(repair.decisions) if repair else "",
+            replays,
+            loaded.arguments,
+        )
 
     def _worded(self, answer: Answer) -> Answer:
         """The answer in the words of the family's users, as `check` has them."""

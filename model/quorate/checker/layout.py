@@ -1,0 +1,71 @@
+"""The parts of a cluster and their states, as the map of a review shows them."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Protocol, runtime_checkable
+
+from quorate.drawing.looks import Look
+
+
+@dataclass(frozen=True)
+class PlacedNode:
+    name: str
+    site: str | None = None
+    votes: int = 1
+
+
+@dataclass(frozen=True)
+class PlacedWitness:
+    """`name` is the vendor's word for it. On a node, it has that node's `site`."""
+
+    name: str
+    site: str | None = None
+    on_node: str | None = None
+
+
+@dataclass(frozen=True)
+class Layout:
+    """`links` have the sites that they join, and `storage` says in words where each one is."""
+
+    nodes: Sequence[PlacedNode]
+    sites: Sequence[str] = ()
+    links: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    witness: PlacedWitness | None = None
+    storage: Mapping[str, str] = field(default_factory=dict)
+
+    def nodes_in(self, site: str | None) -> list[str]:
+        return [node.name for node in self.nodes if node.site == site]
+
+    def links_after(self, site: str) -> list[str]:
+        """Those that begin at the site, if the sites are drawn in a row."""
+        return [
+            name for name, ends in self.links.items() if min(ends, key=self.sites.index) == site
+        ]
+
+
+@dataclass(frozen=True)
+class PartState:
+    """How a node or the witness fares, and the `roles` that run on it."""
+
+    look: Look
+    text: str
+    roles: tuple[str, ...] = ()
+    is_cut_off: bool = False
+
+
+@dataclass(frozen=True)
+class ClusterState:
+    """It leaves out the parts of which it says nothing."""
+
+    nodes: Mapping[str, PartState]
+    witness: PartState | None = None
+
+
+@runtime_checkable
+class Mappable(Protocol):
+    """A family whose review has a map, if it also answers `what-if`."""
+
+    def layout(self, config: Any) -> Layout: ...
+
+    def states(self, explanation: object) -> Sequence[ClusterState]:
+        """One for the start and for each step of a counterexample, or none."""

@@ -1,0 +1,39 @@
+"""A cluster and its counterexamples, as the map of a review shows them."""
+
+from quorate.checker.layout import ClusterState, Layout, PartState, PlacedNode, PlacedWitness
+from quorate.drawing.looks import Look
+from quorate.families.kit.cluster import Cluster
+from quorate.families.kit.runs import Cell, Counterexample, named
+
+
+def layout_of(cluster: Cluster) -> Layout:
+    witness = cluster.witness
+    return Layout(
+        [PlacedNode(node.name, node.site) for node in cluster.nodes],
+        [site.name for site in cluster.sites],
+        {link.name: link.sites for link in cluster.links},
+        PlacedWitness(cluster.witness_name, cluster.witness_site, witness.on_node)
+        if witness
+        else None,
+    )
+
+
+def states_of(explanation: object) -> list[ClusterState]:
+    if not isinstance(explanation, Counterexample):
+        return []
+    table, states = explanation.table, []
+    for row in table.rows:
+        sides = {cell.partition for cell in row.cells if cell.look is not Look.DOWN} - {frozenset()}
+        cells = zip(table.columns, row.cells, strict=True)
+        nodes = {name: _state(cell, name, is_split=len(sides) > 1) for name, cell in cells}
+        witness = _state(row.witness, "", is_split=False) if row.witness else None
+        states.append(ClusterState(nodes, witness))
+    return states
+
+
+def _state(cell: Cell, name: str, *, is_split: bool) -> PartState:
+    lines, is_cut_off = [*cell.lines], is_split and bool(cell.partition)
+    if is_cut_off:
+        others = sorted(cell.partition - {name})
+        lines.append(f"with {named(others)}" if others else "alone")
+    return PartState(cell.look, ", ".join(dict.fromkeys(lines)), cell.roles, is_cut_off)

@@ -1,0 +1,86 @@
+"""A Windows cluster and its counterexamples, as the map of a review shows them."""
+
+from quorate.checker.layout import ClusterState, Layout, PartState, PlacedNode, PlacedWitness
+from quorate.drawing.looks import Look
+from quorate.families.windows.config import Cluster, Storage
+from quorate.families.windows.groups import situation as groups
+from quorate.families.windows.groups.explain.run import Run as GroupsRun
+from quorate.families.windows.importers import Imported
+from quorate.families.windows.membership.explain.run import Run as MembershipRun
+from quorate.families.windows.membership.situation import Situation
+from quorate.families.windows.names import ClusterNames
+from quorate.text import enumerated, written
+
+
+def layout_of(imported: Imported) -> Layout:
+    cluster, witness = imported.cluster, imported.cluster.witness
+    storage = dict.fromkeys(cluster.volumes, "shared volume")
+    storage |= {known.name: _place_of(known, cluster) for known in cluster.storage}
+    if cluster.pool is not None:
+        storage = {cluster.pool: "pool on the disks of the nodes", **storage}
+    return Layout(
+        [PlacedNode(node.name, node.site, node.votes) for node in cluster.nodes],
+        [site.name for site in cluster.sites],
+        {link.name: link.sites for link in imported.exposure.links},
+        PlacedWitness(witness.kind.title, cluster.site_of_witness, witness.on_node)
+        if witness
+        else None,
+        storage,
+    )
+
+
+def _place_of(storage: Storage, cluster: Cluster) -> str:
+    sites = f"in {enumerated([*map(written, storage.sites)])}, " if storage.sites else ""
+    return f"{sites}reached by {ClusterNames(cluster).listed(storage.reached_by)}"
+
+
+def states_of(explanation: object) -> list[ClusterState]:
+    match explanation:
+        case MembershipRun(cluster=cluster, moments=moments):
+            return [_of_membership(cluster, moment.situation) for moment in moments]
+        case GroupsRun(cluster=cluster, moments=of_groups):
+            return [_of_groups(cluster, moment.situation) for moment in of_groups]
+        case _:
+            return []
+
+
+def _of_membership(cluster: Cluster, seen: Situation) -> ClusterState:
+    names = ClusterNames(cluster)
+
+    def state_of(node: str) -> PartState:
+        if node not in seen.up:
+            return PartState(Look.DOWN, "down")
+        lost = [peer for peer in seen.up if not seen.reaches(node, peer)]
+        cut = f", cut off from {names.listed(lost)}" if lost else ""
+        if node not in seen.running:
+            return PartState(Look.IDLE, f"in no cluster{cut}", is_cut_off=bool(lost))
+        if len(seen.partitions) > 1:
+            return PartState(Look.WRONG, f"in one of several clusters{cut}", (), bool(lost))
+        return PartState(Look.ACTIVE, f"in the cluster{cut}", is_cut_off=bool(lost))
+
+    held = f"held by {written(seen.holder)}" if seen.holder else "up"
+    witness = PartState(Look.IDLE, held) if seen.witness_up else PartState(Look.DOWN, "down")
+    return ClusterState({node: state_of(node) for node in cluster.node_names}, witness)
+
+
+def _of_groups(cluster: Cluster, seen: groups.Situation) -> ClusterState:
+    def state_of(node: str) -> PartState:
+        active = [group for group in seen.groups if group.active_on(node)]
+        roles = [written(group.name) for group in active]
+        roles += (
+            f"{written(group.name)} (not online)"
+            for group in seen.groups
+            if group.owner == node and group not in active
+        )
+        is_cut_off = node in seen.unaware
+        if is_cut_off:
+            look, text = Look.WAITING, "cut off"
+        elif node in seen.members:
+            look, text = Look.ACTIVE, "paused" if node in seen.paused else "in the cluster"
+        else:
+            look, text = Look.DOWN, "not in the cluster"
+        if any(group.active_twice & group.active_on(node) for group in active):
+            look = Look.WRONG
+        return PartState(look, text, tuple(roles), is_cut_off)
+
+    return ClusterState({node: state_of(node) for node in cluster.node_names})

@@ -1,0 +1,153 @@
+"""Asks `what-if` for the single faults of a cluster, and for their ordered pairs."""
+
+import enum
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from itertools import permutations
+from time import process_time
+from typing import Literal, TypeAlias
+
+from quorate.checker.layout import Layout
+from quorate.errors import InputError
+from quorate.report.text.what_if import WhatIf, WhatIfOutcome
+from quorate.text import written
+
+MOST_NODES_IN_PAIRS = 8
+"""Of more nodes, pairs have only `ALIKE` of those that share their site, votes and roles."""
+ALIKE = 2
+MOST_PAIRS = 1000
+
+
+@dataclass(frozen=True)
+class Fault:
+    """What the reader does to the `part` of this `kind`: the `step` of `what-if`, and what that
+    takes down or cuts off by its own words. What follows from it is for `what-if` to say."""
+
+    kind: Literal["node", "site", "link", "witness"]
+    part: str
+    action: Literal["fail", "shut down", "cut off"]
+    step: str
+    title: str
+    takes_down: frozenset[str] = frozenset()
+    cuts_off: frozenset[str] = frozenset()
+    takes_witness: bool = False
+
+
+Faults: TypeAlias = tuple[Fault, ...]
+
+
+class Fate(enum.Enum):
+    """What becomes of the cluster, the worst first."""
+
+    SPLIT_BRAIN = "split brain"
+    STOPS = "stops"
+    CUT_OFF = "runs only where it is cut off"
+    ROLE_FAILS = "runs, but a role fails"
+    UNKNOWN = "unknown"
+    ROLE_MAY_FAIL = "runs, but a role may fail"
+    RUNS = "runs"
+
+    @property
+    def rank(self) -> int:
+        return list(Fate).index(self)
+
+
+def fate_of(outcome: WhatIfOutcome, faults: Faults) -> Fate:
+    if len(outcome.running) > 1:
+        return Fate.SPLIT_BRAIN
+    if not outcome.running:
+        return Fate.STOPS
+    isolated = {node for fault in faults if fault.kind == "node" for node in fault.cuts_off}
+    if isolated.issuperset(outcome.running[0]):
+        return Fate.CUT_OFF
+    runs = {service.runs for service in outcome.services}
+    if False in runs:
+        return Fate.ROLE_FAILS
+    return Fate.ROLE_MAY_FAIL if None in runs else Fate.RUNS
+
+
+def single_faults(layout: Layout) -> Iterator[Fault]:
+    witness, names = layout.witness, [node.name for node in layout.nodes]
+    for site in layout.sites:
+        nodes, called = frozenset(layout.nodes_in(site)), f"The site {written(site)}"
+        has_witness = witness is not None and witness.site == site
+        if nodes or has_witness:
+            step, title = f"lose-site {site}", f"{called} fails"
+            yield Fault("site", site, "fail", step, title, nodes, takes_witness=has_witness)
+        # In a split, a name that a node has too would mean the node.
+        if 0 < len(nodes) < len(names) and site.casefold() not in map(str.casefold, names):
+            step, title = f"split {site}", f"{called} is cut off"
+            yield Fault("site", site, "cut off", step, title, cuts_off=nodes)
+    for link in layout.links:
+        yield Fault("link", link, "fail", f"lose-link {link}", f"The link {written(link)} fails")
+    if witness is not None:
+        title = f"The {witness.name} fails"
+        yield Fault("witness", "", "fail", "lose-witness", title, takes_witness=True)
+    for name in names:
+        node, called = frozenset({name}), written(name)
+        is_host = witness is not None and witness.on_node == name
+        for action, word, verb in _STOPS:
+            step, title = f"{word} {name}", f"{called} {verb}"
+            yield Fault("node", name, action, step, title, node, takes_witness=is_host)
+        if len(names) > 1:
+            step, title = f"isolate {name}", f"{called} is cut off"
+            yield Fault("node", name, "cut off", step, title, cuts_off=node)
+
+
+_STOPS: Sequence[tuple[Literal["fail", "shut down"], str, str]] = (
+    ("fail", "crash", "crashes"),
+    ("shut down", "shutdown", "is shut down"),
+)
+
+
+@dataclass(frozen=True)
+class Survey:
+    """The `answers` that were found, with that of no fault. A text says why faults cannot happen
+    in this order. `left_out` says which were not asked; it is empty if all were."""
+
+    layout: Layout
+    faults: Sequence[Fault]
+    answers: Mapping[Faults, WhatIf | str]
+    left_out: str
+
+
+def survey(layout: Layout, what_if: Callable[[Sequence[str]], WhatIf], seconds: float) -> Survey:
+    """No further question is asked after `seconds` of CPU time."""
+    until, faults, healthy = process_time() + seconds, [*single_faults(layout)], what_if([])
+    typical = _typical_nodes(layout, healthy)
+    in_pairs = [fault for fault in faults if fault.kind != "node" or fault.part in typical]
+    pairs = [(a, b) for a, b in permutations(in_pairs, 2) if (a.kind, a.part) != (b.kind, b.part)]
+    # Crashes are what readers try first, and so should be there if the time runs out.
+    pairs.sort(key=lambda pair: sum(fault.action != "fail" for fault in pair))
+    singles = [(fault,) for fault in dict.fromkeys((*in_pairs, *faults))]
+    answers: dict[Faults, WhatIf | str] = {(): healthy}
+    for chosen in (*singles, *pairs[:MOST_PAIRS]):
+        if process_time() > until:
+            break
+        try:
+            answers[chosen] = what_if([fault.step for fault in chosen])
+        except InputError as impossible:
+            answers[chosen] = str(impossible)
+    sizes, left_out = Counter(map(len, answers)), []
+    if len(typical) < len(layout.nodes):
+        alike = "that have the same site, votes and roles"
+        left_out.append(f"Of the nodes {alike}, only the first {ALIKE} are in pairs.")
+    if len(answers) <= len(singles) + len(pairs):
+        stored = f"{sizes[1]} of {len(singles)} single faults and {sizes[2]} of {len(pairs)} pairs"
+        left_out.append(f"To limit its time and size, the page has {stored}.")
+    return Survey(layout, faults, answers, " ".join(left_out))
+
+
+def _typical_nodes(layout: Layout, healthy: WhatIf) -> set[str]:
+    """Nothing is concluded about the others, since a tie-breaker can tell any two nodes apart."""
+    if len(layout.nodes) <= MOST_NODES_IN_PAIRS:
+        return {node.name for node in layout.nodes}
+    services = [service for outcome in healthy.outcomes for service in outcome.services]
+    with_roles = {name for service in services for name in service.nodes}
+    host = layout.witness and layout.witness.on_node
+    classes: dict[object, list[str]] = {}
+    for node in layout.nodes:
+        key = node.site, node.votes, node.name in with_roles, node.name == host
+        classes.setdefault(key, []).append(node.name)
+    return {name for names in classes.values() for name in names[:ALIKE]}
