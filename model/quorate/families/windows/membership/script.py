@@ -8,7 +8,7 @@ from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cached_property, lru_cache
 from itertools import pairwise, product
 from typing import TypeAlias, assert_never
 
@@ -146,7 +146,7 @@ class Script:
             committed_by=CommittedBy.ALL,
             clusters=max(2, min(most, len(self.cluster.nodes))) if self.forces else 2,
         )
-        return Membership(self.cluster, assumptions)
+        return _membership(self.cluster, assumptions)
 
     @property
     def state(self) -> MembershipState:
@@ -578,12 +578,18 @@ class Script:
         except UnansweredError as error:
             return str(error)
 
+    def _first_states(self) -> Sequence[State]:
+        if self.now is not None or self.forces or self.state.forced_marks is not None:
+            return _solutions(self.rules.variables, self.rules.full_initial)
+        healthy = _healthy_states(self.cluster, self.membership.assumptions)
+        return [{**state, self.position.name: 0} for state in healthy]
+
     def _search(self) -> Runs:
         system, state = self.rules, self.state
         quorum = self.membership.quorum.by(state.in_force)
         has_quorum = quorum.may_stay(state.partitions[0], some(state.holder))
         is_possible, pack = evaluator([has_quorum], system.definitions), Graph(system).pack
-        first = _solutions(system.variables, system.full_initial)
+        first = self._first_states()
         states = {pack(start): start for start in first if is_possible(start)[0]}
         runs = Runs(sorted(states), states, following := {}, came_from := {})
         waiting, search = deque(runs.first), _Search(self.state, system, self._moves)
@@ -695,6 +701,20 @@ class _Search:
             )
             self._ballots[electing] = _solutions(changing.chosen.variables, [is_reached])
         return self._ballots[electing]
+
+
+_membership = lru_cache(16)(Membership)
+"""The map of a review asks hundreds of scripts, which need only a few models."""
+
+
+@lru_cache(16)
+def _healthy_states(cluster: Cluster, assumptions: Assumptions) -> Sequence[State]:
+    """Those in which a script without force starts."""
+    model = _membership(cluster, assumptions)
+    ranks, initial = model.state.ranks, [*model.system.full_initial]
+    if ranks is not None:
+        initial.append(Not(ranks.by_configured.term))
+    return _solutions(model.system.variables, initial)
 
 
 def _if(
