@@ -89,6 +89,14 @@ def _same_examples_in_any_order() -> Iterator[None]:
         yield
 
 
+@pytest.fixture(scope="session", autouse=True)
+def _maps_without_faults() -> Iterator[None]:
+    """Only the tests of the map wait for its hundreds of answers."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("quorate.report.html.review.MAP_SECONDS", 0.0)
+        yield
+
+
 Results = dict[tuple[Query, float, bool], Result]
 
 

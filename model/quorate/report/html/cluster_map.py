@@ -11,7 +11,7 @@ from typing import Any
 from quorate.checker.layout import ClusterState, Layout, PartState
 from quorate.drawing.looks import Look
 from quorate.report.html.faults import Fate, Faults, Survey, fate_of
-from quorate.report.text.what_if import WhatIf, WhatIfOutcome
+from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from quorate.text import abridged, capital, enumerated, escaped, written
 
 MOST_ROLES, MOST_LINES, MOST_OUTCOMES, MOST_NAMED = 4, 8, 12, 6
@@ -174,18 +174,10 @@ def _answer(
         remark_number = shared.number(escaped(f"{capital(answer)}."))
         return {"mark": "note", "verdict": "Not possible", "remark": remark_number}
     verdict = Verdict.of(answer, faults)
-    remark = "This is certain."
-    if answer.reason is not None:
-        remark = f"{capital(answer.reason)}."
-    elif not answer.certain:
-        why = f" It depends on {enumerated(answer.depends_on)}." if answer.depends_on else ""
-        shown = (
-            f"The {MOST_OUTCOMES} worst are" if answer.outcomes[MOST_OUTCOMES:] else "The worst is"
-        )
-        remark = f"There are {len(answer.outcomes)} possible outcomes.{why} {shown} shown first."
     outcomes = [
         {
             "summary": escaped(f"{outcome.summary}."),
+            "failing": escaped(_failing(outcome)),
             "lines": shared.number(abridged([*map(escaped, _lines(outcome))], MOST_LINES)),
             "parts": _parts(layout, _state(layout, faults, outcome), shared),
         }
@@ -195,10 +187,33 @@ def _answer(
     return {
         "mark": verdict.mark,
         "verdict": capital(verdict.text),
-        "remark": shared.number(escaped(remark)),
+        "remark": shared.number(escaped(_certainty(answer))),
         "next": shared.number(following),
         "outcomes": [*map(shared.number, outcomes)],
     }
+
+
+def _certainty(answer: WhatIf) -> str:
+    if answer.reason is not None:
+        return f"{capital(answer.reason)}."
+    if answer.certain:
+        is_open = any(not _is_placed(service) for service in answer.outcomes[0].services)
+        return "Who has quorum is certain." if is_open else "This is certain."
+    why = f" It depends on {enumerated(answer.depends_on)}." if answer.depends_on else ""
+    shown = f"Only the {MOST_OUTCOMES} worst are shown."
+    if len(answer.outcomes) <= MOST_OUTCOMES:
+        shown = "The worst comes first."
+    return f"There are {len(answer.outcomes)} possible outcomes.{why} {shown}"
+
+
+def _is_placed(service: Service) -> bool:
+    return service.runs is not None and len(service.nodes) <= 1
+
+
+def _failing(outcome: WhatIfOutcome) -> str:
+    """A role that runs nowhere has no place on the map."""
+    names = [written(service.name) for service in outcome.services if service.runs is False]
+    return f"Failing: {enumerated(abridged(names, MOST_NAMED))}." if names else ""
 
 
 def _lines(outcome: WhatIfOutcome) -> Iterator[str]:
@@ -212,8 +227,7 @@ def _state(layout: Layout, faults: Faults, outcome: WhatIfOutcome) -> ClusterSta
     roles: dict[str, list[str]] = {}
     failing = set[str]()
     for service in sorted(outcome.services, key=lambda service: service.runs is not False):
-        is_sure = service.runs is True and len(service.nodes) == 1
-        word = " fails" if service.runs is False else "" if is_sure else "?"
+        word = " fails" if service.runs is False else "" if _is_placed(service) else "?"
         for node in service.nodes:
             roles.setdefault(node, []).append(written(service.name) + word)
         if service.runs is False:

@@ -2,15 +2,18 @@
 
 import enum
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
 from itertools import permutations
-from time import process_time
-from typing import Literal, TypeAlias
+from time import monotonic
+from typing import Any, Literal, TypeAlias
 
+from quorate.checker.family import Loaded
 from quorate.checker.layout import Layout
+from quorate.checker.parallel.pool import NoResult, map_unordered
 from quorate.errors import InputError
-from quorate.report.text.what_if import WhatIf, WhatIfOutcome
+from quorate.report.text.what_if import Simulator, WhatIf, WhatIfOutcome
 from quorate.text import written
 
 MOST_NODES_IN_PAIRS = 8
@@ -112,23 +115,29 @@ class Survey:
     left_out: str
 
 
-def survey(layout: Layout, what_if: Callable[[Sequence[str]], WhatIf], seconds: float) -> Survey:
-    """No further question is asked after `seconds` of CPU time."""
-    until, faults, healthy = process_time() + seconds, [*single_faults(layout)], what_if([])
+def survey(loaded: Loaded[Any], layout: Layout, seconds: float, processes: int) -> Survey:
+    """No further answer is awaited after `seconds`."""
+    until, faults, healthy = monotonic() + seconds, [*single_faults(layout)], _what_if(loaded, ())
     typical = _typical_nodes(layout, healthy)
     in_pairs = [fault for fault in faults if fault.kind != "node" or fault.part in typical]
     pairs = [(a, b) for a, b in permutations(in_pairs, 2) if (a.kind, a.part) != (b.kind, b.part)]
     # Crashes are what readers try first, and so should be there if the time runs out.
     pairs.sort(key=lambda pair: sum(fault.action != "fail" for fault in pair))
     singles = [(fault,) for fault in dict.fromkeys((*in_pairs, *faults))]
-    answers: dict[Faults, WhatIf | str] = {(): healthy}
-    for chosen in (*singles, *pairs[:MOST_PAIRS]):
-        if process_time() > until:
+    asked = [*singles, *pairs[:MOST_PAIRS]]
+    found: dict[int, WhatIf | str] = {}
+    for index, answer in map_unordered(partial(_asked, loaded), asked, processes, seconds):
+        if monotonic() > until:
             break
-        try:
-            answers[chosen] = what_if([fault.step for fault in chosen])
-        except InputError as impossible:
-            answers[chosen] = str(impossible)
+        match answer:
+            case NoResult():
+                found[index] = WhatIf(loaded, (), reason=answer.reason)
+            case WhatIf():
+                # Each came with a copy of the configuration, which need not be kept.
+                found[index] = replace(answer, loaded=loaded)
+            case str():
+                found[index] = answer
+    answers = {(): healthy, **{asked[index]: found[index] for index in sorted(found)}}
     sizes, left_out = Counter(map(len, answers)), []
     if len(typical) < len(layout.nodes):
         alike = "that have the same site, votes and roles"
@@ -137,6 +146,20 @@ def survey(layout: Layout, what_if: Callable[[Sequence[str]], WhatIf], seconds: 
         stored = f"{sizes[1]} of {len(singles)} single faults and {sizes[2]} of {len(pairs)} pairs"
         left_out.append(f"To limit its time and size, the page has {stored}.")
     return Survey(layout, faults, answers, " ".join(left_out))
+
+
+def _what_if(loaded: Loaded[Any], faults: Faults) -> WhatIf:
+    assert isinstance(loaded.family, Simulator)
+    return loaded.family.what_if(loaded, [fault.step for fault in faults], now=False)
+
+
+def _asked(loaded: Loaded[Any], faults: Faults) -> WhatIf | str:
+    """Runs in a worker, which can send no function that draws."""
+    try:
+        answer = _what_if(loaded, faults)
+    except InputError as impossible:
+        return str(impossible)
+    return replace(answer, outcomes=[replace(o, picture=None, data={}) for o in answer.outcomes])
 
 
 def _typical_nodes(layout: Layout, healthy: WhatIf) -> set[str]:

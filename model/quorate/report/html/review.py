@@ -41,7 +41,7 @@ MOST_DRAWN = 12
 """Of the runs that only sections link to, this many get a picture."""
 
 MAP_SECONDS = 15.0
-"""The CPU time for the answers on the map, and again for those after the advised change."""
+"""The time for the answers on the map, and again for those after the advised change."""
 
 
 @dataclass(frozen=True)
@@ -157,13 +157,15 @@ def page(review: Review) -> str:
 @dataclass(frozen=True)
 class ReviewBuilder:
     """Makes the review of any family. A family adds to it by overriding the methods from `answers`
-    on. Further work may take `seconds`; `parts` collects what could not be made."""
+    on. Further work may take `seconds` and use `processes`; `parts` collects what could not be
+    made."""
 
     checked: Checked
     advice: Advice
     render: Render
     seconds: float
     parts: Parts
+    processes: int = 1
 
     def review(self) -> Review:
         """The contents of the page, without the parts that fail."""
@@ -269,16 +271,18 @@ class ReviewBuilder:
             return None
 
         def surveyed(config: Any) -> Survey:
-            what_if = partial(family.what_if, replace(loaded, config=config), now=False)
-            return survey(family.layout(config), what_if, min(self.seconds, MAP_SECONDS))
+            layout, seconds = family.layout(config), min(self.seconds, MAP_SECONDS)
+            return survey(replace(loaded, config=config), layout, seconds, self.processes)
 
         replays = []
         for run in runs:
             if run.outline is None or run.result.run is None:
                 continue
             if states := family.states(run.result.run.explanation):
-                steps = zip((step.text for step in run.outline.steps), states, strict=True)
-                replays.append(Replay(run.anchor, run.result.title, [*steps]))
+                texts = [step.text for step in run.outline.steps]
+                texts[-1] = " ".join((texts[-1], *run.outline.conclusion))
+                steps = [*zip(texts, states, strict=True)]
+                replays.append(Replay(run.anchor, run.result.title, steps))
         repair = next((r for r in self.advice.repairs if r.commands.make), None)
         return ClusterMap(
             surveyed(loaded.config),

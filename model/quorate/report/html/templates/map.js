@@ -24,9 +24,8 @@
       const steps = replays[chosen.replay];
       const { text, parts } = steps[chosen.position];
       const isLast = chosen.position === steps.length - 1;
-      const title = find("replay").selectedOptions[0].textContent;
       return {
-        heading: `Counterexample: ${title}`,
+        heading: "A counterexample.",
         verdict: chosen.position ? `Step ${chosen.position} of ${steps.length - 1}` : "Start",
         mark: isLast ? "fail" : "note", summary: text, parts, count: steps.length,
       };
@@ -45,7 +44,8 @@
     return {
       heading, count, verdict: answer.verdict, mark: answer.mark,
       remark: shared[answer.remark], following: shared[answer.next],
-      summary: outcome && which + outcome.summary, lines: shared[outcome?.lines], parts: outcome?.parts,
+      summary: outcome && which + outcome.summary, failing: outcome?.failing,
+      lines: shared[outcome?.lines], parts: outcome?.parts,
     };
   }
 
@@ -79,6 +79,7 @@
     find("verdict").firstElementChild.textContent = `${shown.verdict}.`;
     find("verdict").lastElementChild.textContent = shown.remark ?? "";
     find("summary").textContent = shown.summary ?? "";
+    find("failing").textContent = shown.failing ?? "";
     find("lines").replaceChildren(...(shown.lines ?? []).map((line) => element("li", line)));
     find("next").textContent = shown.following ?? "";
     find("command").hidden = !shown.command;

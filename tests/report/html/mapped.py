@@ -1,0 +1,58 @@
+"""Reviews with whole maps: a small cluster of each family."""
+
+import tempfile
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+import quorate
+from quorate.report.html.review import page
+from tests.cli.running import quorate as command
+
+EXAMPLES = ("availability-group", "corosync-qdevice", "pacemaker-drbd", "proxmox-pair")
+
+ROOMS = """\
+totem {
+  version: 2
+  cluster_name: rooms
+}
+nodelist {
+  node {
+    name: ash
+    nodeid: 1
+    ring0_addr: 192.0.2.1
+  }
+  node {
+    name: <i>elm</i>'&
+    nodeid: 2
+    ring0_addr: 192.0.2.2
+  }
+}
+quorum {
+  provider: corosync_votequorum
+}
+"""
+"""It survives no crash, and a name is markup."""
+
+
+@cache
+def reviewed(name):
+    """The review of an example or of `ROOMS`, and the text of its page."""
+    with tempfile.TemporaryDirectory() as scratch, pytest.MonkeyPatch.context() as patch:
+        patch.setattr("quorate.report.html.review.MAP_SECONDS", 600.0)
+        folder = Path(scratch)
+        if name == "rooms":
+            (folder / "corosync.conf").write_text(ROOMS, encoding="utf-8")
+        else:
+            assert command("init", name, cwd=folder).returncode == 0
+        [path] = folder.iterdir()
+        limits = quorate.Limits(seconds=600)
+        [done] = quorate.review(path, output=folder / "review", limits=limits).reviews
+        assert not done.problems
+        return done, page(done.review)
+
+
+def what_if(done, steps):
+    loaded = done.checked.loaded
+    return loaded.family.what_if(loaded, steps, now=False)

@@ -1,0 +1,122 @@
+"""The map, the table of faults and the claims of one page say the same."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+import quorate
+from quorate.checker.layout import Layout, PlacedNode, PlacedWitness
+from quorate.report.html import faults
+from quorate.report.html.cluster_map import Verdict
+from quorate.report.html.faults import Fate, single_faults, survey
+from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
+from tests.report.html.mapped import EXAMPLES, reviewed
+
+STOPPED = {Fate.STOPS, Fate.CUT_OFF}
+TWO_SITES = Layout(
+    [PlacedNode("a", "east"), PlacedNode("b", "west")],
+    ["east", "west", "empty"],
+    {"line": ("west", "east")},
+    PlacedWitness("QDevice", "east"),
+)
+
+
+def test_each_part_has_its_faults():
+    assert [fault.step for fault in single_faults(TWO_SITES)] == [
+        *("lose-site east", "split east", "lose-site west", "split west"),
+        *("lose-link line", "lose-witness"),
+        *("crash a", "shutdown a", "isolate a", "crash b", "shutdown b", "isolate b"),
+    ]
+    with_witness = [fault.step for fault in single_faults(TWO_SITES) if fault.takes_witness]
+    assert with_witness == ["lose-site east", "lose-witness"]
+
+
+@pytest.mark.parametrize(
+    ("endings", "text", "mark"),
+    [
+        ([([["b"]], True)], "runs", "pass"),
+        ([([["b"]], None)], "runs, but a role may fail", "warning"),
+        ([([["b"]], False)], "runs, but a role fails", "fail"),
+        ([([["a"]], True)], "runs only where it is cut off", "fail"),
+        ([([["b"]], True), ([], False)], "at worst, stops", "fail"),
+        ([([["a"], ["b"]], True)], "split brain", "fail"),
+        ([], "unknown", "undecided"),
+    ],
+)
+def test_only_a_cluster_that_surely_runs_all_roles_passes(endings, text, mark):
+    [isolation] = (fault for fault in single_faults(TWO_SITES) if fault.step == "isolate a")
+    outcomes = [
+        WhatIfOutcome(running, "", services=[Service("web", (), "", runs)])
+        for running, runs in endings
+    ]
+    verdict = Verdict.of(WhatIf(None, (), outcomes), (isolation,))
+    assert (verdict.text, verdict.mark) == (text, mark)
+
+
+@pytest.mark.parametrize("name", [*EXAMPLES, "rooms"])
+def test_map_table_and_claims_agree(name):
+    done, text = reviewed(name)
+    cluster_map = done.review.map
+    assert not cluster_map.as_it_is.left_out
+    assert len(text) < 400_000
+
+    data, table = cluster_map.data(), {row.step: row.verdict for row in cluster_map.rows}
+    view = data["views"][0]
+    for number, fault in enumerate(view["faults"]):
+        shown = data["shared"][view["answers"][str(number)]]
+        assert shown["verdict"].lower() == table[fault["step"]].text
+
+    compared = 0
+    for result in done.review.results:
+        word = {
+            "survives-crash(1)": "crash ",
+            "survives-isolation(1)": "isolate ",
+            "survives-witness(1)": "lose-witness",
+            "survives-site(1)": "lose-site ",
+        }.get(result.title)
+        fates = {verdict.fate for step, verdict in table.items() if word and step.startswith(word)}
+        if fates and result.is_proved:
+            assert not fates & STOPPED, result.title
+        elif fates and result.counterexample is not None:
+            assert fates & STOPPED, result.title
+        compared += bool(fates)
+    assert compared
+
+
+def test_the_advised_change_is_asked_too_and_each_counterexample_is_played():
+    done, _ = reviewed("rooms")
+    cluster_map = done.review.map
+    [crash] = (fault for fault in cluster_map.as_it_is.faults if fault.step == "crash ash")
+    before, after = (Verdict.of(s.answers[crash,], (crash,)) for s in cluster_map.surveys)
+    assert (before.text, after.text) == ("stops", "runs")
+    assert [replay.anchor for replay in cluster_map.replays] == [r.anchor for r in done.review.runs]
+
+
+def test_a_page_says_its_failure_once():
+    done, text = reviewed("rooms")
+    header, rest = text.split("</header>")
+    beginning = done.review.why[:20]
+    assert beginning in header
+    assert f"<p>{beginning}" not in rest.split('id="failures"')[0]
+
+
+def test_a_large_cluster_has_pairs_of_few_nodes_and_says_so(tmp_path, monkeypatch):
+    nodes = "".join(
+        f"node {{\nname: n{n}\nnodeid: {n}\nring0_addr: 192.0.2.{n}\n}}\n" for n in range(1, 10)
+    )
+    path = tmp_path / "corosync.conf"
+    quorum = "quorum {\nprovider: corosync_votequorum\n}\n"
+    path.write_text(f"totem {{\nversion: 2\ncluster_name: c\n}}\nnodelist {{\n{nodes}}}\n{quorum}")
+    loaded = quorate.load(path)
+    layout = loaded.family.layout(loaded.config)
+    monkeypatch.setattr(faults, "MOST_PAIRS", 4)
+    found = survey(loaded, layout, 600, 1)
+    assert {fault.part for pair in found.answers if pair[1:] for fault in pair} == {"n1", "n2"}
+    assert found.left_out == (
+        "Of the nodes that have the same site, votes and roles, only the first 2 are in pairs. "
+        "To limit its time and size, the page has 27 of 27 single faults and 4 of 18 pairs."
+    )
+    without_time = replace(reviewed("rooms")[0].review.map, as_it_is=survey(loaded, layout, 0, 1))
+    assert without_time.rows == []
+    assert json.dumps([*without_time.data()["views"][0]["answers"]]) == '[""]'

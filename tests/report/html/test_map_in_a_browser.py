@@ -1,0 +1,122 @@
+"""Clicks through the map of each family, and compares it with what-if."""
+
+from itertools import islice
+
+import pytest
+
+from tests.report.html.mapped import EXAMPLES, reviewed, what_if
+from tests.report.html.test_page_in_a_browser import browser
+
+__all__ = ["browser"]
+
+pytestmark = pytest.mark.external
+
+
+@pytest.fixture
+def opened(browser, tmp_path):
+    window, errors = browser.new_page(viewport={"width": 1200, "height": 800}), []
+    window.on("pageerror", lambda error: errors.append(str(error)))
+    window.on("console", lambda message: errors.append(message.text))
+
+    def open_page(name, address=""):
+        path = tmp_path / "page.html"
+        path.write_text(reviewed(name)[1], encoding="utf-8")
+        window.goto("about:blank")
+        window.goto(path.as_uri() + address)
+        return window
+
+    yield open_page
+    window.close()
+    assert errors == []
+
+
+def part(page, name):
+    buttons = page.locator(".view:not([hidden]) [data-part]").all()
+    return next(button for button in buttons if button.get_attribute("data-part") == name)
+
+
+def click(page, fault):
+    page.get_by_role("radio", name=fault.action).check()
+    part(page, f"{fault.kind} {fault.part}").click()
+
+
+def with_quorum(page):
+    states = page.eval_on_selector_all(
+        '.view:not([hidden]) [data-part^="node "]',
+        "all => all.map((one) => [one.dataset.part, one.querySelector('.state').textContent])",
+    )
+    return {name.removeprefix("node ") for name, text in states if "has quorum" in text}
+
+
+@pytest.mark.parametrize("name", EXAMPLES)
+def test_clicks_show_what_what_if_answers(opened, name):
+    page, (done, _) = opened(name), reviewed(name)
+    assert page.locator(".view").first.bounding_box()["y"] < 600
+    stored = done.review.map.as_it_is.answers
+    pairs = [faults for faults in stored if faults[1:] and not isinstance(stored[faults], str)]
+    for faults in (*(faults for faults in stored if len(faults) == 1), *islice(pairs, 0, None, 9)):
+        page.click("#map-reset")
+        for fault in faults:
+            click(page, fault)
+        answer, shown = what_if(done, [fault.step for fault in faults]), []
+        for _ in answer.outcomes:
+            summary = page.inner_text("#map-summary").partition(": ")[2]
+            shown.append((summary, sorted(with_quorum(page))))
+            if not answer.certain:
+                page.locator("#map-steps button").last.click(force=True)
+        assert sorted(shown) == sorted(
+            (f"{outcome.summary}.", sorted(node for nodes in outcome.running for node in nodes))
+            for outcome in answer.outcomes
+        )
+        assert page.inner_text("#map-next").lower().rstrip(".") == answer.next_failure.lower()
+
+
+def test_the_keyboard_chooses_a_fault_and_the_address_keeps_it(opened):
+    page = opened("rooms")
+    marked_up = "<i>elm</i>'&"
+    part(page, f"node {marked_up}").focus()
+    page.keyboard.press("Enter")
+    page.get_by_role("switch").check()
+    page = opened("rooms", "#" + page.url.partition("#")[2])
+    assert marked_up in page.inner_text("[role=status] #map-faults")
+    assert part(page, f"node {marked_up}").get_attribute("aria-pressed") == "true"
+    assert with_quorum(page) == {"ash"}
+    page.get_by_role("switch").uncheck()
+    assert page.inner_text("#map-verdict strong") == "Stops."
+    part(page, f"node {marked_up}").click()
+    assert page.inner_text("#map-faults") == "No fault."
+
+
+def test_three_faults_get_the_command_and_no_guess(opened):
+    page = opened("corosync-qdevice")
+    for button in page.locator(".view:not([hidden]) .part").all():
+        button.click()
+    assert page.inner_text("#map-verdict strong") == "Not stored."
+    assert page.inner_text("#map-command").endswith("'lose-witness'")
+    assert with_quorum(page) == set()
+
+
+def test_a_counterexample_plays_on_the_map(opened):
+    page = opened("rooms")
+    page.locator("#run-1").get_by_role("link", name="Play it on the map").click()
+    page.wait_for_function("() => document.getElementById('map-replay').value")
+    assert page.inner_text("#map-verdict strong") == "Start."
+    assert page.locator(".view:not([hidden]) [data-look=down]").count() == 0
+    page.locator("#map-steps button").last.click()
+    assert page.locator(".view:not([hidden]) [data-look=down]").count() == 1
+
+
+@pytest.mark.parametrize("address", ["#fault=nothing&at=-3", "#play=constructor&at=99", "#at=x"])
+def test_a_foreign_address_shows_the_healthy_cluster(opened, address):
+    assert opened("rooms", address).inner_text("#map-faults") == "No fault."
+
+
+def test_the_map_fits_a_phone_and_is_a_table_on_paper(opened):
+    page = opened("availability-group")
+    page.set_viewport_size({"width": 360, "height": 700})
+    assert page.evaluate("document.documentElement.scrollWidth") <= 360
+    assert not page.is_visible("#faults table")
+    page.emulate_media(media="print")
+    page.evaluate("dispatchEvent(new Event('beforeprint'))")
+    assert page.is_visible("#faults table")
+    assert not page.is_visible(".tools")
