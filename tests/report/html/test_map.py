@@ -56,10 +56,10 @@ def test_only_a_cluster_that_surely_runs_all_roles_passes(endings, text, mark):
 
 @pytest.mark.parametrize("name", [*EXAMPLES, "rooms"])
 def test_map_table_and_claims_agree(name):
-    done, text = reviewed(name)
+    done, _ = reviewed(name)
     cluster_map = done.review.map
     assert not cluster_map.as_it_is.left_out
-    assert len(text) < 400_000
+    assert len(json.dumps(cluster_map.data())) < 100_000
 
     data, table = cluster_map.data(), {row.step: row.verdict for row in cluster_map.rows}
     view = data["views"][0]
