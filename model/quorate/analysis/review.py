@@ -120,7 +120,7 @@ def _of_cluster(
         search = partial(find_advice, loaded, limits, checked.results, monotonic() + SEARCH_SECONDS)
         advice = parts.made("what to change", search, without_search(loaded, checked.results))
     kind = loaded.family.review_builder if isinstance(loaded.family, Reviewer) else ReviewBuilder
-    return kind(checked, advice, render, limits.seconds, parts)
+    return kind(checked, advice, render, limits.seconds, parts, limits.processes)
 
 
 def _review(

@@ -16,8 +16,8 @@ from quorate.checker.notes import Note
 from quorate.errors import InputError
 from quorate.families.kit import promises
 from quorate.families.kit.cluster import Cluster
-from quorate.report.text.availability import Availability
 from quorate.families.kit.layout import layout_of, states_of
+from quorate.report.text.availability import Availability
 
 
 class ClusterFamily(Family[C]):
@@ -85,6 +85,7 @@ class ClusterFamily(Family[C]):
         from quorate.families.kit.availability import availability  # noqa: PLC0415
 
         return availability(loaded, self.cluster_of(loaded.config))
+
     def layout(self, config: C) -> Layout:
         """Extend it with votes and storage."""
         return layout_of(self.cluster_of(config))

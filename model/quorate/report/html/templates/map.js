@@ -62,7 +62,7 @@
       button.classList.toggle("cut", Boolean(state?.cut));
       const words = [state?.text, state?.cut && !chosen.replay && "cut off"];
       button.querySelector(".state").textContent = words.filter(Boolean).join(", ");
-      button.querySelector(".roles").replaceChildren(...(state?.roles ?? []).map((role) => element("i", `${role} `)));
+      button.querySelector(".roles").replaceChildren(...(state?.roles ?? []).map((role) => element("span", `${role} `)));
     }
   }
 
@@ -120,6 +120,7 @@
   for (const button of map.querySelectorAll("[data-part]")) {
     button.addEventListener("click", () => toggle(button.dataset.part));
   }
+  for (const link of document.querySelectorAll("a[data-address]")) link.hash = link.dataset.address;
   for (const [button, by] of [[back, -1], [next, 1]]) {
     button.addEventListener("click", () => {
       if (button.getAttribute("aria-disabled") === "true") return;
