@@ -36,4 +36,6 @@ def _state(cell: Cell, name: str, *, is_split: bool) -> PartState:
     if is_cut_off:
         others = sorted(cell.partition - {name})
         lines.append(f"with {named(others)}" if others else "alone")
+    if cell.cause:
+        lines.append(f"cause: {cell.cause}")
     return PartState(cell.look, ", ".join(dict.fromkeys(lines)), cell.roles, is_cut_off)
