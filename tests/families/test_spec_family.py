@@ -195,3 +195,11 @@ def test_a_setting_that_touches_one_claim_leaves_the_others_decided(page):
     assert unknown == ["survives-crash(1)", "survives-isolation-then-crash"]
     stored = json.loads(json.dumps(loaded.family.encode(claims[0].scenario)))
     assert loaded.family.decode(stored) == claims[0].scenario
+
+
+def test_a_family_gets_availability_and_reboots_from_the_kit():
+    write("with.toml", "availability.nodes = 90")
+    figures = q.availability("safe.ministore", supplement="with.toml")
+    assert figures.tables[0].rows[0][:2] == ("the cluster", "97.20 %")
+    assert q.what_if("safe.ministore", "reboot oak").course[2].startswith("1. reboot oak (up again)")
+    assert "does not model" in q.what_if("safe.ministore", "standby oak").reason

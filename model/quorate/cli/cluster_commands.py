@@ -75,17 +75,17 @@ def compare(before: Path, after: Path, limits: Limits, *, as_json: bool) -> None
 def what_if(file: Path, steps: Sequence[str], *, as_json: bool, **options: Any) -> None:
     """Show every outcome of some steps, such as crashes, for the cluster in FILE.
 
-    Each STEP is one argument, so put it in quotation marks. The cluster settles after each. For
-    Windows and corosync, the answer ends with the smallest further failure that would stop
-    the cluster.
+    Each STEP is one argument, so put it in quotation marks. The cluster settles after each. The
+    answer ends with the further failures that would stop the cluster.
 
     \b
-    "crash A"  "crash A,B"  "shutdown A"  "stop A"  "start A,B"  "force A"
-    "start-prevented A"  "isolate A"  "split A,B C,D"  "lose-site S"
+    "crash A"  "crash A,B"  "shutdown A"  "stop A"  "start A,B"  "reboot A"
+    "standby A"  "end-standby A"  "fail RESOURCE"  "force A"  "start-prevented A"
+    "isolate A"  "split A,B C,D"  "lose-site S"  "lose-link L"  "repair-link L"
     lose-witness  repair-witness  heal
 
-    start-prevented is for Windows only. Proxmox VE also has "reboot A", "maintenance A" and
-    "end-maintenance A".
+    drain and pause mean standby, and so does maintenance, except for Pacemaker. resume ends it.
+    start-prevented is for Windows only.
     """
     answer = outcomes_of(file, steps, **options)
     printer = Printer(leaves_files=options["output"] is not None)
@@ -101,10 +101,10 @@ def what_if(file: Path, steps: Sequence[str], *, as_json: bool, **options: Any) 
 @supplement_option
 @json_option
 def availability(file: Path, supplement: Path | None, *, as_json: bool) -> None:
-    """Estimate how much of the time a Windows cluster runs, and what stops it.
+    """Estimate how much of the time a cluster runs, and what stops it.
 
-    The figures follow exactly from how reliable each part is, and from the risks that parts share,
-    as the file says them. Values that the file does not give are assumed, and marked.
+    The figures follow from how reliable each part is, and from the risks that parts share, as FILE
+    or the file of --with says them. Values that neither gives are assumed, and marked.
     """
     figures = estimate_availability(file, supplement=supplement)
     finish(json_output(figures.to_json()) if as_json else figures.lines(), figures.exit_code)

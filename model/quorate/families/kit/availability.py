@@ -256,7 +256,7 @@ class _Figures:
             harmless = "" if self.strengths[0].sets else " None of them stops the cluster."
             yield (
                 f"Only sets of up to {number_of(size, 'fault')} were tried.{harmless} Larger ones "
-                f"count as stops, and make up {minutes(Fraction(1 - rest))} of the minutes a year."
+                f"count as stops, and make up {minutes(Fraction(1 - rest))} minutes a year."
             )
         if self.reasons:
             yield f"What is unknown counts as a stop. The first such case is {self.reasons[0]}."

@@ -46,11 +46,12 @@ class StepKind(enum.Enum):
     REPAIR_LINK = "repair-link"
     DRAIN = "standby"
     RESUME = "end-standby"
+    FAIL = "fail"
 
 
 _WITHOUT_NAMES = {StepKind.LOSE_WITNESS, StepKind.REPAIR_WITNESS, StepKind.HEAL}
 _OF_LINKS = {StepKind.LOSE_LINK, StepKind.REPAIR_LINK}
-_OF_PAUSES = {StepKind.DRAIN, StepKind.RESUME}
+_NOT_IN_PROMISES = {*_OF_LINKS, StepKind.DRAIN, StepKind.RESUME, StepKind.FAIL}
 _REPAIRS = {
     StepKind.START,
     StepKind.RESUME,
@@ -103,6 +104,7 @@ class Faulty:
     apart: frozenset[frozenset[str]] = frozenset()
     hidden: frozenset[str] = frozenset()
     is_split: bool = False
+    failed_role: str = ""
 
     @classmethod
     def at_start(cls, cluster: Cluster, now: Snapshot | None) -> "Faulty":
@@ -177,19 +179,18 @@ def _step(
     if len(text) > MOST_CHARACTERS:
         raise StepError(f"it is longer than {MOST_CHARACTERS} characters; write one step")
     word, rest = word_and_rest(text)
-    word = kind_among(word, [*_KINDS, "reboot", "fail"])
+    word = kind_among(word, [*_KINDS, "reboot"])
     kind = _KINDS.get(word)
-    if links is None and kind in {None, *_OF_LINKS, *_OF_PAUSES}:
+    if kind is None or (links is None and kind in _NOT_IN_PROMISES):
         remedy = "; write a shutdown and a start" if word == "reboot" else ""
         raise UnknownStep(f"quorate does not model this step here{remedy}")
-    if not rest and kind in {None, *_OF_LINKS, *_OF_PAUSES}:
+    if not rest and kind in _NOT_IN_PROMISES:
         raise StepError("a name is missing; put the whole step in quotation marks")
-    if kind is None:
-        service_in(rest, cluster.group_names, "role")
-        raise UnknownStep(
-            "what-if does not follow a role that fails by itself; the claims of quorate check "
-            "about that role do"
-        )
+    if before.failed_role:
+        raise UnknownStep("quorate follows the failure of a role only as the last step")
+    if kind is StepKind.FAIL:
+        role = service_in(rest, cluster.group_names, "role")
+        return ScriptStep(text, kind, (), "", replace(before, failed_role=role))
     if kind in _OF_LINKS:
         return _link_step(ScriptStep(text, kind, (), "", before), rest, cluster, links or ())
     if kind in _WITHOUT_NAMES:
@@ -278,7 +279,7 @@ def _after(step: ScriptStep, cluster: Cluster, before: Faulty) -> Faulty:
     if cluster.pool and kind not in _REPAIRS and before.drained - before.off - nodes:
         raise UnknownStep("quorate does not model what a drained node's drives do for the pool")
     match kind:
-        case StepKind.LOSE_LINK | StepKind.REPAIR_LINK:
+        case StepKind.LOSE_LINK | StepKind.REPAIR_LINK | StepKind.FAIL:
             return step.after
         case StepKind.DRAIN:
             refuse(nodes & (before.off | before.stopped), "is down; start it first")

@@ -251,7 +251,7 @@ class Script:
                 yield _if(state.witness_up, ActionLabel.WITNESS_FAILURE)
             case StepKind.REPAIR_WITNESS:
                 yield _if(Not(state.witness_up), ActionLabel.WITNESS_RETURN)
-            case StepKind.DRAIN | StepKind.RESUME:
+            case StepKind.DRAIN | StepKind.RESUME | StepKind.FAIL:
                 # M6: a paused node stays a member, and votes.
                 yield [_Move(SKIP, _TRUE)]
             case StepKind.LOSE_LINK:

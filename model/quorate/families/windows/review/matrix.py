@@ -67,7 +67,13 @@ class PairCell:
             return fate.value
         if self.at_once is not None:
             return TIMING if self.at_once.fate.is_stop else Fate.UNKNOWN.value
-        return PARTLY if self.without or self.cut_off else fate.value
+        return self.word_in_turn
+
+    @property
+    def word_in_turn(self) -> str:
+        """The worst that is true if the cluster settles between the two."""
+        is_partly = self.in_turn.fate is Fate.RUNS_ON and (self.without or self.cut_off)
+        return PARTLY if is_partly else self.in_turn.fate.value
 
     @property
     def anchor(self) -> str | None:
@@ -79,8 +85,8 @@ class PairCell:
         return tuple(cell.fate for cell in (self.in_turn, self.at_once) if cell is not None)
 
 
-Consequence: TypeAlias = tuple[Fate, tuple[str, ...]]
-"""What becomes of the cluster, and what else is true then, in words."""
+Consequence: TypeAlias = tuple[tuple[Fate, str], tuple[str, ...]]
+"""What becomes of the cluster with its word in the legend, and what else is true then, in words."""
 
 
 @dataclass(frozen=True)
@@ -169,7 +175,8 @@ class Matrix:
             following: dict[Consequence, list[MatrixRow]] = {}
             for second, cell in zip(self.rows, first.after, strict=True):
                 if first.goes_on and cell.then:
-                    following.setdefault((cell.in_turn.fate, cell.then), []).append(second)
+                    fate = cell.in_turn.fate, cell.word_in_turn
+                    following.setdefault((fate, cell.then), []).append(second)
             if following:
                 yield number, first, following
 
@@ -190,7 +197,8 @@ class Matrix:
             Fate.UNKNOWN.value: "This was not decided in time.",
         }
         words = {row.word for row in self.rows}
-        words |= {cell.word for row in self.rows if row.goes_on for cell in row.after}
+        cells = [cell for row in self.rows if row.goes_on for cell in row.after]
+        words |= {cell.word for cell in cells} | {c.word_in_turn for c in cells if c.then}
         return {word: meaning for word, meaning in meanings.items() if word in words}
 
     @property

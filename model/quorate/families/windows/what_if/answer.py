@@ -30,6 +30,7 @@ _OF_OWNERS = frozenset(
 _NEVER_IDLE = {
     StepKind.DRAIN,
     StepKind.RESUME,
+    StepKind.FAIL,
     StepKind.LOSE_LINK,
     StepKind.REPAIR_LINK,
     StepKind.HEAL,
@@ -108,6 +109,8 @@ class _Answer:
             yield "a drain pauses the node, which keeps its vote, and moves the roles that can go"
         if any(step.kind is StepKind.RESUME for step in steps):
             yield "a node resumes without failback"
+        if any(step.kind is StepKind.FAIL for step in steps):
+            yield "any resource of the role fails, and keeps failing on that node alone"
         if len({step.number for step in steps}) < len(steps):
             yield SLOW_REBOOT
 

@@ -26,10 +26,12 @@ class Location:
 
 
 class _Owner(NamedTuple):
-    """A role `is_held` offline if it came to the node while that was paused (M6)."""
+    """A role `is_held` offline if it came to the node while that was paused (M6). If it
+    `has_failed` there, it has not failed over."""
 
     node: str
     is_held: bool = False
+    has_failed: bool = False
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,7 @@ class Roles:
         owners = frozenset(owner.node for owner in owned)
         places = frozenset(filter(None, (owners & nodes for nodes in self.running)))
         obstacles = [*self._obstacles(group, owners, was_moved=any(moved for _, moved in followed))]
+        obstacles += self._after_failure(group, owned)
         if held := {owner for owner in owned if owner.is_held}:
             is_certain = held == owned and owners <= self.script.faulty[-1].paused
             obstacles.append(("a paused node brings no role online", is_certain))
@@ -58,6 +61,33 @@ class Roles:
         if certain:
             return Location(places, False, certain[0])
         return Location(places, None, obstacles[0][0]) if obstacles else Location(places, True)
+
+    def _after_failure(self, group: Group, owned: Collection[_Owner]) -> Iterator[tuple[str, bool]]:
+        """As `_obstacles`."""
+        cluster, failed = self.script.cluster, self.script.faulty[-1].failed_role
+        if any(owner.has_failed for owner in owned):
+            why = (
+                "it has failed, and its restart actions, failover threshold or owners keep it there"
+            )
+            yield why, all(owner.has_failed for owner in owned)
+        is_other = failed and failed != group.name
+        if is_other and (cluster.keepers(group) or cluster.start_conditions(group.name)):
+            yield "it needs other roles, and one has failed", False
+
+    def _failed_over(
+        self, group: Group, owner: _Owner, members: frozenset[str], *, has_counted: bool
+    ) -> Iterator[_Owner]:
+        """R6, G3. If it `has_counted`, earlier failovers may have used up the threshold."""
+        actions = {resource.restart.moves_group for resource in group.resources} or {True}
+        heirs = self._next(
+            group, owner.node, members - {owner.node}, members, self.script.steps[-1]
+        )
+        paused = self.script.faulty[-1].paused
+        can_move = True in actions and group.failover_threshold != 0 and heirs
+        if can_move:
+            yield from (_Owner(node, node in paused) for node in heirs)
+        if not can_move or False in actions or has_counted or heirs <= paused:
+            yield owner._replace(has_failed=True)
 
     def _obstacles(
         self, group: Group, owners: frozenset[str], *, was_moved: bool
@@ -137,12 +167,19 @@ class Roles:
                 earlier = frozenset[str]().union(*(old for old in before if old & nodes & kept))
                 for owner in {own for own in owners if own.node in earlier} or owners:
                     has_stayed = owner.node in nodes & earlier
+                    if has_stayed and step and step.after.failed_role == group.name:
+                        has_counted = was_moved or self.script.now is not None
+                        moved.update(
+                            self._failed_over(group, owner, nodes, has_counted=has_counted)
+                        )
+                        continue
                     was_moved |= not has_stayed
                     for node in self._next(group, owner.node, nodes, earlier, step):
                         is_new = not has_stayed or node != owner.node
                         moved.add(_Owner(node, node in paused) if is_new else owner)
             owners, before = frozenset(moved) or owners, after
-        return owners, was_moved
+        is_failed = self.script.faulty[-1].failed_role == group.name
+        return owners, was_moved or is_failed
 
     def _next(
         self,

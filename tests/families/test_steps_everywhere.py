@@ -1,0 +1,270 @@
+"""The same steps of what-if, and availability, in every family."""
+
+import random
+import re
+from fractions import Fraction
+from pathlib import Path
+
+import jsonschema
+import pytest
+
+import quorate
+from quorate.errors import InputError
+from quorate.families.windows.availability.figures import schema
+from tests.families.pacemaker.test_claims import APP, text
+
+ROOT = Path(__file__).parents[2]
+EXAMPLES = {path.stem: path for path in ROOT.glob("model/quorate/families/*/examples/*")}
+THREE, QDEVICE = EXAMPLES["corosync-three-nodes"], EXAMPLES["corosync-qdevice"]
+CEPH, DRBD = EXAMPLES["proxmox-ceph"], EXAMPLES["pacemaker-drbd"]
+SQL, STRETCHED = EXAMPLES["failover-cluster-instance"], EXAMPLES["stretched-cluster"]
+ROLE = "SQL Server (MSSQLSERVER)"
+PDU = "primitive pdu stonith:fence_apc"
+TWO_ROOMS = """
+sites = ["East", "West"]
+nodes = [{ name = "node1", site = "East" }, { name = "node2", site = "West" }]
+witness.site = "West"
+"""
+FIBRE = 'links = [{ name = "Fibre", sites = ["East", "West"] }]\n'
+
+
+@pytest.fixture
+def file(tmp_path):
+    def write(content, name="with.toml"):
+        (tmp_path / name).write_text(content, encoding="utf-8")
+        return tmp_path / name
+
+    return write
+
+
+@pytest.fixture
+def crm(file):
+    return lambda nodes, *lines: file(text(nodes, *lines), "lab.crm")
+
+
+def running(answer):
+    assert not answer.reason
+    return [[*map(list, outcome.running)] for outcome in answer.outcomes]
+
+
+def fates(answer, name):
+    assert not answer.reason
+    return [([*s.nodes], s.runs) for o in answer.outcomes for s in o.services if s.name == name]
+
+
+@pytest.mark.parametrize("path", [THREE, CEPH, DRBD, SQL], ids=lambda path: path.stem)
+def test_a_family_answers_for_the_healthy_cluster(path):
+    loaded = quorate.load(path)
+    (outcome,) = loaded.family.what_if(loaded, [], now=False).outcomes
+    assert len(outcome.running) == 1
+    assert all(service.runs for service in outcome.services)
+
+
+def test_the_command_needs_a_step():
+    with pytest.raises(InputError, match='name a step, such as "crash node1"'):
+        quorate.what_if(THREE)
+
+
+@pytest.mark.parametrize("word", ["standby", "drain", "pause"])
+@pytest.mark.parametrize(
+    ("path", "node", "service", "left"),
+    [(CEPH, "pve1", "vm:101", "pve3"), (DRBD, "nfs1", "nfs", "nfs2"), (SQL, "SQL1", ROLE, "SQL2")],
+)
+def test_a_node_in_standby_stays_a_member_without_services(word, path, node, service, left):
+    answer = quorate.what_if(path, f"{word} {node}")
+    assert node in running(answer)[0][0]
+    assert fates(answer, service) == [([left], True)]
+
+
+def test_maintenance_is_standby_except_for_pacemaker():
+    assert fates(quorate.what_if(SQL, "maintenance SQL1"), ROLE) == [(["SQL2"], True)]
+    assert "unmanaged" in quorate.what_if(DRBD, "maintenance nfs1").reason
+
+
+def test_a_node_in_standby_takes_nothing_over_until_it_resumes():
+    assert fates(quorate.what_if(DRBD, "standby nfs1", "crash nfs2"), "nfs") == [([], False)]
+    again = quorate.what_if(DRBD, "standby nfs1", "crash nfs2", "unstandby nfs1")
+    assert fates(again, "nfs") == [(["nfs1"], True)]
+    assert fates(quorate.what_if(SQL, "drain SQL1", "crash SQL2"), ROLE) == [(["SQL1"], False)]
+    again = quorate.what_if(SQL, "drain SQL1", "resume SQL1", "crash SQL2")
+    assert fates(again, ROLE) == [(["SQL1"], True)]
+
+
+def test_a_reboot_shows_the_time_between_and_counts_as_one_step():
+    answer = quorate.what_if(THREE, "crash node3", "reboot node1")
+    assert answer.steps == ["crash node3", "reboot node1"]
+    assert re.fullmatch(r"2\. reboot node1 \(down\)\..*activity blocked\.", answer.course[2])
+    assert running(answer) == [[["node1", "node2"]]]
+    assert quorate.what_if(SQL, "reboot SQL1").course[1] == "1. reboot SQL1 (down): SQL2 runs."
+    for path, node in ((THREE, "node1"), (SQL, "SQL1"), (CEPH, "pve1"), (DRBD, "nfs1")):
+        with pytest.raises(InputError, match=f"step 3, 'reboot {node}': {node} is down"):
+            quorate.what_if(path, f"reboot {node}", f"crash {node}", f"reboot {node}")
+
+
+def test_a_lost_link_leaves_the_side_with_the_qdevice(file):
+    def after(links, *steps):
+        return running(quorate.what_if(QDEVICE, *steps, supplement=file(TWO_ROOMS + links)))
+
+    both = [[["node1", "node2"]]]
+    assert after("", "lose-link East - West") == [[["node2"]]]
+    assert after(FIBRE, "lose-link Fibre", "repair-link Fibre") == both
+    two = FIBRE.replace("}]", '}, { name = "Radio", sites = ["East", "West"] }]')
+    assert after(two, "lose-link Fibre") == both
+    assert after(two, "lose-link Fibre", "lose-link Radio") == [[["node2"]]]
+    assert after(FIBRE, "isolate node1", "lose-link Fibre", "repair-link Fibre") == [[["node2"]]]
+
+
+def test_a_link_that_a_third_site_bridges_is_unknown(file):
+    nodes = ", ".join(f'{{ name = "node{n}", site = "s{n}" }}' for n in (1, 2, 3))
+    sites = file(f'sites = ["s1", "s2", "s3"]\nnodes = [{nodes}]')
+    assert "two parts" in quorate.what_if(THREE, "lose-link s1 - s2", supplement=sites).reason
+    cut_off = quorate.what_if(THREE, "lose-link s1 - s2, s1 - s3", supplement=sites)
+    assert running(cut_off) == [[["node2", "node3"]]]
+
+
+def test_a_lost_link_of_windows_leaves_either_side_unless_one_has_the_witness(file):
+    east, west, step = ["HV1", "HV2"], ["HV3", "HV4"], "lose-link East - West"
+    assert running(quorate.what_if(STRETCHED, step)) == [[east], [west]]
+    assert running(quorate.what_if(STRETCHED, step, "repair-link East - West")) == [[east + west]]
+    share = STRETCHED.read_text(encoding="utf-8").replace("cloud", "file-share")
+    share = file(share.replace('name = "storageaccount"', 'site = "West"'), "share.toml")
+    assert running(quorate.what_if(share, step)) == [[west]]
+
+
+@pytest.mark.parametrize(
+    ("on_fail", "expected", "fenced"),
+    [
+        ("restart", [(["b"], True), (["a"], True)], []),
+        ("standby", [(["b"], True), (["a"], True)], []),
+        ("fence", [(["b"], True), (["a"], True)], ["a"]),
+        ("block", [([], False), ([], False)], []),
+    ],
+)
+def test_a_resource_that_fails_follows_on_fail(crm, on_fail, expected, fenced):
+    app = f"primitive app Dummy op monitor interval=10 on-fail={on_fail}"
+    answer = quorate.what_if(crm("ab", PDU, app), "fail app")
+    assert (fates(answer, "app"), answer.outcomes[0].fenced) == (expected, fenced)
+    assert answer.depends_on == ["where app runs"]
+
+
+def test_a_role_that_fails_moves_if_it_may():
+    assert fates(quorate.what_if(SQL, "drain SQL1", "resume SQL1", f"fail {ROLE}"), ROLE) == [
+        (["SQL1"], True)
+    ]
+    assert fates(quorate.what_if(SQL, "crash SQL1", f"fail {ROLE}"), ROLE) == [(["SQL2"], False)]
+    assert "last step" in quorate.what_if(SQL, f"fail {ROLE}", "crash SQL1").reason
+
+
+def test_a_failure_that_no_model_has_is_not_guessed():
+    assert "max_restart" in quorate.what_if(CEPH, "fail vm:101").reason
+    with pytest.raises(InputError, match="corosync runs no services"):
+        quorate.what_if(THREE, "fail web")
+
+
+@pytest.mark.parametrize(("path", "step"), [(THREE, "standby node1"), (SQL, "reboot SQL1")])
+def test_a_promise_refuses_steps_that_its_claim_would_ignore(file, path, step):
+    promise = f'survives.what_if = [{{ name = "x", steps = ["{step}"] }}]\n'
+    own = re.sub(r"(?s)\[survives\].*?\n\n", "", path.read_text(encoding="utf-8"))
+    files = (path, file(promise)) if path is THREE else (file(promise + own), None)
+    with pytest.raises(InputError, match="does not model this step here"):
+        quorate.load(files[0], supplement=files[1])
+
+
+def test_pacemaker_goes_on_after_a_split(crm):
+    path = crm("abc", PDU, APP)
+    assert running(quorate.what_if(path, "isolate a", "crash b")) == [[]]
+    back = quorate.what_if(path, "isolate a", "heal", "start a")
+    assert (running(back), back.outcomes[0].fenced) == ([[["a", "b", "c"]]], [])
+    assert back.course[1].endswith("Then a is fenced.")
+    assert "heal" in quorate.what_if(path, "isolate a", "start a").reason
+
+
+def test_nodes_that_start_a_cluster_fence_those_that_they_do_not_see(crm):
+    answer = quorate.what_if(crm("abc", PDU, APP), "shutdown a,b,c", "start a,b")
+    assert answer.outcomes[0].fenced == ["c"]
+
+
+def test_the_answer_ends_with_the_next_failure(crm):
+    assert quorate.what_if(CEPH, "crash pve1").next_failure == (
+        "after that, a crash of pve2 or pve3 can stop the cluster"
+    )
+    assert quorate.what_if(crm("abc", PDU, APP), "standby a,b").next_failure == (
+        "after that, a crash of c may stop app"
+    )
+
+
+@pytest.mark.parametrize("path", [QDEVICE, EXAMPLES["proxmox-pair"], DRBD], ids=lambda p: p.stem)
+def test_random_steps_get_an_answer_or_a_sentence(file, path):
+    loaded, rng, answered = quorate.load(path), random.Random(1), 0
+    a, b = loaded.family.cluster_of(loaded.config).names
+    rooms = TWO_ROOMS.replace("node1", a).replace("node2", b).replace('witness.site = "West"', "")
+    loaded = quorate.load(path, supplement=file(rooms + FIBRE))
+    kinds = ("crash", "start", "shutdown", "isolate", "reboot", "drain", "resume", "force")
+    steps = [f"{kind} {node}" for kind in kinds for node in (a, b)]
+    steps += ["heal", "lose-link Fibre", "repair-link Fibre", "lose-site East", "fail nfs"]
+    for _ in range(80):
+        try:
+            answer = loaded.family.what_if(loaded, rng.choices(steps, k=3), now=False)
+        except InputError:
+            continue
+        assert answer.reason or (answer.outcomes[0].picture() and [*answer.lines()])
+        answered += not answer.reason
+    assert answered > 8
+
+
+def share(figures, index=0):
+    return Fraction(figures.data["strengths"][index]["shares"][0]["share"])
+
+
+def smallest(figures, index=0):
+    (found,) = figures.data["strengths"][index]["fault_sets"]
+    return [[part["among"][0] for part in parts] for parts in found["sets"]]
+
+
+def test_three_nodes_run_while_two_do(file):
+    figures = quorate.availability(THREE, supplement=file("availability.nodes = 90"))
+    assert share(figures) == Fraction(972, 1000)
+    assert smallest(figures) == [["node1", "node2"], ["node1", "node3"], ["node2", "node3"]]
+    assert (figures.data["exact"], figures.data["assumed"]) == (True, [])
+    jsonschema.validate(figures.data, schema())
+
+
+def test_the_figures_of_the_manual_count_the_qdevice_and_its_paths(file):
+    page = (ROOT / "docs/linux/availability.md").read_text(encoding="utf-8")
+    [example] = re.findall(r"```toml\n(.*?)```", page, re.DOTALL)
+    one, two, vote = Fraction("0.995"), Fraction("0.9995"), Fraction("0.99") * Fraction("0.9999")
+    expected = one * two + (one * (1 - two) + two * (1 - one)) * vote
+    assert share(quorate.availability(QDEVICE, supplement=file(example))) == expected
+
+
+def test_a_site_with_the_qdevice_and_a_risk_stop_the_cluster_alone(file):
+    risk = 'risks = [{ name = "Switch", links = ["Fibre"], paths = ["node2"] }]'
+    figures = quorate.availability(QDEVICE, supplement=file(TWO_ROOMS + FIBRE + risk))
+    assert [faults for faults in smallest(figures) if len(faults) == 1] == [["West"], ["Switch"]]
+    assert [(r["risk"], r["stops_cluster"]) for r in figures.data["risks"]] == [("Switch", True)]
+    jsonschema.validate(figures.data, schema())
+
+
+def test_a_banned_resource_is_as_available_as_its_only_node(crm):
+    figures = quorate.availability(crm("ab", PDU, APP, "location l app -inf: a"))
+    assert (share(figures, 1), smallest(figures, 1)) == (Fraction("0.999"), [["b"]])
+    assert figures.tables[0].rows[1] == ("app", "99.900 %", "526")
+
+
+def test_what_is_not_tried_counts_as_a_stop(file, monkeypatch):
+    monkeypatch.setattr("quorate.families.kit.availability.MOST_SETS", 7)
+    figures = quorate.availability(THREE, supplement=file("availability.nodes = 90"))
+    assert not figures.data["exact"]
+    assert figures.tables[0].rows[0][1] == "at least 97.20 %"
+    assert any("Only sets of up to 2 faults" in remark for remark in figures.remarks)
+
+
+def test_availability_is_unknown_where_what_if_is(crm):
+    figures = quorate.availability(crm("abc", f"{PDU} params plug=c", APP))
+    assert (figures.exit_code, "wrong machine" in figures.reason) == (3, True)
+
+
+@pytest.mark.parametrize("value", ["101", '"99"', "true", "nan"])
+def test_a_figure_must_be_a_percentage(file, value):
+    with pytest.raises(InputError, match="0 to 100 per cent"):
+        quorate.availability(THREE, supplement=file(f"availability.nodes = {value}"))
