@@ -201,5 +201,7 @@ def test_a_family_gets_availability_and_reboots_from_the_kit():
     write("with.toml", "availability.nodes = 90")
     figures = q.availability("safe.ministore", supplement="with.toml")
     assert figures.tables[0].rows[0][:2] == ("the cluster", "97.20 %")
-    assert q.what_if("safe.ministore", "reboot oak").course[2].startswith("1. reboot oak (up again)")
+    assert (
+        q.what_if("safe.ministore", "reboot oak").course[2].startswith("1. reboot oak (up again)")
+    )
     assert "does not model" in q.what_if("safe.ministore", "standby oak").reason
