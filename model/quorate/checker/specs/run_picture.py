@@ -419,11 +419,12 @@ def _chart(story: Story) -> Block:
     for numbers in story.rows:
         number, top = numbers[0], y + GAP
         if number not in cards:
-            label = _text(f"fold {number}", [story.label(numbers)], right - 2 * PAD, left=False)
+            # Arrows pass between the lanes, so the words stay within the first.
+            label = _text(f"fold {number}", [story.label(numbers)], widths[0] - 2 * PAD)
             y = top + label.height + PAD
             bar = Box(f"step {number}", 0, top, right, y - top, "white", FRAME, 0.8, "dashed")
             shapes += [lifeline(lane, top) for lane in range(len(lanes))]
-            shapes += (bar, *label.at(PAD, top + PAD / 2))
+            shapes += (bar, *label.at(xs[0] + PAD, top + PAD / 2))
             reached[:] = [y] * len(lanes)
             continue
         lane, rows = lane_of[number], cards[number]

@@ -146,10 +146,9 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
     scenario = text.scenario_of(results[0])
     if scenario.instance.spec.__violates__:
         yield "Only what this variant should violate was checked."
-    elif scenario.sizes:
-        yield "Each verdict holds for the sizes that it names."
     else:
-        yield "The verdicts are about every run of the spec, within the types of its attributes."
+        sizes = ", but only the sizes that its verdict names" if scenario.sizes else ""
+        yield f"A proof covers runs of any length{sizes}."
     if scenario.constants:
         values = ", ".join(f"{name} = {value}" for name, value in scenario.constants.items())
         yield f"Constants: {values}. Other values were not checked."
@@ -175,7 +174,11 @@ def _explorer(
     instance: SpecInstance, runs: list[SpecRunShown]
 ) -> tuple[Explorer, list[SpecRunShown]]:
     """Also the runs with their choices. A run at another size has none."""
-    own = {r.anchor: r.explanation.run for r in runs if _is_of(r.explanation.instance, instance)}
+    own = {
+        run.anchor: run.explanation.run
+        for run in runs
+        if subject_of(run.explanation.instance) == subject_of(instance)
+    }
     try:
         stored = StoredStates(instance, [*own.values()])
     except (InputError, SpecError, UnsupportedType) as error:
@@ -183,10 +186,6 @@ def _explorer(
     choices = dict(zip(own, stored.choices, strict=True))
     explorer = Explorer([*_scope(stored)], _data(stored) if stored.states else None)
     return explorer, [replace(run, choices=choices.get(run.anchor)) for run in runs]
-
-
-def _is_of(one: SpecInstance, other: SpecInstance) -> bool:
-    return subject_of(one) == subject_of(other)
 
 
 def _scope(stored: StoredStates) -> Iterator[str]:
@@ -205,6 +204,8 @@ def _scope(stored: StoredStates) -> Iterator[str]:
     if not stored.has_all_starts:
         yield f"It has more than {MOST_STARTS} starts, and not all are stored."
     yield from (f"The parameter {tried}." for tried in stored.model.tried)
+    if stored.model.instance.with_role(Role.LEADS_TO):
+        yield "The explorer does not check leads_to, which is about endless runs."
 
 
 def _data(stored: StoredStates) -> dict[str, Any]:
