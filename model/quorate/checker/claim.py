@@ -198,12 +198,14 @@ class Claim(ClaimKind, ClaimWording, ClaimSearch, ClaimDependencies, ClaimExplan
 @dataclass(frozen=True)
 class Acceptance:
     """A team accepts, for a `reason`, that the `claim` of this name is refuted: for one `group`, or
-    for all if that is empty. `place` is where it says so."""
+    for all if that is empty. Or it accepts the notes with the id `note`, and names no claim.
+    `place` is where it says so."""
 
     claim: str
     group: str
     reason: str
     place: Place
+    note: str = ""
 
     def matches(self, claim: Claim) -> bool:
         is_about = self.group.casefold() in {"", claim.about.casefold()}

@@ -2,7 +2,7 @@
 
 import enum
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 
 from quorate.errors import Place
 
@@ -40,7 +40,10 @@ class SupplementHint:
 class Note:
     """One sentence about one place in a file. `supplement` has the lines of a supplement that would
     settle it, ready to be copied as the `hint` says. It is empty if no lines would. A note that
-    `is_reason` says what the reason of UNKNOWN claims says too."""
+    `is_reason` says what the reason of UNKNOWN claims says too.
+
+    All notes of one kind have the same `id`, which docs/reference/notes.md explains. Users' files
+    name it, so it must never change. `accepted` is the reason for which a file accepts it."""
 
     kind: NoteKind
     place: Place
@@ -48,6 +51,25 @@ class Note:
     supplement: tuple[str, ...] = ()
     is_reason: bool = False
     hint: SupplementHint = SupplementHint()
+    _: KW_ONLY
+    id: str = ""
+    accepted: str = ""
+
+    @property
+    def can_be_accepted(self) -> bool:
+        """An UNKNOWN cannot be accepted, and the present state is no decision."""
+        return not self.is_reason and self.kind is not NoteKind.NOW
+
+    @property
+    def is_warning(self) -> bool:
+        return self.kind is NoteKind.WARNING and not self.accepted
+
+    @property
+    def suffix(self) -> str:
+        """What follows the text and its place."""
+        return (f" [{self.id}]" if self.id else "") + (
+            f" Accepted: {self.accepted}" if self.accepted else ""
+        )
 
     @property
     def where(self) -> str:

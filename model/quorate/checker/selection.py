@@ -8,7 +8,7 @@ from functools import cached_property
 from time import monotonic
 from typing import Any
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Acceptance, Claim, Expectation
 from quorate.checker.completion import complete_results, explained
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Family, Loaded
@@ -84,24 +84,24 @@ class Selection:
         ]
 
     def noted(self, loaded: Loaded[Any], results: Sequence[Result]) -> Loaded[Any]:
-        """`loaded` with a warning for each acceptance that matches no refutation. There is none
-        if one of its claims was not selected."""
+        """`loaded` with its notes accepted, and a warning for each acceptance that matches no note
+        or refutation. There is none if one of its claims was not selected."""
         acceptances = self.family.acceptances(self.config)
         decided = {result.claim.title for result in results}
         skipped = [c for c in self._applicable() if c.title not in decided] if acceptances else []
         matched = [*skipped, *(r.claim for r in results if r.accepted)]
-        notes = (
-            Note(
-                NoteKind.WARNING,
-                acceptance.place,
-                f"the acceptance of {acceptance.claim!r}"
-                f"{f' for {acceptance.group!r}' if acceptance.group else ''} matches no finding; "
-                "correct it or remove it",
-            )
+        reasons = {a.note: a.reason for a in acceptances if a.note}
+        notes = [
+            replace(note, accepted=reasons.get(note.id, "")) if note.can_be_accepted else note
+            for note in loaded.notes
+        ]
+        used = {note.id for note in notes if note.accepted}
+        notes += [
+            _unused(acceptance, loaded.notes)
             for acceptance in acceptances
-            if not any(map(acceptance.matches, matched))
-        )
-        return replace(loaded, notes=(*loaded.notes, *notes))
+            if acceptance.note not in used and not any(map(acceptance.matches, matched))
+        ]
+        return replace(loaded, notes=tuple(notes))
 
     def _accepted(self, result: Result) -> str:
         if result.counterexample is None or result.query.expectation is Expectation.REFUTED:
@@ -159,6 +159,17 @@ class VariantSelection(Selection):
     def claims(self) -> Sequence[Claim]:
         claims = self._with_promises(lambda c: [*self.family.variants(c)][self.index].claims)
         return [claim for claim in claims if is_called(claim, self.names)]
+
+
+def _unused(acceptance: Acceptance, notes: Sequence[Note]) -> Note:
+    if not acceptance.note:
+        group = f" for {acceptance.group!r}" if acceptance.group else ""
+        text = f"the acceptance of {acceptance.claim!r}{group} matches no finding; correct it or"
+    elif any(note.id == acceptance.note for note in notes):
+        text = f"the note {acceptance.note!r} cannot be accepted, so this entry does nothing;"
+    else:
+        text = f"the acceptance of {acceptance.note!r} matches no note; correct it or"
+    return Note(NoteKind.WARNING, acceptance.place, f"{text} remove it", id="unused-acceptance")
 
 
 def is_called(claim: Claim, names: Sequence[str]) -> bool:

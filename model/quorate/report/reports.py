@@ -138,6 +138,7 @@ class Checked:
 
 def _note(note: Note) -> dict[str, Any]:
     return {
+        "id": note.id,
         "kind": note.kind.value,
         "where": note.where,
         "file": note.place.source,
@@ -145,6 +146,7 @@ def _note(note: Note) -> dict[str, Any]:
         "key": note.place.key,
         "text": note.text,
         "supplement": list(note.supplement),
+        "accepted": note.accepted or None,
     }
 
 
@@ -174,7 +176,7 @@ def checked_schemas() -> dict[str, Any]:
     figures = {"anyOf": [own.get("reliability", {}), {"type": "null"}]}
     return {
         "cluster": object_schema(keys, not_drawn=TEXTS, **own),
-        "note": object_schema(note),
+        "note": object_schema(note, id=TEXT, accepted=MAYBE_TEXT),
         "other_version": object_schema(
             {"versions": TEXTS, "changed": rows, "only_there": rows, "only_here": TEXTS}
         ),

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field, replace
 from difflib import get_close_matches
 from itertools import islice
-from typing import Any
+from typing import Any, NamedTuple
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
@@ -164,12 +164,18 @@ def read_conf(text: str, source: str, name: str) -> tuple[Cluster, list[Note]]:
         cluster = replace(cluster, device=replace(cluster.device, on_node=node))
     unmodelled = dict(_unmodelled(cluster, settings, has_ids=has_ids))
     notes = [
-        Note(NoteKind.UNSUPPORTED, places.get(key, places[""]), setting.reason, is_reason=True)
+        Note(
+            NoteKind.UNSUPPORTED,
+            places.get(key, places[""]),
+            setting.reason,
+            is_reason=True,
+            id="not-modelled",
+        )
         for key, setting in unmodelled.items()
     ]
     notes += (
-        Note(kind, places.get(key, places[""]), sentence)
-        for kind, key, sentence in (*_doubts(cluster), *_ignored(cluster, settings))
+        Note(remark.kind, places.get(remark.key, places[""]), remark.text, id=remark.id)
+        for remark in (*_doubts(cluster), *_ignored(cluster, settings))
     )
     return replace(cluster, unmodelled=tuple(unmodelled.values())), notes
 
@@ -281,62 +287,103 @@ def _slip(path: str) -> str:
     return ""
 
 
-def _doubts(cluster: Cluster) -> Iterator[tuple[NoteKind, str, str]]:
+class _Remark(NamedTuple):
+    """A note about the setting with this `key`."""
+
+    kind: NoteKind
+    key: str
+    text: str
+    id: str
+
+
+def _doubts(cluster: Cluster) -> Iterator[_Remark]:
     warning, doubtful, count = NoteKind.WARNING, NoteKind.DOUBTFUL, len(cluster.nodes)
     if not cluster.has_provider:
         what = "no quorum provider is named, so nobody votes and every node counts as quorate"
-        yield warning, "quorum", f"{what}; add provider: corosync_votequorum to the section quorum"
+        yield _Remark(
+            warning,
+            "quorum",
+            f"{what}; add provider: corosync_votequorum to the section quorum",
+            id="no-provider",
+        )
         return
     if cluster.two_node and not cluster.is_two_node:
         what = "corosync switches two_node off because of auto_tie_breaker"
         if cluster.wait_for_all is None:
             what += ", but the wait_for_all that it implies stays on"
-        yield warning, "quorum.two_node", f"{what} (rule S2)"
+        yield _Remark(warning, "quorum.two_node", f"{what} (rule S2)", id="two-node-off")
     if cluster.is_two_node and count > 2:
         what = f"two_node makes every ring of one or two of the {count} nodes quorate (rule V6)"
-        yield warning, "quorum.two_node", f"{what}; remove it"
+        yield _Remark(warning, "quorum.two_node", f"{what}; remove it", id="two-node-with-more")
     if cluster.auto_tie_breaker and not cluster.tie_breaker:
         why = "auto_tie_breaker_node is not lowest, highest or a list of node ids"
         if cluster.node_votes % 2 and not cluster.waits_for_all:
             why = "the number of votes is odd and wait_for_all is off"
         what = f"corosync switches auto_tie_breaker off, because {why} (rule S3)"
-        yield warning, "quorum.auto_tie_breaker", what
+        yield _Remark(warning, "quorum.auto_tie_breaker", what, id="tie-breaker-off")
     if cluster.last_man_standing and not cluster.stands_last:
         what = "corosync switches last_man_standing off, because a node has several votes (rule V8)"
-        yield warning, "quorum.last_man_standing", what
+        yield _Remark(warning, "quorum.last_man_standing", what, id="last-man-standing-off")
     if why := cluster.why_no_device_vote:
         what = f"corosync-qdevice does not start, because {why}, so the QDevice never votes"
-        yield warning, "quorum.device", f"{what} (rule S4)"
+        yield _Remark(warning, "quorum.device", f"{what} (rule S4)", id="qdevice-never-votes")
     if cluster.device and cluster.device.on_node:
         what = f"the host of the QDevice is the node {escaped(cluster.device.on_node)}"
-        yield warning, "quorum.device.net.host", f"{what}, so one crash takes the votes of both"
+        yield _Remark(
+            warning,
+            "quorum.device.net.host",
+            f"{what}, so one crash takes the votes of both",
+            id="qdevice-on-node",
+        )
     total = cluster.node_votes + cluster.device_votes
     if cluster.expected_votes not in {0, total}:
         what = f"expected_votes is {cluster.expected_votes}, but the cluster has {total} votes"
-        yield doubtful, "quorum.expected_votes", f"{what}; remove the line"
+        yield _Remark(
+            doubtful, "quorum.expected_votes", f"{what}; remove the line", id="expected-votes"
+        )
     if isinstance(cluster.tie_breaker, tuple) and (
         strangers := set(cluster.tie_breaker) - {node.id for node in cluster.nodes}
     ):
-        yield doubtful, "quorum.auto_tie_breaker_node", f"no node has the id {min(strangers)}"
+        yield _Remark(
+            doubtful,
+            "quorum.auto_tie_breaker_node",
+            f"no node has the id {min(strangers)}",
+            id="unknown-tie-breaker",
+        )
 
 
-def _ignored(cluster: Cluster, settings: Settings) -> Iterator[tuple[NoteKind, str, str]]:
+def _ignored(cluster: Cluster, settings: Settings) -> Iterator[_Remark]:
     doubtful, values = NoteKind.DOUBTFUL, settings.values
     unknown = (path for path, _, _ in settings.every() if not SETTINGS.entry(path))
     for path in islice(unknown, _MOST_NOTES):
         if slip := _slip(path):
-            yield doubtful, path, slip
+            yield _Remark(doubtful, path, slip, id="misspelled")
     if "quorum.auto_tie_breaker_node" in values and not cluster.auto_tie_breaker:
         what = "auto_tie_breaker_node has no effect without auto_tie_breaker: 1"
-        yield doubtful, "quorum.auto_tie_breaker_node", what
+        yield _Remark(doubtful, "quorum.auto_tie_breaker_node", what, id="ignored-setting")
     if "quorum.votes" in values:
-        yield doubtful, "quorum.votes", "corosync ignores votes beside a nodelist; use quorum_votes"
+        yield _Remark(
+            doubtful,
+            "quorum.votes",
+            "corosync ignores votes beside a nodelist; use quorum_votes",
+            id="ignored-setting",
+        )
     if "quorum.device" in settings.places and not values.get("quorum.device.model"):
-        yield NoteKind.WARNING, "quorum.device", "corosync ignores a device without model: net"
+        yield _Remark(
+            NoteKind.WARNING,
+            "quorum.device",
+            "corosync ignores a device without model: net",
+            id="qdevice-never-votes",
+        )
     links = (sum(key.endswith("_addr") for key in node.values) for node in settings.nodes)
     if len(settings.nodes) > 1 and min(links) < 2:
         what = "corosync has one link, so one switch can cut off every node at once"
-        yield doubtful, "nodelist", f"{what}; give each node a ring1_addr on another network"
+        yield _Remark(
+            doubtful,
+            "nodelist",
+            f"{what}; give each node a ring1_addr on another network",
+            id="one-link",
+        )
 
 
 def conf_text(cluster: Cluster, *, loopback: bool = False) -> str:

@@ -187,7 +187,14 @@ class Texts:
             cluster = replace(cluster, device=replace(device, on_node=node))
             what = f"the host of the QDevice is the node {written(node)}"
             text = f"{what}, so one crash takes both votes"
-            notes.append(Note(NoteKind.WARNING, cluster.places["quorum.device.net.host"], text))
+            notes.append(
+                Note(
+                    NoteKind.WARNING,
+                    cluster.places["quorum.device.net.host"],
+                    text,
+                    id="qdevice-on-node",
+                )
+            )
         cluster = replace(cluster, now=now_of(self.statuses, cluster))
         cluster, more = self.with_unread(cluster)
         notes += more
@@ -205,13 +212,15 @@ class Texts:
                 "bearing on the cluster, or use quorate export-script"
             )
             cluster = replace(cluster, unmodelled=(*cluster.unmodelled, UnmodelledOption(reason)))
-            notes.append(Note(NoteKind.UNSUPPORTED, place, reason, is_reason=True))
+            notes.append(
+                Note(NoteKind.UNSUPPORTED, place, reason, is_reason=True, id="not-modelled")
+            )
         if self.skipped:
             commands = [*dict.fromkeys(command for _, command in self.skipped)]
             if commands[4:]:
                 commands[3:] = [f"{len(commands) - 3} more commands"]
             text = f"the output of {enumerated(commands)} was not read, and no answer rests on it"
-            notes.append(Note(NoteKind.WARNING, self.skipped[0][0], text))
+            notes.append(Note(NoteKind.WARNING, self.skipped[0][0], text, id="output-not-read"))
         return cluster, notes
 
     def _configured(self, name: str) -> tuple[Cluster, list[Note]]:

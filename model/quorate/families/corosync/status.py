@@ -142,7 +142,7 @@ def cluster_of(status: Status, name: str, names: Mapping[int, str]) -> tuple[Clu
     except Refused as error:
         raise InputError(str(error), places["members"]) from None
     notes = [
-        Note(NoteKind.UNSUPPORTED, places[key], setting.reason, is_reason=True)
+        Note(NoteKind.UNSUPPORTED, places[key], setting.reason, is_reason=True, id="not-modelled")
         for (key, _), setting in zip(reasons, cluster.unmodelled, strict=True)
     ]
     assumed = (
@@ -155,7 +155,14 @@ def cluster_of(status: Status, name: str, names: Mapping[int, str]) -> tuple[Clu
             "and no heuristics"
         )
     if not reasons:
-        notes.append(Note(NoteKind.ASSUMED, places["Expected votes"], f"{assumed}; {_GIVE_CONF}"))
+        notes.append(
+            Note(
+                NoteKind.ASSUMED,
+                places["Expected votes"],
+                f"{assumed}; {_GIVE_CONF}",
+                id="status-only",
+            )
+        )
     return cluster, [*notes, *_state(status)]
 
 
@@ -179,9 +186,13 @@ def _hidden(status: Status) -> Iterator[tuple[str, str]]:
 
 def _state(status: Status) -> Iterator[Note]:
     if "Quorate" not in status.flags:
-        yield Note(NoteKind.NOW, status.places["Flags"], "this node is not quorate")
+        yield Note(
+            NoteKind.NOW, status.places["Flags"], "this node is not quorate", id="not-quorate"
+        )
     if status.device_votes is not None and not status.device_is_voting:
-        yield Note(NoteKind.NOW, status.places["members"], "the QDevice does not vote")
+        yield Note(
+            NoteKind.NOW, status.places["members"], "the QDevice does not vote", id="qdevice-silent"
+        )
 
 
 def now_of(statuses: Sequence[Status], cluster: Cluster) -> Now | None:
@@ -211,14 +222,20 @@ def differences(status: Status, cluster: Cluster) -> Iterator[Note]:
     yield from _state(status)
     ids = {node.id for node in status.members}
     if absent := [written(node.name) for node in cluster.nodes if node.id not in ids]:
-        yield Note(NoteKind.NOW, places["members"], f"the ring lacks {enumerated(absent)}")
+        yield Note(
+            NoteKind.NOW, places["members"], f"the ring lacks {enumerated(absent)}", id="node-down"
+        )
     for node in status.members:
         if node.id not in configured or configured[node.id].votes != node.votes:
             what = f"corosync.conf has no node {node.id} with {number_of(node.votes, 'vote')}"
-            yield Note(NoteKind.WARNING, places["members"], f"{what}; {about_file}")
+            yield Note(
+                NoteKind.WARNING, places["members"], f"{what}; {about_file}", id="status-differs"
+            )
     if status.expected < cluster.starting_votes or status.expected > cluster.all_votes:
         what = f"{status.expected} votes are expected now, not {cluster.all_votes}"
-        yield Note(NoteKind.WARNING, places["Expected votes"], f"{what}; {about_file}")
+        yield Note(
+            NoteKind.WARNING, places["Expected votes"], f"{what}; {about_file}", id="status-differs"
+        )
     for flag, is_on in (
         ("2Node", cluster.is_two_node),
         ("WaitForAll", cluster.waits_for_all),
@@ -228,4 +245,6 @@ def differences(status: Status, cluster: Cluster) -> Iterator[Note]:
     ):
         if bool(is_on) != (flag in status.flags):
             what = f"the flag {flag} is {'off' if is_on else 'on'}, against corosync.conf"
-            yield Note(NoteKind.WARNING, places["Flags"], f"{what}; {about_file}")
+            yield Note(
+                NoteKind.WARNING, places["Flags"], f"{what}; {about_file}", id="status-differs"
+            )

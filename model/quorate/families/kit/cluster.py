@@ -134,6 +134,7 @@ class Accepted:
     claim: str
     reason: str
     group: str = ""
+    note: str = ""
 
 
 @dataclass(frozen=True)

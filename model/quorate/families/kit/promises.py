@@ -188,7 +188,11 @@ def promising(cluster: _C, name: str) -> _C | None:
 def acceptances(cluster: Cluster) -> list[Acceptance]:
     return [
         Acceptance(
-            entry.claim, entry.group, entry.reason, cluster.places.get(f"accept.{n}", Place(""))
+            entry.claim,
+            entry.group,
+            entry.reason,
+            cluster.places.get(f"accept.{n}", Place("")),
+            entry.note,
         )
         for n, entry in enumerate(cluster.accepted)
     ]

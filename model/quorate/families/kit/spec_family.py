@@ -177,7 +177,9 @@ class SpecFamily(ClusterFamily[_C]):
             raise InputError(reason, source)
         for setting in config.unmodelled:
             place = setting.place or source
-            notes.append(Note(NoteKind.UNSUPPORTED, place, setting.reason, is_reason=True))
+            notes.append(
+                Note(NoteKind.UNSUPPORTED, place, setting.reason, is_reason=True, id="not-modelled")
+            )
         if supplement is not None:
             config, more = supplemented(config, Table.read(supplement).only(*KEYS))
             notes += more

@@ -157,7 +157,7 @@ def supplemented(
         if cluster.witness is None and (risk.witness or risk.paths):
             reason = f"this cluster has no {cluster.witness_name}; take out witness and paths"
             raise InputError(reason, risk_rows[number].place())
-    acceptances = [*table.rows("accept", "claim", "group", "reason")]
+    acceptances = [*table.rows("accept", "claim", "group", "note", "reason")]
     places = table.origin.places([row.path for row in acceptances])
     cluster = replace(
         cluster,
@@ -168,10 +168,7 @@ def supplemented(
         sites=sites,
         links=tuple(links),
         risks=risks,
-        accepted=tuple(
-            Accepted(row.text("claim"), row.text("reason"), row.get("group", str) or "")
-            for row in acceptances
-        ),
+        accepted=tuple(map(_accepted, acceptances)),
         places={**cluster.places, **{f"accept.{n}": place for n, place in enumerate(places)}},
     )
     cluster = _with_witness(cluster, table.table("witness"))
@@ -195,6 +192,14 @@ def _availabilities(cluster: Cluster, table: Table) -> Iterator[Availability]:
                     yield Availability(of, percent, name or row.text("name"))
     if (percent := table.table("witness").percent("availability")) is not None:
         yield Availability(Failing.WITNESS, percent)
+
+
+def _accepted(row: Table) -> Accepted:
+    if "note" not in row.values:
+        return Accepted(row.text("claim"), row.text("reason"), row.get("group", str) or "")
+    if row.values.keys() & {"claim", "group"}:
+        raise InputError("a note is accepted without a claim or group; keep one", row.place("note"))
+    return Accepted("", row.text("reason"), note=row.text("note"))
 
 
 def _with_witness(cluster: _C, table: Table) -> _C:
@@ -253,4 +258,4 @@ def _assumptions(cluster: Cluster, place: Place) -> Iterator[Note]:
         unplaced.append(f"the {cluster.witness_name}")
     if cluster.sites and unplaced:
         what = f"what has no site is assumed to survive the loss of each: {enumerated(unplaced)}"
-        yield Note(NoteKind.ASSUMED, place, what)
+        yield Note(NoteKind.ASSUMED, place, what, id="no-site")

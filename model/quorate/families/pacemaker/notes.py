@@ -18,8 +18,11 @@ _LOCAL = {"ext2", "ext3", "ext4", "xfs", "btrfs"}
 def notes_on(config: Config, source: str) -> Iterator[Note]:
     """Most rest on the absence of a setting, so they need the whole configuration."""
     for remarks in (on_fencing, on_sbd, _resources) if config.is_whole else (on_votes,):
-        for kind, place, text in remarks(config):
-            yield Note(kind, place or Place(source), text, is_reason=kind is NoteKind.UNSUPPORTED)
+        for remark in remarks(config):
+            kind, place = remark.kind, remark.place or Place(source)
+            yield Note(
+                kind, place, remark.text, is_reason=kind is NoteKind.UNSUPPORTED, id=remark.id
+            )
 
 
 def _resources(config: Config) -> Iterator[Remark]:
@@ -27,21 +30,26 @@ def _resources(config: Config) -> Iterator[Remark]:
         if node.standby or node.maintenance:
             state = "standby" if node.standby else "maintenance"
             text = f"the node {written(node.name)} stays in {state}, so it takes over nothing"
-            yield NoteKind.ASSUMED, node.place, text
+            yield Remark(NoteKind.ASSUMED, node.place, text, id="node-in-standby")
     for location in {c.id: c for c in config.locations if c.id.startswith("cli-")}.values():
         clear = f"pcs resource clear {written(shlex.quote(location.resource))}"
         text = f"a move or ban left {written(location.id)} behind; to remove it: {clear}"
-        yield NoteKind.DOUBTFUL, location.place, text
+        yield Remark(NoteKind.DOUBTFUL, location.place, text, id="leftover-constraint")
     for ticket in {ticket.name: ticket for ticket in config.tickets}.values():
         text = f"that no other site has the ticket {written(ticket.name)} at the same time"
-        yield NoteKind.ASSUMED, ticket.place, f"the claims are about this site, and assume {text}"
+        yield Remark(
+            NoteKind.ASSUMED,
+            ticket.place,
+            f"the claims are about this site, and assume {text}",
+            id="ticket",
+        )
     for rule in {c.id: c for c in config.locations if c.score < 0}.values():
         if "not_defined pingd" in rule.condition and not config.sets_pingd:
             text = (
                 f"no ping resource runs to set pingd, so the rule of {written(rule.id)} bans "
                 f"{written(rule.resource)} from every node, unless something else sets it"
             )
-            yield NoteKind.WARNING, rule.place, text
+            yield Remark(NoteKind.WARNING, rule.place, text, id="no-ping-resource")
     for colocation in config.colocations:
         is_for_any = colocation.primary_role == "Started" and colocation.score > 0
         is_single = config.resource[colocation.resource].clone is None
@@ -51,14 +59,14 @@ def _resources(config: Config) -> Iterator[Remark]:
                 f"beside any instance of {written(colocation.primary)}; to follow the primary, "
                 "name the role Promoted"
             )
-            yield NoteKind.DOUBTFUL, colocation.place, text
+            yield Remark(NoteKind.DOUBTFUL, colocation.place, text, id="colocation-without-role")
     members = [member for member in config.primitive.values() if not member.is_fence_device]
     followed = {config.resource[c.primary].name for c in config.colocations if c.score > 0}
     for member in members:
         name, on_fail = written(member.name), dict(member.on_fail)
         if on_fail.get("monitor") in {"block", "stop", "ignore"}:
             text = f"with on-fail={on_fail['monitor']}, {name} is not recovered if it fails itself"
-            yield NoteKind.DOUBTFUL, member.place, text
+            yield Remark(NoteKind.DOUBTFUL, member.place, text, id="no-recovery")
         unit = scheduler_of(config).units[Key(member.name)]
         is_local = member.type == "Filesystem" and member.parameter("fstype") in _LOCAL
         if is_local and unit.instances > 1:
@@ -66,27 +74,27 @@ def _resources(config: Config) -> Iterator[Remark]:
                 f"the mount {name} is cloned, but {member.parameter('fstype')} is no cluster file "
                 "system: if the nodes share the device, mounting it twice destroys it"
             )
-            yield NoteKind.WARNING, member.place, text
+            yield Remark(NoteKind.WARNING, member.place, text, id="cloned-mount")
         if unfit := [node for node, score in member.promotion_scores if score < 0]:
             text = (
                 f"on {some_of(unfit)}, {name} has a negative promotion score and cannot take over"
             )
-            yield NoteKind.WARNING, member.place, text
+            yield Remark(NoteKind.WARNING, member.place, text, id="negative-promotion-score")
         registers = member.parameter("AUTOMATED_REGISTER").lower() in {"true", "yes", "1"}
         is_hana = member.type in {"SAPHana", "SAPHanaController"}
         if is_hana and config.resource[member.name].name not in followed:
             text = f"no address is colocated with the promoted {name}, so none follows a takeover"
-            yield NoteKind.DOUBTFUL, member.place, text
+            yield Remark(NoteKind.DOUBTFUL, member.place, text, id="hana-without-address")
         if is_hana and not registers:
             text = (
                 f"without AUTOMATED_REGISTER=true, {name} fails over once, and not again until "
                 "somebody has registered the former primary"
             )
-            yield NoteKind.DOUBTFUL, member.place, text
+            yield Remark(NoteKind.DOUBTFUL, member.place, text, id="hana-not-registered")
     stickiness = scheduler_of(config).stickiness
     if (loose := [member for member in members if not stickiness(member)]) and config.nodes[1:]:
         text = (
             f"without resource-stickiness, {some_of([member.name for member in loose])} may be "
             "moved to even out the load whenever a node joins"
         )
-        yield NoteKind.DOUBTFUL, loose[0].place, text
+        yield Remark(NoteKind.DOUBTFUL, loose[0].place, text, id="no-stickiness")

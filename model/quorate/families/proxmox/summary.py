@@ -87,35 +87,45 @@ def _lines(config: Config) -> Iterator[str]:
 
 
 def notes(config: Config, source: str) -> Iterator[Note]:
-    def note(kind: NoteKind, key: str, text: str) -> Note:
-        return Note(kind, config.places.get(key, Place(source)), text)
+    def note(kind: NoteKind, key: str, text: str, *, id: str) -> Note:
+        return Note(kind, config.places.get(key, Place(source)), text, id=id)
 
     rules, is_placed = Rules.of(config), all(guest.has_file for guest in config.guests)
     if config.disarmed:
-        yield note(NoteKind.WARNING, "", "HA is disarmed, so nothing is recovered until arm-ha")
+        yield note(
+            NoteKind.WARNING,
+            "",
+            "HA is disarmed, so nothing is recovered until arm-ha",
+            id="ha-disarmed",
+        )
     elif is_placed and rules.armed and config.cluster.nodes[1:] and config.cluster.has_provider:
-        yield note(NoteKind.DOUBTFUL, "", _who_resets(config))
+        yield note(NoteKind.DOUBTFUL, "", _who_resets(config), id="watchdog-armed")
     jobs = [job for job in config.replications if job.guest in rules.started]
     if jobs:
         guests = called(config, dict.fromkeys(job.guest for job in jobs))
         schedules = enumerated([*dict.fromkeys(written(job.schedule) for job in jobs)][:3], "or")
         text = f"a recovery of {guests} loses what was written since the last replication"
         yield note(
-            NoteKind.DOUBTFUL, f"replication.{jobs[0].guest}", f"{text} (schedule {schedules})"
+            NoteKind.DOUBTFUL,
+            f"replication.{jobs[0].guest}",
+            f"{text} (schedule {schedules})",
+            id="replication-lag",
         )
     if config.shutdown_policy == "freeze" and rules.started:
         text = "with the shutdown policy freeze, the guests of a node that is shut down stay down"
-        yield note(NoteKind.DOUBTFUL, "shutdown_policy", f"{text} until it is back")
+        yield note(
+            NoteKind.DOUBTFUL, "shutdown_policy", f"{text} until it is back", id="shutdown-freezes"
+        )
     pools = [pool for guest in config.guests for pool in rules.pools(guest)]
     if any(not pool.zones for pool in pools) and config.ceph and config.ceph.osd_hosts is None:
         text = "every node is assumed to have Ceph OSDs; quorate export-script proxmox finds out"
-        yield note(NoteKind.ASSUMED, "ceph", text)
+        yield note(NoteKind.ASSUMED, "ceph", text, id="osd-hosts")
     if pools and config.ceph and config.ceph.other_monitors:
         text = "Ceph monitors that are on no node are assumed to survive, and to be reached by all"
-        yield note(NoteKind.ASSUMED, "ceph", text)
+        yield note(NoteKind.ASSUMED, "ceph", text, id="monitor-outside")
     if any(pool.min_size == 1 for pool in pools):
         text = "with min_size 1, Ceph accepts writes to a single copy, so one more fault loses data"
-        yield note(NoteKind.DOUBTFUL, "ceph", text)
+        yield note(NoteKind.DOUBTFUL, "ceph", text, id="ceph-min-size")
 
 
 def _who_resets(config: Config) -> str:

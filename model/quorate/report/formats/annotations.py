@@ -52,7 +52,8 @@ def _of_note(name: str, note: Note) -> str:
             level = "warning"
         case _:
             assert_never(note.severity)
-    return _command(level, note.place.relative(), f"{name}: {note.severity.value}", note.text)
+    title = f"{name}: {note.severity.value}"
+    return _command("notice" if note.accepted else level, note.place.relative(), title, note.text + escaped(note.suffix))
 
 
 def _command(level: str, place: Place | None, title: str, message: str) -> str:

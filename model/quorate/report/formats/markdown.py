@@ -54,7 +54,8 @@ def _subject(suite: Suite, *, runs: bool, table: bool) -> Iterator[str]:
             yield from _folded(f"{result.title}: {result.verdict_text}", [*body, "```"])
     if suite.notes:
         remarks = [
-            f"- {note.severity.value}: `{_code(str(note.place.relative()))}`: {_plain(note.text)}"
+            f"- {note.severity.value}: `{_code(str(note.place.relative()))}`: "
+            + _plain(note.text + note.suffix)
             for note in suite.notes
         ]
         yield from _folded(f"{len(remarks)} notes of the reader", remarks)

@@ -121,7 +121,7 @@ def _results(suite: Suite, identity: str) -> Iterator[dict[str, Any]]:
         yield _note(suite, identity, note)
 
 
-def _suppression(result: Case) -> dict[str, Any]:
+def _suppression(result: Case | Note) -> dict[str, Any]:
     suppression = {
         "kind": "inSource",
         "status": "accepted",
@@ -182,6 +182,8 @@ def _note(suite: Suite, identity: str, note: Note) -> dict[str, Any]:
         "message": _text(f"{suite.name}: {note.text}"),
         "locations": _locations(note.place.relative(), suite.name),
         "partialFingerprints": {"remark/v1": _digest(identity, name, note.place.key, note.text)},
+        "properties": {"note": note.id},
+        **_suppression(note),
     }
 
 

@@ -172,18 +172,22 @@ def anything_wrong(notes: Sequence[Note]) -> Answer:
     about the whole cluster first. If settings were not read, the answer admits that they may be
     wrong."""
     question = "Is anything configured wrongly?"
-    grave = [note for note in notes if note.kind is NoteKind.WARNING]
+    grave = [note for note in notes if note.is_warning]
+    doubted = [note for note in notes if note.kind in {NoteKind.WARNING, NoteKind.DOUBTFUL}]
     # Notes that come with a supplement are questions about the export, not mistakes in the cluster.
     grave.sort(key=lambda note: bool(note.supplement))
-    if doubts := [*grave, *(note for note in notes if note.kind is NoteKind.DOUBTFUL)]:
+    if doubts := [*grave, *(n for n in doubted if not (n.is_warning or n.accepted))]:
         verdict = f"{capital(number_of(len(doubts), 'setting'))} to look at"
         link = Link("doubts", "Which setting" if len(doubts) == 1 else "All of them")
         outcome = Outcome.NOT_AS_EXPECTED if grave else Outcome.OPEN
         return Answer(question, verdict, outcome, f"{capital(doubts[0].text)}.", link)
-    nothing = "Nothing was found"
+    nothing = "Nothing else was found" if doubted else "Nothing was found"
     if unread := sum(note.kind is NoteKind.UNSUPPORTED for note in notes):
         sentence = f"But {number_of(unread, 'setting')} could not be checked."
         return Answer(question, nothing, Outcome.OPEN, sentence, Link("notes", "Which ones"))
+    if doubted:
+        sentence = f"The file accepts {number_of(len(doubted), 'note')}."
+        return Answer(question, nothing, Outcome.ACCEPTED, sentence, Link("doubts", "Which ones"))
     return Answer(
         question, nothing, Outcome.AS_EXPECTED, "Reading the files gave no warning.", None
     )

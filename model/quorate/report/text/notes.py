@@ -30,7 +30,8 @@ def state_lines(loaded: Loaded[Any]) -> Iterator[str]:
 def warnings(loaded: Loaded[Any]) -> Iterator[str]:
     """Warnings, with the lines that settle them."""
     for note in _of(loaded, NoteKind.WARNING):
-        yield flowing(f"WARNING: {capital(escaped(note.text))}.{_at(note)}")
+        label = "WARNING" if note.is_warning else "Accepted warning"
+        yield flowing(f"{label}: {capital(escaped(note.text))}.{_at(note)}")
         yield from supplement_lines(loaded, note)
 
 
@@ -75,8 +76,10 @@ def _line(note: Note) -> str:
 
 
 def _at(note: Note) -> str:
-    """The line in the file. A place without one is a key inside a JSON export, and not shown."""
-    return f" ({note.place.source}:{note.place.line})" if note.place.line is not None else ""
+    """The line in the file, and the id. A place without a line is a key inside a JSON export, and
+    not shown."""
+    line = f" ({note.place.source}:{note.place.line})" if note.place.line is not None else ""
+    return line + escaped(note.suffix)
 
 
 def _how_to_add(loaded: Loaded[Any], hint: SupplementHint) -> str:

@@ -261,12 +261,13 @@ def _notes(checked: Checked, room: int) -> list[str]:
     shown += [note for note in texts if note.kind is NoteKind.ASSUMED][:NAMED]
     if _height(texts.values()) <= room:
         return [*texts.values()]
-    shortest = sorted(texts, key=lambda note: len(texts[note]))
+    wanted = [note for note in texts if not note.accepted]
+    shortest = sorted(wanted, key=lambda note: len(texts[note]))
     firsts = (next((note for note in shortest if note.kind is kind), None) for kind in _LABELS)
-    for note in dict.fromkeys((*filter(None, firsts), *texts)):
+    for note in dict.fromkeys((*filter(None, firsts), *wanted, *texts)):
         if note not in shown and _height(texts[n] for n in (*shown, note)) < room:
             shown.append(note)
-    hidden = Counter(_LABELS[note.kind] for note in texts if note not in shown)
+    hidden = Counter(_label(note) for note in texts if note not in shown)
     counts = ", ".join(f"{count} {label}" for label, count in hidden.items())
     more = [_labelled("more", f"Other notes: {counts}. To see them, add -v.")] if hidden else []
     return [*(text for note, text in texts.items() if note in shown), *more]
@@ -277,7 +278,12 @@ def _to_add(checked: Checked, note: Note) -> list[str]:
 
 
 def _note(checked: Checked, note: Note) -> str:
-    return _labelled(_LABELS[note.kind], f"{_sentence(checked, note.text)}{_at(checked, note)}")
+    text = f"{_sentence(checked, note.text)}{_at(checked, note)}{escaped(note.suffix)}"
+    return _labelled(_label(note), text)
+
+
+def _label(note: Note) -> str:
+    return Mark.ACCEPTED.value if note.accepted else _LABELS[note.kind]
 
 
 def _at(checked: Checked, note: Note) -> str:
@@ -374,7 +380,8 @@ def _passed(clusters: Sequence[Checked], where: str = "") -> str:
     asked = [question for checked in clusters for question in questions(checked.results)]
     marks = Counter(question.mark for question in asked)
     proved, warned = marks[Mark.PASS], marks[Mark.WARNING]
-    notes = sum(note.kind is NoteKind.WARNING for c in clusters for note in c.loaded.notes)
+    grave = [n for c in clusters for n in c.loaded.notes if n.kind is NoteKind.WARNING]
+    notes = sum(note.is_warning for note in grave)
     accepted = sum(len(question.marked(Mark.ACCEPTED)) for question in asked)
     verb = "is" if 1 in {proved, len(asked)} else "are"
     text = f"{proved} of {number_of(len(asked), 'question')} {verb} proved"
@@ -384,6 +391,7 @@ def _passed(clusters: Sequence[Checked], where: str = "") -> str:
         text = f"{refuted}; {text}" if proved else refuted
     besides = [number_of(accepted, "accepted finding")] if accepted else []
     besides += [f"{number_of(notes, 'warning')} about the input"] if notes else []
+    besides += [number_of(len(grave) - notes, "accepted warning")] if grave[notes:] else []
     return f"PASS: {where}{text}{' (' + ', '.join(besides) + ')' if besides else ''}."
 
 

@@ -1,6 +1,7 @@
 """What proofs about fencing rest on, and settings that vendors' guides advise against."""
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
@@ -11,9 +12,16 @@ from quorate.families.pacemaker.fencing.rules import fencing_of, seconds
 from quorate.families.pacemaker.fencing.settings import Kind
 from quorate.text import abridged, enumerated, written
 
-Remark = tuple[NoteKind, Place | None, str]
-
 _MOST_DOUBTS = 100
+
+
+class Remark(NamedTuple):
+    """A note that may lack its place."""
+
+    kind: NoteKind
+    place: Place | None
+    text: str
+    id: str
 
 
 def some_of(names: list[str], last: str = "and") -> str:
@@ -24,7 +32,7 @@ def on_votes(config: Config) -> Iterator[Remark]:
     if not config.has_corosync_conf:
         votes = "two_node is set" if len(config.nodes) == 2 else "each node has one vote"
         text = f"without corosync.conf, quorate assumes that {votes}; name that file too"
-        yield NoteKind.ASSUMED, None, text
+        yield Remark(NoteKind.ASSUMED, None, text, id="no-corosync-conf")
 
 
 def on_fencing(config: Config) -> Iterator[Remark]:
@@ -32,18 +40,28 @@ def on_fencing(config: Config) -> Iterator[Remark]:
     if not config.stonith_enabled:
         name = config.option_name("stonith-enabled")
         text = f"with {name}=false nothing stops a lost node, and no vendor supports that"
-        yield NoteKind.WARNING, option("stonith-enabled"), text
+        yield Remark(NoteKind.WARNING, option("stonith-enabled"), text, id="fencing-off")
     if fencing.why_nothing_starts:
-        yield NoteKind.WARNING, option("stonith-enabled"), fencing.why_nothing_starts
+        yield Remark(
+            NoteKind.WARNING,
+            option("stonith-enabled"),
+            fencing.why_nothing_starts,
+            id="nothing-starts",
+        )
     for doubt in doubts_of(config)[:_MOST_DOUBTS]:
-        yield NoteKind.UNSUPPORTED, doubt.place, doubt.reason
+        yield Remark(NoteKind.UNSUPPORTED, doubt.place, doubt.reason, id="not-modelled")
     yield from on_votes(config)
     if has_quorate_halves(config):
         text = (
             "with two_node, both sides of a split are quorate by design (no-split-brain is "
             "refuted), so it is fencing that must keep resources from running twice"
         )
-        yield NoteKind.ASSUMED, config.corosync.places.get("quorum.two_node"), text
+        yield Remark(
+            NoteKind.ASSUMED,
+            config.corosync.places.get("quorum.two_node"),
+            text,
+            id="two-node-fencing",
+        )
     on_board = [
         node
         for node, ways in fencing.ways.items()
@@ -56,23 +74,23 @@ def on_fencing(config: Config) -> Iterator[Remark]:
             f"the IPMI board of a crashed node still answers; if {some_of(on_board, 'or')} loses "
             "all power, it cannot be fenced and nothing takes over, so add a second fencing level"
         )
-        yield NoteKind.ASSUMED, fencing.ways[on_board[0]][0][0].place, text
+        yield Remark(NoteKind.ASSUMED, fencing.ways[on_board[0]][0][0].place, text, id="ipmi-only")
     used = [device for device in fencing.devices if config.stonith_enabled]
     if unlisted := [d for d in used if d.hosts is None and fencing.kind(d) is not Kind.DISK]:
         text = f"without a host list, {some_of([d.name for d in unlisted])} can fence every node"
-        yield NoteKind.ASSUMED, unlisted[0].place, text
+        yield Remark(NoteKind.ASSUMED, unlisted[0].place, text, id="no-host-list")
     if cycling := [device for device in used if device.cycles]:
         text = (
             f"with method=cycle, {some_of([device.name for device in cycling])} may report success "
             "before the power is off; set method=onoff"
         )
-        yield NoteKind.WARNING, cycling[0].place, text
+        yield Remark(NoteKind.WARNING, cycling[0].place, text, id="fencing-cycles")
     if fabric := [device for device in used if fencing.kind(device) is Kind.FABRIC]:
         text = (
             f"a node is harmless once {written(fabric[0].name)} has cut it off from the disks; its "
             "addresses and processes live on until it is rebooted"
         )
-        yield NoteKind.ASSUMED, fabric[0].place, text
+        yield Remark(NoteKind.ASSUMED, fabric[0].place, text, id="fabric-fencing")
 
 
 def on_sbd(config: Config) -> Iterator[Remark]:
@@ -80,10 +98,10 @@ def on_sbd(config: Config) -> Iterator[Remark]:
     place = config.places.get("stonith-watchdog-timeout")
     if config.watchdog_timeout and sbd is None:
         text = "the watchdog time is unknown; name /etc/sysconfig/sbd too"
-        yield NoteKind.WARNING, place, text
+        yield Remark(NoteKind.WARNING, place, text, id="watchdog-time-unknown")
     elif fencing.is_diskless and sbd is None:
         text = "SBD runs without a disk, since no device uses one; name /etc/sysconfig/sbd too"
-        yield NoteKind.ASSUMED, config.places.get("have-watchdog"), text
+        yield Remark(NoteKind.ASSUMED, config.places.get("have-watchdog"), text, id="diskless-sbd")
     if not (sbd and fencing.uses_sbd):
         return
     if 0 < fencing.wait < 2 * sbd.watchdog_timeout and not sbd.disks:
@@ -92,11 +110,16 @@ def on_sbd(config: Config) -> Iterator[Remark]:
             f"with stonith-watchdog-timeout below twice SBD_WATCHDOG_TIMEOUT ({times}), a node "
             "that notices a split late is still running when the others take over"
         )
-        yield NoteKind.DOUBTFUL, place, text
+        yield Remark(NoteKind.DOUBTFUL, place, text, id="short-watchdog-wait")
     if sbd.msgwait and config.stonith_timeout < 1.2 * sbd.msgwait:
         times = f"{seconds(config.stonith_timeout)} against {seconds(sbd.msgwait)}"
         text = (
             f"the stonith-timeout is not 20% above msgwait ({times}); fencing that times out is "
             "tried again, and nothing takes over meanwhile"
         )
-        yield NoteKind.DOUBTFUL, config.places.get("stonith-timeout"), text
+        yield Remark(
+            NoteKind.DOUBTFUL,
+            config.places.get("stonith-timeout"),
+            text,
+            id="short-fencing-timeout",
+        )

@@ -110,8 +110,8 @@ class Cib:
     def error(self, reason: str, element: Element) -> InputError:
         return InputError(reason, self.place(element))
 
-    def note(self, kind: NoteKind, element: Element, text: str) -> None:
-        self.notes[Note(kind, self.place(element), text)] = None
+    def note(self, kind: NoteKind, element: Element, text: str, *, id: str) -> None:
+        self.notes[Note(kind, self.place(element), text, id=id)] = None
 
     def leave_out(
         self,
@@ -150,7 +150,7 @@ class Cib:
                     leave_out(what, setting.element, resources, reach)
             else:
                 text = f"this version of Pacemaker ignores {written(name)}"
-                self.note(NoteKind.DOUBTFUL, setting.element, text)
+                self.note(NoteKind.DOUBTFUL, setting.element, text, id="ignored-setting")
         return Options(self, kept, owner, resources)
 
     def _exists(self, table: Table, name: str) -> bool:
@@ -335,7 +335,7 @@ class Cib:
                 self._spelling[name] = nearest(name, known)
             if (near := self._spelling.get(name)) and abs(len(near) - len(name)) <= 2:
                 text = f"Pacemaker ignores {written(name)}; did you mean {near}?"
-                self.note(NoteKind.DOUBTFUL, setting.element, text)
+                self.note(NoteKind.DOUBTFUL, setting.element, text, id="misspelled")
 
 
 def _rank(block: Element) -> float:

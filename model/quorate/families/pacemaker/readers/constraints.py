@@ -154,7 +154,7 @@ class ConstraintReader:
         nodes = [node for node in self.nodes if node.lower() == name.lower()]
         if not nodes:
             text = f"{written(name)} is no node of this cluster, so this line has no effect"
-            self.cib.note(NoteKind.DOUBTFUL, user, text)
+            self.cib.note(NoteKind.DOUBTFUL, user, text, id="unknown-node")
         return nodes
 
     def _rule(self, element: Element, names: Sequence[str], rule: Element, outer: Role) -> None:
@@ -174,7 +174,7 @@ class ConstraintReader:
             if len(element.all("rule")) == 1:
                 text += f"; to clear the constraint: pcs constraint remove {key}"
                 text += f" (or crm configure delete {key})"
-            cib.note(NoteKind.DOUBTFUL, element, text)
+            cib.note(NoteKind.DOUBTFUL, element, text, id="expired-rule")
             return
         for node, context in self.nodes.items():
             holds, score = cib.holds(rule, context), options.score("score", None)
@@ -246,7 +246,7 @@ class ConstraintReader:
         for name, _ in self._pairs(product(names, [node])):
             if role == "Promoted" and not self.resources[name].is_promotable:
                 text = f"{written(name)} is never promoted, so {written(element.id)} has no effect"
-                self.cib.note(NoteKind.DOUBTFUL, element, text)
+                self.cib.note(NoteKind.DOUBTFUL, element, text, id="never-promoted")
             else:
                 location = Location(
                     element.id, name, node, score, role, condition, now, place=place
@@ -299,7 +299,12 @@ class ConstraintReader:
         if not element.all("resource_set"):
             if all(element.get(key) not in self.resources for key in ("rsc", "with-rsc")):
                 text = f"Pacemaker ignores {written(element.id)}, which has two tags or templates"
-                self.cib.note(NoteKind.WARNING, element, f"{text}; write resource sets")
+                self.cib.note(
+                    NoteKind.WARNING,
+                    element,
+                    f"{text}; write resource sets",
+                    id="ignored-colocation",
+                )
                 return
             keys = ("rsc-role", "with-rsc-role")
             roles: list[Role] = [options.choice(key, _ROLES, "Started") for key in keys]

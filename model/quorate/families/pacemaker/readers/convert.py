@@ -172,7 +172,9 @@ def _check_options(cib: Cib, options: Options, nodes: list[CibNode]) -> None:
     options.expect("node-health-base", "0")
     options.expect("node-health-green", "0")
     text = "every node is taken to stay healthy, so that node-health-strategy moves nothing"
-    cib.note(NoteKind.ASSUMED, options.settings["node-health-strategy"].element, text)
+    cib.note(
+        NoteKind.ASSUMED, options.settings["node-health-strategy"].element, text, id="node-health"
+    )
     for node in nodes:
         health = Options(cib, node.permanent | node.transient, node.name)
         for name in (name for name in health.settings if name.startswith("#health")):

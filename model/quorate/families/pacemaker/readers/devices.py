@@ -133,7 +133,7 @@ class _Device:
             entry = table.entry(name)
             if entry and not entry.exists_in(self.cib.version):
                 text = f"this version of Pacemaker ignores {name} of {self.name}"
-                self.cib.note(NoteKind.DOUBTFUL, setting.element, text)
+                self.cib.note(NoteKind.DOUBTFUL, setting.element, text, id="ignored-setting")
                 continue
             if entry is None:
                 reason = f"quorate does not know the parameter {written(key)} of {self.name}"
@@ -325,7 +325,12 @@ class _Device:
             note = (
                 f"before Pacemaker 2.1.2, pcmk_delay_base takes no nodes: {self.name} has no delay"
             )
-            self.cib.note(NoteKind.WARNING, options.settings["pcmk_delay_base"].element, note)
+            self.cib.note(
+                NoteKind.WARNING,
+                options.settings["pcmk_delay_base"].element,
+                note,
+                id="ignored-delay",
+            )
             return 0
         self.cib.spend(len(text))
         entries = [entry.partition(":") for entry in re.findall(r"[^;\s]+", text)]

@@ -72,7 +72,7 @@ def _in_folder(folder: Path) -> tuple[Path, list[Path], list[Note]]:
             reason = "this folder holds several CIBs; name the files of one, or use quorate audit"
             raise InputError(reason, shown(folder))
         text = f"this file is read, and not {enumerated([written(name) for name in rivals[:5]])}"
-        notes.append(Note(NoteKind.DEFAULTED, Place.of(first), text))
+        notes.append(Note(NoteKind.DEFAULTED, Place.of(first), text, id="several-files"))
     chosen: dict[Form, list[Path]] = {}
     for candidates in (
         sorted(first.parent.iterdir()),
@@ -141,7 +141,7 @@ def _cluster(
     said = {note.text for note in notes}
     reasons = {setting.reason: setting.place or Place(source) for setting in config.unmodelled}
     notes += [
-        Note(NoteKind.UNSUPPORTED, place, reason, is_reason=True)
+        Note(NoteKind.UNSUPPORTED, place, reason, is_reason=True, id="not-modelled")
         for reason, place in reasons.items()
         if reason not in said
     ][:_MOST_NOTES]
@@ -191,7 +191,9 @@ def _cib(parts: Parts, source: str) -> tuple[Cib, Mapping[str, str], bool]:
     form = best.form if best else "pcs"
     if status and has_own:
         text = "this status is not read, since the CIB has its own"
-        cib.notes[Note(NoteKind.DEFAULTED, parts.statuses[0].place, text)] = None
+        cib.notes[Note(NoteKind.DEFAULTED, parts.statuses[0].place, text, id="second-status")] = (
+            None
+        )
     if (
         form == "pcs"
         and not missing
@@ -203,12 +205,17 @@ def _cib(parts: Parts, source: str) -> tuple[Cib, Mapping[str, str], bool]:
             else "standby, node attributes and fail counts"
         )
         text = f"the text of pcs config may lack {lacks}; cibadmin --query has them"
-        cib.note(NoteKind.ASSUMED, root, text)
+        cib.note(NoteKind.ASSUMED, root, text, id="pcs-config-only")
     if form == "crm" and not any(
         e.line for e in cib.configuration.all("crm_config", "cluster_property_set")
     ):
         what = "this text has no property statement, so it may be cut short"
-        cib.note(NoteKind.ASSUMED, root, f"{what}; it is taken for the whole configuration")
+        cib.note(
+            NoteKind.ASSUMED,
+            root,
+            f"{what}; it is taken for the whole configuration",
+            id="maybe-cut-short",
+        )
     return cib, quorum, not (missing or parts.cuts)
 
 

@@ -76,7 +76,7 @@ def _read_state(cib: Cib, state: Element, node: CibNode) -> None:
     # Since Pacemaker 2.1.7 both are times, with 0 for never.
     if {state.get("in_ccm", "0").lower(), state.get("crmd", "0")} & {"false", "no", "0", "offline"}:
         text = f"{written(node.name)} is offline; the claims are about the cluster with all nodes"
-        cib.note(NoteKind.NOW, state, text)
+        cib.note(NoteKind.NOW, state, text, id="node-down")
         node.is_offline = True
         return
     # The short output of pcs status, which the readers of text turn into a status, lacks them.

@@ -231,7 +231,7 @@ class ResourceReader:
                     self.cib.leave_out(what, element, [name])
                 else:
                     text = f"Pacemaker ignores {what}; make it a meta attribute"
-                    self.cib.note(NoteKind.DOUBTFUL, element, text)
+                    self.cib.note(NoteKind.DOUBTFUL, element, text, id="misplaced-attribute")
 
     def _check_unmodelled(self, element: Element, agent: str, meta: Options) -> None:
         cib, name = self.cib, element.id

@@ -255,7 +255,7 @@ def _place_monitors(monitors: Sequence[_Monitor], result: CephFiles, report: Rep
     others = len(monitors) - len(nodes)
     if others and not result.doubt:
         text = "a monitor that is not named after a node is taken to run outside the cluster"
-        report.note(NoteKind.ASSUMED, report.places["ceph"], text)
+        report.note(NoteKind.ASSUMED, report.places["ceph"], text, id="monitor-outside")
     in_default = {o.buckets.get("host", "") for o in result.osds if "default" in o.buckets.values()}
     osd_hosts = sorted({node for host in in_default if (node := machines.node_at(host))})
     result.ceph = Ceph(tuple(sorted(set(nodes))), others, tuple(osd_hosts) or None)

@@ -117,7 +117,7 @@ def config_of(sources: Sources, table: Table | None, report: Report) -> tuple[Co
         _report_not_shown(sources, config, resources, report)
     elif "resources.cfg" not in given.files and given.services is None:
         text = "there is no ha/resources.cfg, so HA is taken to manage no guest"
-        report.note(NoteKind.ASSUMED, root, text)
+        report.note(NoteKind.ASSUMED, root, text, id="no-ha-resources")
     return replace(config, unmodelled=report.unmodelled, places=report.places), notes + report.notes
 
 
@@ -154,7 +154,7 @@ def _placed(sources: Sources, cluster: Cluster, report: Report) -> Iterator[tupl
         elif node and node not in strangers:
             strangers.add(node)
             text = f"{written(node)} is no node of corosync.conf, so its guests are left out"
-            report.note(NoteKind.WARNING, Place(file.source), text)
+            report.note(NoteKind.WARNING, Place(file.source), text, id="unknown-node-folder")
 
 
 def _without_files(
@@ -211,7 +211,9 @@ def _with_device_placed(machines: Machines, report: Report) -> Cluster:
     if not node:
         return cluster
     text = f"the host of the QDevice is {what} {written(node)}, so one crash takes both votes"
-    report.note(NoteKind.WARNING, cluster.places["quorum.device.net.host"], text)
+    report.note(
+        NoteKind.WARNING, cluster.places["quorum.device.net.host"], text, id="qdevice-on-node"
+    )
     return replace(cluster, device=replace(device, on_node=node))
 
 
@@ -248,7 +250,12 @@ def _report_agents(given: Shown, root: Place, report: Report) -> None:
     """Without pvecm status, nothing else says that a node is missing."""
     silent = [name for name, state in given.agents.items() if "dead?" in state]
     if silent and not given.corosync.statuses:
-        report.note(NoteKind.NOW, root, f"the HA agent of {enumerated(silent[:8])} does not answer")
+        report.note(
+            NoteKind.NOW,
+            root,
+            f"the HA agent of {enumerated(silent[:8])} does not answer",
+            id="agent-silent",
+        )
 
 
 def _report_storages(
@@ -264,7 +271,7 @@ def _report_storages(
         if name in users and remark.kind is NoteKind.UNSUPPORTED:
             report.unknown(place, remark.text, *users[name], scope="start")
         elif name in users:
-            report.note(remark.kind, place, remark.text)
+            report.note(remark.kind, place, remark.text, id="storage-assumed")
 
 
 def _report_not_shown(
@@ -278,7 +285,7 @@ def _report_not_shown(
         text = (
             "token and consensus are taken to have their defaults, which corosync.conf would show"
         )
-        report.note(NoteKind.ASSUMED, root, text)
+        report.note(NoteKind.ASSUMED, root, text, id="default-timeouts")
     needed = {"resources.cfg": "ha-manager config"}
     if any("group" in resource.values for resource in resources.values()):
         needed["groups.cfg"] = "cat /etc/pve/ha/groups.cfg"
@@ -290,7 +297,9 @@ def _report_not_shown(
         needed["datacenter.cfg"] = "cat /etc/pve/datacenter.cfg"
     elif "datacenter.cfg" not in given.files:
         text = "datacenter.cfg is taken to have the defaults for fencing and shutdown_policy"
-        report.note(NoteKind.ASSUMED, root, f"{text}; add the output of cat on it")
+        report.note(
+            NoteKind.ASSUMED, root, f"{text}; add the output of cat on it", id="no-datacenter-cfg"
+        )
     if commands := [command for name, command in needed.items() if name not in given.files]:
         reason = "the text does not show where HA may put guests; add the output of"
         report.unknown(root, f"{reason} {'; '.join(commands)}", scope="start", may_help="placement")

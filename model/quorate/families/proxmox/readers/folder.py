@@ -144,7 +144,7 @@ def _find(named: Sequence[Path], report: Report) -> _Paths:
     read = {*map(absolute, paths.files.values()), *(real for _, real in paths.guests.values())}
     if not any(map(is_cluster_folder, named)) and read - {*map(absolute, named)}:
         text = "the files of this folder that were not named are read too"
-        report.note(NoteKind.DEFAULTED, Place.of(paths.root), text)
+        report.note(NoteKind.DEFAULTED, Place.of(paths.root), text, id="whole-folder")
     if "corosync.conf" not in paths.files:
         reason = "corosync.conf is missing; copy it from /etc/pve of a node that is in a cluster"
         raise InputError(reason, shown(paths.root))
@@ -192,7 +192,12 @@ def read_config(named: Sequence[Path], supplement: Path | None) -> tuple[Config,
             return pasted
         if pasted:
             text = f"{shown(path)} counts in place of this output"
-            report.note(NoteKind.WARNING, Place(pasted.source, pasted.first), text)
+            report.note(
+                NoteKind.WARNING,
+                Place(pasted.source, pasted.first),
+                text,
+                id="file-replaces-output",
+            )
         return File.read(path)
 
     for name, path in paths.files.items():

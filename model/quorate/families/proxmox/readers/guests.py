@@ -201,18 +201,26 @@ class GuestFile:
             report.unknown(place, reason, guest.id, scope="start")
         for place in self._pending[:1]:
             text = f"{guest.id} is checked with its pending changes, which a recovery applies"
-            report.note(NoteKind.NOW, place, text)
+            report.note(NoteKind.NOW, place, text, id="pending-changes")
         for place, what in needs.local_files[:1]:
             text = f"{guest.id} needs {what} to start, and other nodes are taken to lack it"
-            report.note(NoteKind.WARNING, place, f"{text}; remove it, or put it on shared storage")
+            report.note(
+                NoteKind.WARNING,
+                place,
+                f"{text}; remove it, or put it on shared storage",
+                id="local-file",
+            )
         if not needs.tied_by:
             for place in needs.usb[:1]:
                 text = f"on another node, {guest.id} starts without the USB device of {place.key}"
-                report.note(NoteKind.WARNING, place, text)
+                report.note(NoteKind.WARNING, place, text, id="usb-device")
             for key in needs.held_by[:1]:
                 text = f"{key} keeps {guest.id} from migrating, so maintenance mode cannot move it"
                 report.note(
-                    NoteKind.DOUBTFUL, report.places.get(guest.id, Place(file.source)), text
+                    NoteKind.DOUBTFUL,
+                    report.places.get(guest.id, Place(file.source)),
+                    text,
+                    id="cannot-migrate",
                 )
         return replace(
             guest,

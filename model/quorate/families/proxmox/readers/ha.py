@@ -160,7 +160,12 @@ def read_rules(
         else:
             # The manager makes a rule without nodes of it, which can conflict with other rules.
             what = f"the group {written(name)} is not in ha/groups.cfg"
-            report.note(NoteKind.WARNING, place, f"{what}, so it keeps its guests to no nodes")
+            report.note(
+                NoteKind.WARNING,
+                place,
+                f"{what}, so it keeps its guests to no nodes",
+                id="unknown-ha-group",
+            )
             yield NodeRule(name, tuple(listed), (), is_group=True)
 
 
@@ -181,17 +186,17 @@ def report_rules(config: Config, report: Report) -> None:
         place, name = report.places[rule.key], title(rule)
         if rule.dropped:
             text = f"the HA manager drops {name} and runs without it, because {rule.dropped}"
-            report.note(NoteKind.WARNING, place, f"{text} (rule R5)")
+            report.note(NoteKind.WARNING, place, f"{text} (rule R5)", id="dropped-rule")
             continue
         if unmanaged := [*rule.absent, *(guest for guest in rule.guests if guest in outside)]:
             text = f"{name} has no effect on {_some(unmanaged)}, which HA does not manage"
-            report.note(NoteKind.DOUBTFUL, place, text)
+            report.note(NoteKind.DOUBTFUL, place, text, id="unmanaged-guest")
         if isinstance(rule, NodeRule):
             if strangers := [
                 node for node, _ in rule.avoided or rule.nodes if node not in config.cluster.names
             ]:
                 text = f"{name} names {_some(strangers)}, which corosync.conf does not list"
-                report.note(NoteKind.WARNING, place, text)
+                report.note(NoteKind.WARNING, place, text, id="unknown-node")
         elif rule.together and any(uses[guest] > 1 for guest in unmanaged):
             what = "rules that are connected through a guest outside HA"
             report.unknown(place, f"quorate does not model {what}; take it out of {name}")
@@ -269,5 +274,10 @@ def reported(
             reason = f"a guest is now in the state {state}, in which it is not recovered (rule R1)"
             report.unknown(at, f"{reason}; export again when that is over", guest)
     if maintenance:
-        report.note(NoteKind.NOW, place, f"maintenance mode is on for {enumerated(maintenance)}")
+        report.note(
+            NoteKind.NOW,
+            place,
+            f"maintenance mode is on for {enumerated(maintenance)}",
+            id="maintenance-mode",
+        )
     return tuple(maintenance), is_disarmed

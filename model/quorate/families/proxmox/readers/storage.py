@@ -286,12 +286,12 @@ def replications(
             target = job.values.get("source", target)
         if job.is_on("disable") or "remove_job" in job.values:
             text = f"the job {job.name} is disabled or being removed, so its replica is not counted"
-            report.note(NoteKind.DOUBTFUL, job.place, text)
+            report.note(NoteKind.DOUBTFUL, job.place, text, id="replication-disabled")
         elif target == guest.node or target not in nodes:
             text = (
                 f"the job {job.name} makes no replica, because {written(target)} is no other node"
             )
-            report.note(NoteKind.WARNING, job.place, text)
+            report.note(NoteKind.WARNING, job.place, text, id="replication-target")
         else:
             report.places.setdefault(f"replication.{guest.id}", job.place)
             yield Replication(guest.id, target, job.values.get("schedule", "*/15"))

@@ -66,16 +66,20 @@ class Report:
     _counts: Counter[tuple[NoteKind, str]] = field(default_factory=Counter)
     _unmodelled: dict[UnmodelledForGuests, dict[str, Place]] = field(default_factory=dict)
 
-    def note(self, kind: NoteKind, place: Place, text: str, *, is_reason: bool = False) -> None:
+    def note(
+        self, kind: NoteKind, place: Place, text: str, *, id: str, is_reason: bool = False
+    ) -> None:
         topic = kind, re.sub(r".*[0-9]\.conf$", "guests", place.source)
         self._counts[topic] += 1
         if self._counts[topic] <= MOST_NOTES:
-            self.notes.append(Note(kind, place, text, is_reason=is_reason))
+            self.notes.append(Note(kind, place, text, is_reason=is_reason, id=id))
         elif self._counts[topic] == MOST_NOTES + 1:
-            self.notes.append(Note(kind, place, "more notes of this kind are left out from here"))
+            self.notes.append(
+                Note(kind, place, "more notes of this kind are left out from here", id="more-notes")
+            )
 
     def skipped(self, place: Place, what: str, why: str) -> None:
-        self.note(NoteKind.WARNING, place, f"Proxmox VE skips {what}: {why}")
+        self.note(NoteKind.WARNING, place, f"Proxmox VE skips {what}: {why}", id="skipped-entry")
 
     def unknown(
         self,
@@ -95,7 +99,7 @@ class Report:
             reason = "the files have too many settings that quorate does not model"
             setting, guests = UnmodelledForGuests(reason), ()
         if setting not in self._unmodelled:
-            self.note(NoteKind.UNSUPPORTED, place, reason, is_reason=True)
+            self.note(NoteKind.UNSUPPORTED, place, reason, is_reason=True, id="not-modelled")
         places = self._unmodelled.setdefault(setting, {})
         for guest in guests or ("",):
             places.setdefault(guest, place)

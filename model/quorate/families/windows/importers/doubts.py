@@ -37,7 +37,7 @@ def doubts(cluster: Cluster) -> Iterator[Remark]:
     yield from _witness_doubts(cluster)
     mode = _mode_doubt_of(cluster)
     if mode:
-        yield Remark(NoteKind.DOUBTFUL, (Attribute.RULE,), mode)
+        yield Remark(NoteKind.DOUBTFUL, (Attribute.RULE,), mode, id="quorum-mode")
     if cluster.rule.nodes_vote:
         yield from _vote_doubts(cluster)
 
@@ -158,6 +158,7 @@ def _witness_doubts(cluster: Cluster) -> Iterator[Remark]:
             (Attribute.WITNESS, Attribute.ON_NODE),
             f"the witness is on {witness.on_node!r}, a node of the cluster itself, so both votes "
             "are lost with that node; move the witness to a server outside the cluster",
+            id="witness-on-node",
         )
         return
     if witness is not None and witness.site is not None and cluster.nodes_in(witness.site):
@@ -166,6 +167,7 @@ def _witness_doubts(cluster: Cluster) -> Iterator[Remark]:
             (Attribute.WITNESS, Attribute.SITE),
             f"the witness is in {witness.site!r} together with nodes, so one site failure takes "
             "down both; a site without nodes is recommended",
+            id="witness-with-nodes",
         )
 
 
@@ -180,6 +182,7 @@ def _vote_doubts(cluster: Cluster) -> Iterator[Remark]:
         NoteKind.DOUBTFUL,
         "nodes without a vote cannot keep the cluster running when the nodes with votes are lost",
         without_vote,
+        id="nodes-without-vote",
     )
 
 
@@ -196,10 +199,12 @@ def _version_default(cluster: Cluster) -> Iterator[Remark]:
         case VersionSource.NAMED:
             return
         case VersionSource.ASSUMED:
-            yield _defaulted(
+            yield Remark(
+                NoteKind.DEFAULTED,
                 (Attribute.VERSION,),
                 f"the file does not name the Windows version, so the rules of "
                 f'{cluster.version.title} are used; name it with a line like version = "2019"',
+                id="default-version",
             )
         case _:
             assert_never(cluster.version_source)
@@ -211,9 +216,11 @@ def _witness_defaults(values: Table, cluster: Cluster) -> Iterator[Remark]:
     witness, read = values["witness"], cluster.witness
     cabled = read is not None and not read.kind.reached_over_network
     if witness and witness["reached_by"] is None and cabled:
-        yield _defaulted(
+        yield Remark(
+            NoteKind.DEFAULTED,
             (Attribute.WITNESS, Attribute.REACHED_BY),
             "every node is assumed to have a path to the disk witness",
+            id="witness-paths",
         )
     stands = read is not None and read.site is None and read.kind is not WitnessKind.CLOUD
     if stands and cluster.sites and not _goes_with_nodes(values, cluster):
@@ -222,6 +229,7 @@ def _witness_defaults(values: Table, cluster: Cluster) -> Iterator[Remark]:
             (Attribute.WITNESS, Attribute.SITE),
             "the witness is assumed to be in none of the sites, so no site failure takes it down; "
             "if it is in one of them, name that in witness.site",
+            id="witness-site",
         )
 
 
@@ -240,6 +248,7 @@ def _site_defaults(values: Table, cluster: Cluster) -> Iterator[Remark]:
             (Attribute.SITES,),
             f"the loss of {first_few(cluster.sites_not_promised)} is not checked: failover to "
             f"{first_few(manual)} is manual",
+            id="manual-failover",
         )
     apart = [row["name"] for row in values["nodes"] if row["site"] is None]
     if apart and cluster.sites:
@@ -248,6 +257,7 @@ def _site_defaults(values: Table, cluster: Cluster) -> Iterator[Remark]:
             (Attribute.NODES,),
             "these nodes are assumed to be in none of the sites, so no site failure takes them "
             "down: " + first_few(apart),
+            id="no-site",
         )
 
 
@@ -264,11 +274,8 @@ def _data_defaults(cluster: Cluster) -> Iterator[Remark]:
         "no resource is assumed to keep data on the disks of these roles, so no claim covers lost "
         "writes there; name the disks in writes_to of the resources that do",
         without_data,
+        id="disks-without-data",
     )
-
-
-def _defaulted(element: Element, text: str) -> Remark:
-    return Remark(NoteKind.DEFAULTED, element, text)
 
 
 def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
@@ -280,6 +287,7 @@ def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
             (Attribute.REQUIREMENTS,),
             f"by default, quorate checks {_defaults(cluster)}; write a [survives] table to change "
             "that",
+            id="default-promises",
         )
         return
     nodes = len(cluster.nodes)
@@ -299,6 +307,7 @@ def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
                 f"{what}; {number} are checked"
                 if number
                 else "this fault cannot happen to the cluster, so the promise says nothing",
+                id="impossible-promise",
             )
     for index, row in enumerate(promised.get("in_order", ())):
         lacking = [name for name in row["faults"] if not _can_happen(Fault(name), cluster)]
@@ -307,6 +316,7 @@ def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
                 NoteKind.DOUBTFUL,
                 (Attribute.REQUIREMENTS, Item(Attribute.IN_ORDER, index, "")),
                 f"{lacking[0]} cannot happen to this cluster, so the promise says nothing",
+                id="impossible-promise",
             )
 
 
@@ -354,4 +364,5 @@ def storage_notes(cluster: Cluster, requirements: Requirements) -> Iterator[Rema
         "the data of these roles is assumed to be available whichever site is lost; say in "
         "[[storage]] where it is",
         unlocated,
+        id="data-site",
     )

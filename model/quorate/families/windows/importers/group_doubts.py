@@ -31,6 +31,7 @@ def group_doubts(cluster: Cluster) -> Iterator[Remark]:
                 for index, group in enumerate(cluster.groups)
                 if check.applies(cluster, group)
             ],
+            id=check.id,
         )
     yield from _started_by_hand(cluster)
     yield from _crowded_classes(cluster)
@@ -76,6 +77,7 @@ class _GroupCheck:
     attribute: Attribute
     sentence: str
     applies: Callable[[Cluster, Group], bool]
+    id: str
 
 
 _GROUP_CHECKS = (
@@ -83,18 +85,21 @@ _GROUP_CHECKS = (
         Attribute.FAILBACK,
         "failback has no effect without preferred owners; name them, or remove failback",
         _fails_back_to_nowhere,
+        id="failback-without-owners",
     ),
     _GroupCheck(  # rule G4, pitfall P10
         Attribute.PREFERRED_OWNERS,
         "preferred owners are only tried first, so these roles can also run on nodes in other "
         "sites or subnets; to prevent that, restrict the possible owners",
         _can_land_elsewhere,
+        id="owners-only-preferred",
     ),
     _GroupCheck(  # rule G5
         Attribute.PREFERRED_OWNERS,
         "a preferred owner is not a possible owner of every resource, so these roles never run "
         "there",
         _prefers_the_impossible,
+        id="impossible-owner",
     ),
     _GroupCheck(  # wsfc.md 3.3 and the split-brain window of 6
         Attribute.STATELESS,
@@ -102,11 +107,13 @@ _GROUP_CHECKS = (
         "roles may run on two nodes until a node that was cut off notices it; if that does no "
         "harm, set stateless = true",
         _may_run_twice,
+        id="may-run-twice",
     ),
     _GroupCheck(  # rule V2
         Attribute.MIGRATION,
         "live migration has no effect on a role without a virtual machine",
         _migrates_no_machine,
+        id="migration-without-vm",
     ),
 )
 
@@ -123,6 +130,7 @@ def _started_by_hand(cluster: Cluster) -> Iterator[Remark]:
             for index, group in enumerate(cluster.groups)
             if not group.auto_start
         ],
+        id="manual-start",
     )
 
 
@@ -150,6 +158,7 @@ def _useless_owners(cluster: Cluster) -> Iterator[Remark]:
             if len(nodes) < len(group.possible_owners(cluster.node_names))
             else f"{named} cannot come online completely on any node, because it depends on "
             "addresses that no node can have together; join them with 'or' instead of 'and'",
+            id="owner-without-subnet",
         )
 
 
@@ -186,6 +195,7 @@ def _kept_away_by_disks(cluster: Cluster) -> Iterator[Remark]:
             next(iter(texts)),
             f"{few_of([*texts.values()], '; ')}; connect the disk to every node, or if this is "
             "intended, restrict the possible_owners of the resources that depend on the disk too",
+            id="owner-without-disk",
         )
 
 
@@ -209,6 +219,7 @@ def _crowded_classes(cluster: Cluster) -> Iterator[Remark]:
                 NoteKind.DOUBTFUL,
                 (Attribute.ENFORCED_ANTI_AFFINITY,),
                 f"with {nodes} nodes, these anti-affinity names {so}: {first_few(names)}",
+                id="crowded-anti-affinity",
             )
 
 
@@ -223,6 +234,7 @@ def _empty_promises(cluster: Cluster) -> Iterator[Remark]:
                 (*here, Attribute.CRASH),
                 f"the role should survive {group.promises.crash} crashes, but there are only "
                 f"{nodes} nodes; {nodes} crashes are checked",
+                id="impossible-promise",
             )
         if group.promises.apart and not any(group.avoids(o) for o in cluster.groups if o != group):
             yield Remark(
@@ -230,6 +242,7 @@ def _empty_promises(cluster: Cluster) -> Iterator[Remark]:
                 here,
                 f"role {group.name!r} should be kept apart from others, but shares no "
                 "anti-affinity name with any role, so the promise says nothing",
+                id="apart-from-nothing",
             )
 
 
@@ -252,6 +265,7 @@ def resource_doubts(cluster: Cluster) -> Iterator[Remark]:
                 for place, resource in enumerate(group.resources)
                 if check.applies(cluster, group, resource)
             ],
+            id=check.id,
         )
     yield from _unused_disks(cluster)
 
@@ -275,6 +289,7 @@ def _unused_disks(cluster: Cluster) -> Iterator[Remark]:
             "nothing depends on these disks, so no claim covers the data on them; add a dependency "
             "to the resource that keeps data there, or name the disk in its writes_to: "
             + few_of(list(texts.values()), "; "),
+            id="unused-disk",
         )
 
 
@@ -324,6 +339,7 @@ class _ResourceCheck:
     attribute: Attribute
     sentence: str
     applies: Callable[[Cluster, Group, Resource], bool]
+    id: str
 
 
 _RESOURCE_CHECKS = (
@@ -332,28 +348,33 @@ _RESOURCE_CHECKS = (
         "Windows requires that these depend on resources of certain types (a network name on an IP "
         "address, a print spooler on a disk), but not all of their dependencies lead to one",
         _misses_a_kind,
+        id="missing-dependency",
     ),
     _ResourceCheck(  # pitfall P19
         Attribute.WRITES_TO,
         "these keep data on a disk that they do not depend on, so the disk may go offline before "
         "they have stopped",
         _outlives_its_disk,
+        id="disk-not-depended-on",
     ),
     _ResourceCheck(  # wsfc.md 7
         Attribute.WRITES_TO,
         "a disk is owned by one node, so a resource that keeps data on it must be in the same "
         "role; these are not",
         _writes_to_another_group,
+        id="disk-of-other-role",
     ),
     _ResourceCheck(  # wsfc.md 7
         Attribute.WRITES_TO,
         "the file does not say where these virtual machines keep their data; name the disk or "
         "shared volume in writes_to",
         _is_a_machine_without_data,
+        id="vm-data-unknown",
     ),
     _ResourceCheck(  # wsfc.md 7
         Attribute.OFFLINE_ACTION,
         "offline_action has an effect only on virtual machines, and these are none",
         _is_no_machine_to_save,
+        id="offline-action-without-vm",
     ),
 )

@@ -137,6 +137,7 @@ def note_on(unmodelled: Unmodelled) -> Note:
             f"the witness {path} is on a server that this cluster runs itself: a node "
             "that fails can take the witness with it, just when its vote is needed; move it to a "
             "server outside the cluster",
+            id="witness-on-cluster",
         )
     if unmodelled.setting.startswith(f"{_ON_DOMAIN}{SERVER}"):
         return Note(
@@ -145,6 +146,7 @@ def note_on(unmodelled: Unmodelled) -> Note:
             f"{unmodelled.setting} uses the name of the domain, not of one server: when the "
             "network splits, DFS may give each side a copy of it, and both sides run the cluster; "
             "use a share on one server",
+            id="witness-on-dfs",
         )
     return unmodelled.note
 
@@ -190,6 +192,7 @@ def asked_whose(server: str, place: Place, otherwise: str) -> Note:
         f"the witness is at {server}, which is assumed not to be the address of a node; if it is, "
         "name that node in witness.on_node, because both votes are lost with it; "
         f"{otherwise} would settle this too",
+        id="witness-address",
     )
 
 

@@ -508,7 +508,14 @@ KEYS = (
         Shape.TEXT,
         "The name of the claim, which `quorate check` prints below the failure.",
         'claim = "survives-site(1)"',
-        required=True,
+        otherwise="the entry needs `note`",
+    ),
+    Key(
+        "accept[].note",
+        Shape.TEXT,
+        "The id of a note to accept instead, which `quorate check` prints after it in brackets.",
+        'note = "witness-with-nodes"',
+        otherwise="the entry needs `claim`",
     ),
     Key(
         "accept[].group",

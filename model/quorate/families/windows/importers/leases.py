@@ -107,4 +107,8 @@ def lease_notes(cluster: Cluster, values: Table, origin: Origin) -> Iterator[Not
             by_text.setdefault((NoteKind.ASSUMED, text), {})[group.name] = index
     for (kind, text), groups in by_text.items():
         place = origin.place(("groups", min(groups.values())))
-        yield Note(kind, place, f"in {first_few(list(groups))}, {text}")
+        said = f"in {first_few(list(groups))}, {text}"
+        if kind is NoteKind.WARNING:
+            yield Note(kind, place, said, id="lease-too-long")
+        else:
+            yield Note(kind, place, said, id="default-lease")

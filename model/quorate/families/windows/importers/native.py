@@ -122,7 +122,9 @@ def _native(document: Table, origin: Origin) -> Imported:
     open."""
     document, remarks = upgraded(document)
     read = _read(document, origin, native_remedy)
-    doubted = (Note(NoteKind.WARNING, origin.place(path), text) for path, text in remarks)
+    doubted = (
+        Note(NoteKind.WARNING, origin.place(path), text, id="old-format") for path, text in remarks
+    )
     listed = {unmodelled.setting for unmodelled in read.unmodelled}
     on_cluster = witness_on_cluster(read.cluster, origin)
     added = (
@@ -213,7 +215,13 @@ def _acceptances(rows: Sequence[Table], origin: Origin) -> Iterator[Acceptance]:
             raise RefusedKeyError(
                 ("accept", index, "reason"), "this is blank; say why it is accepted"
             )
-        yield Acceptance(row["claim"], row["group"] or "", row["reason"], place)
+        claim, group, note = (row[key] or "" for key in ("claim", "group", "note"))
+        if note and (claim or group):
+            reason = "a note is accepted without a claim or group; keep one"
+            raise RefusedKeyError(("accept", index, "note"), reason)
+        if not (note or claim):
+            raise RefusedKeyError(("accept", index), "this accepts nothing; add claim or note")
+        yield Acceptance(claim, group, row["reason"], place, note)
 
 
 def _requirements(values: Table, written: Table) -> Requirements:

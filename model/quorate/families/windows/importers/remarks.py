@@ -19,9 +19,10 @@ class Remark:
     kind: NoteKind
     element: Element
     text: str
+    id: str
 
     def at(self, place: Place) -> Note:
-        return Note(self.kind, place, self.text)
+        return Note(self.kind, place, self.text, id=self.id)
 
 
 def first_few(names: Sequence[str]) -> str:
@@ -41,12 +42,14 @@ def quoted(name: str) -> str:
 
 
 def gathered(
-    kind: NoteKind, sentence: str, items: Sequence[tuple[Element, str]]
+    kind: NoteKind, sentence: str, items: Sequence[tuple[Element, str]], *, id: str
 ) -> Iterator[Remark]:
     """One remark about everything in `items`, which has elements and names; none if it is empty.
     The remark belongs to the first element and names the first few."""
     if items:
-        yield Remark(kind, items[0][0], f"{sentence}: {first_few([name for _, name in items])}")
+        yield Remark(
+            kind, items[0][0], f"{sentence}: {first_few([name for _, name in items])}", id=id
+        )
 
 
 def encoding_notes(content: bytes, source: str) -> Iterator[Note]:
@@ -57,6 +60,7 @@ def encoding_notes(content: bytes, source: str) -> Iterator[Note]:
             Place(source),
             f"{quoted(source)} is not UTF-8 and is read as Windows-1252; if names look wrong, save "
             "it as UTF-8",
+            id="encoding",
         )
 
 

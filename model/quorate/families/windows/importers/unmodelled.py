@@ -68,6 +68,7 @@ class Unmodelled:
             f"quorate does not model {self.setting}: {self.why}; the claims that it affects are "
             "UNKNOWN",
             is_reason=True,
+            id="not-modelled",
         )
 
     def row(self) -> Table:

@@ -153,6 +153,7 @@ def synchronised_replica_notes(rows: Sequence[Table], origin: Origin) -> Iterato
             place,
             f"replicas of {first_few([name for _, name in groups])} are synchronised; if not, no "
             "node takes over",
+            id="replicas-synchronised",
         )
 
 
@@ -189,6 +190,7 @@ def complete_copy_notes(settings: Iterable[Unmodelled]) -> Iterator[Note]:
             copies.place,
             "the copies of Storage Replica are assumed to be complete whenever a role moves to "
             "the other copy; an incomplete copy cannot be used, or lacks the latest data",
+            id="copies-complete",
         )
 
 

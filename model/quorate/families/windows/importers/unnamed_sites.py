@@ -24,7 +24,15 @@ class SitesNotChecked(Note):
         cls, place: Place, reason: str, remedy: str = "", supplement: tuple[str, ...] = ()
     ) -> "SitesNotChecked":
         text = f"the loss of a whole site was not checked: {reason}{remedy and f'; {remedy}'}"
-        return cls(NoteKind.WARNING, place, text, supplement, hint=SITES_HINT, reason=reason)
+        return cls(
+            NoteKind.WARNING,
+            place,
+            text,
+            supplement,
+            hint=SITES_HINT,
+            reason=reason,
+            id="sites-not-checked",
+        )
 
 
 def probable_sites(cluster: Cluster) -> tuple[tuple[str, ...], ...]:

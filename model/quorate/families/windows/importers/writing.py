@@ -103,7 +103,11 @@ def native_text(imported: Imported) -> str:
     )
     if imported.acceptances:
         values["accept"] = [
-            {"claim": a.claim, **({"group": a.group} if a.group else {}), "reason": a.reason}
+            {
+                key: value
+                for key in ("claim", "group", "note", "reason")
+                if (value := getattr(a, key))
+            }
             for a in imported.acceptances
         ]
     comments: dict[KeyPath, list[str]] = {(): list(_remarks(imported))}

@@ -47,7 +47,9 @@ def doubts_of(imported: Imported) -> list[Note]:
         )
         notes = read_document(values, imported.origin.source).notes
     except InputError as error:
-        return [Note(NoteKind.WARNING, imported.origin.place(()), error.reason)]
+        return [
+            Note(NoteKind.WARNING, imported.origin.place(()), error.reason, id="invalid-change")
+        ]
     return [note for note in notes if note.kind in {NoteKind.WARNING, NoteKind.DOUBTFUL}]
 
 

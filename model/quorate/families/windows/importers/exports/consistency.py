@@ -78,7 +78,7 @@ def report_doubts(records: Sequence[Record], draft: Draft) -> None:
             "only one node is listed, and no command shows that there is no other; add the whole "
             "output of Get-ClusterNode, below its command"
         )
-        draft.note(NoteKind.WARNING, nodes[0].place(), why)
+        draft.note(NoteKind.WARNING, nodes[0].place(), why, id="one-node-listed")
         draft.add_unmodelled("nodes that may be missing", Touches.VOTES, why, nodes[0].place())
     _report_bare_names(nodes, draft)
 
@@ -100,6 +100,7 @@ def _report_bare_names(nodes: Sequence[Record], draft: Draft) -> None:
         NoteKind.WARNING,
         nodes[-1].place(),
         f"the nodes are listed only by name, down to {shown(last)}; if that is no node, {remedy}",
+        id="bare-node-names",
     )
 
 
@@ -142,6 +143,7 @@ def _report_states(records: Sequence[Record], draft: Draft) -> None:
                 record.place("State"),
                 f"the listings are of different moments: {shown(name)} is {shown(before)} at "
                 f"{earlier.place()} and {shown(state)} at {record.place()}; the last state is used",
+                id="different-moments",
             )
             return
 

@@ -137,6 +137,7 @@ def _quorum(export: Export, nodes: Sequence[ExportedNode], draft: Draft) -> Mode
             quorum.record.place(),
             "the answers hold only if there is no witness, because QuorumResource is missing; add "
             "all that Get-ClusterQuorum returns",
+            id="witness-unknown",
         )
     if mode.resource is None or mode.rule.witness_kind is None:
         return mode
@@ -186,6 +187,7 @@ def _nodes(export: Export, nodes: Sequence[ExportedNode], since: Since, draft: D
             nodes[0].record.place(),
             f"these nodes are assumed to have a vote, because their NodeWeight is missing: "
             f"{first_few(unweighted)}",
+            id="default-votes",
         )
 
 
@@ -296,6 +298,7 @@ def _failback(group: ExportedGroup, row: DraftRow, draft: Draft) -> None:
                 row.record.place("FailbackWindowStart"),
                 f"group {group.name!r} has only one end of a failback window, which has no effect: "
                 "it fails back at once",
+                id="half-failback-window",
             )
         return
     row.write("failback", FailbackPolicy.WINDOW.value, "AutoFailbackType")

@@ -133,6 +133,7 @@ def note_left_out(export: Export, core: frozenset[str], mode: Mode | None, draft
             "resources whose roles are not listed whole are not checked: "
             f"{first_few([resource.name for resource in unplaced])}; add Get-ClusterGroup and "
             "Get-ClusterResource, each without a filter and with | Format-List *",
+            id="incomplete-roles",
         )
     is_part = bool(unplaced) or all(group.record.is_whole is False for group in export.groups)
     apart = tuple(row["name"] for row in draft.groups if "anti_affinity" in row)
@@ -149,16 +150,19 @@ def note_left_out(export: Export, core: frozenset[str], mode: Mode | None, draft
         others,
         "these roles do not seem to belong to an application, by their names or resources, so "
         "no claims are checked for them",
+        id="other-roles",
     )
     draft.note_about(
         NoteKind.UNSUPPORTED,
         idle,
         "these disks do not belong to an application yet, and are left out",
+        id="idle-disks",
     )
     draft.note_about(
         NoteKind.UNSUPPORTED,
         empty,
         "these roles have no resources in this export, and are left out",
+        id="empty-roles",
     )
 
 

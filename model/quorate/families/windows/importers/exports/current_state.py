@@ -40,7 +40,7 @@ def _nodes(export: Export, draft: Draft) -> None:
             by_state.setdefault(node.state.casefold(), []).append(node)
     for state, nodes in by_state.items():
         names, place = [node.name for node in nodes], nodes[0].record.place("State")
-        draft.note(NoteKind.NOW, place, f"{first_few(names)} {_are(names)} {state}")
+        draft.note(NoteKind.NOW, place, f"{first_few(names)} {_are(names)} {state}", id="node-down")
 
 
 def _together(export: Export, rows: Mapping[str, Table], draft: Draft) -> None:
@@ -68,6 +68,7 @@ def _together(export: Export, rows: Mapping[str, Table], draft: Draft) -> None:
                 next(iter(together.values())).record.place("OwnerNode"),
                 f"{first_few([*together])} run together on {quoted(owner)}, although they should "
                 "be kept apart",
+                id="running-together",
             )
 
 
@@ -89,6 +90,7 @@ def _misplaced(export: Export, rows: Mapping[str, Table], draft: Draft) -> None:
                 group.record.place("OwnerNode"),
                 f"{quoted(group.name)} is on {quoted(owner)}, which is not a possible owner of "
                 f"{first_few(others)}",
+                id="misplaced-role",
             )
 
 
@@ -115,7 +117,12 @@ def _stopped(export: Export, idle: frozenset[str], rows: Mapping[str, Table], dr
         ]
         if items:
             names, place = [name for name, _ in items], items[0][1].place("State")
-            draft.note(NoteKind.NOW, place, f"{first_few(names)} {_stopped_so(state, names)}")
+            draft.note(
+                NoteKind.NOW,
+                place,
+                f"{first_few(names)} {_stopped_so(state, names)}",
+                id="not-online",
+            )
 
 
 def _stopped_so(state: State, names: Sequence[str]) -> str:

@@ -70,6 +70,7 @@ def _dependencies(export: Export, supplement: Supplement, draft: Draft) -> None:
             unlisted,
             "these resources are assumed to depend on nothing, because their dependencies are "
             "not in the export",
+            id="default-dependencies",
         )
 
 
@@ -83,6 +84,7 @@ def _owners(export: Export, draft: Draft) -> None:
             "the answers about roles hold only if every node is a possible owner of every "
             "resource, and no node a preferred owner, because this export has no list of owners; "
             "add Get-ClusterOwnerNode to it",
+            id="no-owner-lists",
         )
         return
     if groups and all(resource.possible_owners is None for resource in export.resources):
@@ -92,6 +94,7 @@ def _owners(export: Export, draft: Draft) -> None:
             "the answers about roles hold only if every node is a possible owner of every "
             "resource, because this export lists the owners of no resource; add "
             "Get-ClusterResource | Get-ClusterOwnerNode to it",
+            id="no-possible-owners",
         )
     kept = draft.group_names
     unlisted = [
@@ -104,6 +107,7 @@ def _owners(export: Export, draft: Draft) -> None:
         unlisted,
         "these roles are assumed to have no preferred owners, because this export does not "
         "list them",
+        id="no-preferred-owners",
     )
 
 
@@ -120,6 +124,7 @@ def _types(export: Export, supplement: Supplement, draft: Draft) -> None:
             next(iter(unknown.values())).record.place("ResourceType"),
             "resources of these unknown types are treated as plain applications: "
             + first_few(list(unknown)),
+            id="unknown-type",
         )
     given = supplement.resources_with("kind")
     untyped = [
@@ -152,6 +157,7 @@ def _properties(export: Export, since: Since, draft: Draft) -> None:
         unlisted,
         "these virtual machines are assumed to be saved when they are taken offline, because "
         "their OfflineAction is not in the export",
+        id="default-offline-action",
     )
     apart = any(group.anti_affinity for group in export.groups)
     cluster = export.cluster
@@ -161,6 +167,7 @@ def _properties(export: Export, since: Since, draft: Draft) -> None:
             machines[0].record.place(),
             "a node that is cut off is assumed to keep its virtual machines for 240 s, because "
             "ResiliencyDefaultPeriod is not in the export",
+            id="default-resiliency",
         )
     if apart and (cluster is None or cluster.enforced_anti_affinity is None):
         draft.note(
@@ -168,6 +175,7 @@ def _properties(export: Export, since: Since, draft: Draft) -> None:
             groups[0].place() if groups else export.nodes[0].record.place(),
             "roles that avoid each other are assumed to share a node rather than stay offline, "
             "because ClusterEnforcedAntiAffinity is not in the export",
+            id="default-anti-affinity",
         )
 
 
@@ -188,6 +196,7 @@ def _note_missing(
             f"these {what} are assumed {with_and([assumed[name] for name in names])}, because "
             f"their {with_and(names)} {'is' if len(names) == 1 else 'are'} not in the export: "
             f"{first_few(subjects)}",
+            id="default-properties",
         )
 
 
@@ -204,4 +213,5 @@ def _rules(export: Export, since: Since, draft: Draft) -> None:
             export.nodes[0].record.place(),
             "no rules between roles are assumed, because they are not in the export; add "
             f"{' and '.join(missing)} to it",
+            id="no-role-rules",
         )

@@ -43,19 +43,21 @@ class Draft:
         """The names of these groups, by their case-folded form."""
         return {row["name"].casefold(): row["name"] for row in self.groups}
 
-    def note(self, kind: NoteKind, place: Place, text: str) -> None:
-        self.notes.append(Note(kind, place, text))
+    def note(self, kind: NoteKind, place: Place, text: str, *, id: str) -> None:
+        self.notes.append(Note(kind, place, text, id=id))
 
     def note_about(
         self,
         kind: NoteKind,
         items: Sequence[ExportedNode | ExportedGroup | ExportedResource],
         sentence: str,
+        *,
+        id: str,
     ) -> None:
         """Adds one note that names the first few items, unless there are none."""
         if items:
             names = first_few([item.name for item in items])
-            self.note(kind, items[0].record.place(), f"{sentence}: {names}")
+            self.note(kind, items[0].record.place(), f"{sentence}: {names}", id=id)
 
     def add_unmodelled(  # noqa: PLR0917 - a row of a table
         self,

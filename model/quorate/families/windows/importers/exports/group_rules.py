@@ -83,6 +83,7 @@ def note_joined_classes(export: Export, draft: Draft) -> None:
                 NoteKind.DOUBTFUL,
                 place,
                 f"{shown(text)} is read as one name; if these are several, {DEEPER}",
+                id="joined-names",
             )
     if unclear:
         names = {name for word in unclear for some in with_word[word].values() for name in some}

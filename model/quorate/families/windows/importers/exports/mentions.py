@@ -182,7 +182,7 @@ def report_mentions(mentions: Sequence[Mention], records: Sequence[Record], draf
         if not mention.setting and not mention.change and sort not in reported:
             reported.add(sort)
             text = f"this row cannot be read, so not all groups are checked; {FULL_TEXT}"
-            draft.note(NoteKind.WARNING, mention.place, text)
+            draft.note(NoteKind.WARNING, mention.place, text, id="unreadable-row")
         if sort in reported or _is_filled(mention, by_kind):
             continue
         is_of_votes = mention.kind in _OF_VOTES and mention.setting not in _ONLY_OF_GROUPS

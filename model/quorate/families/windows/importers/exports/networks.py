@@ -131,6 +131,7 @@ def note_cluster_name(export: Export, core: frozenset[str], draft: Draft) -> Non
                 f"the name of the cluster itself, {quoted(resource.name)}, has no address in the "
                 f"subnets of {first_few(away)}, so nobody can reach the cluster by name while its "
                 "core group is there; add one, and join the two with 'or'",
+                id="cluster-name-subnets",
             )
 
 

@@ -213,7 +213,7 @@ def report_cut_values(cut: Sequence[Record], export: Export, draft: Draft) -> No
     for record in cut[:1]:
         name = _CUT[record.kind][1]
         text = f"the {name} of {shown(_printed(record))} is left out, because {why}"
-        draft.note(NoteKind.WARNING, record.place(name), text)
+        draft.note(NoteKind.WARNING, record.place(name), text, id="cut-value")
     for record in cut:
         name, subject = _CUT[record.kind][1], _subject(record)
         setting, place = f"the missing {name}", record.place(name)
@@ -305,14 +305,18 @@ def report_lost_lists(lost: Sequence[LostList], export: Export, draft: Draft) ->
                     affected = groups.values() if home is None else [*affected, home]
                 if key in witnesses:
                     assumed = "every node is assumed to reach the witness"
-                    draft.note(NoteKind.ASSUMED, place, f"{assumed}: {_only_type(item)}")
+                    draft.note(
+                        NoteKind.ASSUMED, place, f"{assumed}: {_only_type(item)}", id="lost-list"
+                    )
         if affected:
             setting = f"the missing {item.name}"
             draft.add_unmodelled(setting, Touches.GROUPS, _only_type(item), place, tuple(affected))
     sites = next((item for item in lost if item.name == "FaultDomain"), None)
     if sites is not None and "sites" not in draft.document:
         place = sites.record.place(sites.name)
-        draft.note(NoteKind.ASSUMED, place, f"no sites are read: {_only_type(sites)}")
+        draft.note(
+            NoteKind.ASSUMED, place, f"no sites are read: {_only_type(sites)}", id="lost-sites"
+        )
 
 
 def _only_type(item: LostList) -> str:
@@ -339,7 +343,7 @@ def report_skipped(skipped: Sequence[Skipped], export: Export, draft: Draft) -> 
     suspects = [item for item in skipped if item.may_have_settings]
     text = f"not read: {', '.join(map(str, skipped[:_NAMED]))}"
     text += f" and {len(skipped) - _NAMED} more" if len(skipped) > _NAMED else ""
-    draft.note(NoteKind.WARNING, Place(draft.source), text)
+    draft.note(NoteKind.WARNING, Place(draft.source), text, id="output-not-read")
     missing = _missing(export, draft)
     if suspects and missing is not None:
         touches, what = missing

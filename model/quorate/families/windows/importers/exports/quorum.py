@@ -214,6 +214,7 @@ def write_votes(  # noqa: PLR0917 - what is read, and with what
             "dynamic quorum is assumed to be on, which is the default from Windows Server 2012 on, "
             "because DynamicQuorum is not in the export; if it is off, write dynamic = false below "
             "[quorum] in a second file (--with)",
+            id="default-dynamic-quorum",
         )
     first = _first_to_lose(export, nodes, draft)
     if first is not None:
@@ -228,6 +229,7 @@ def write_votes(  # noqa: PLR0917 - what is read, and with what
             export.quorum.record.place(),
             "the nodes are assumed to vote together with the disk, because QuorumType is not in "
             "the export; Get-ClusterQuorum | Format-List * shows whether it is DiskOnly",
+            id="default-quorum-type",
         )
     is_on = own != 0 if own is not None else given is not False
     match vote_changes(version.rules, dynamic=is_on, lower_priority=first):
@@ -252,6 +254,7 @@ def _first_to_lose(export: Export, nodes: Sequence[ExportedNode], draft: Draft) 
             place,
             f"LowerQuorumPriorityNodeId = {cluster.lower_priority} is not the id of any node here, "
             "so any node may lose its vote first",
+            id="unknown-priority-node",
         )
     draft.places["quorum", "lower_priority"] = place
     return named
@@ -285,6 +288,7 @@ def _note_current_votes(export: Export, rule: DynamicVotes, witness: bool, draft
         (lost[0].record.place("DynamicWeight") if lost else export.nodes[0].record.place()),
         "the current votes are not those that apply while all nodes run"
         + (f"; DynamicWeight = 0: {first_few([node.name for node in lost])}" if lost else ""),
+        id="current-votes",
     )
 
 
@@ -339,4 +343,11 @@ def write_preferred_site(
         f"PreferredSite = {first_few(cluster.preferred_sites)} is not one site with known nodes, "
         "so any node may lose its vote in a tie"
     )
-    return [Note(NoteKind.DOUBTFUL if sites else NoteKind.UNSUPPORTED, place, text)]
+    return [
+        Note(
+            NoteKind.DOUBTFUL if sites else NoteKind.UNSUPPORTED,
+            place,
+            text,
+            id="unknown-preferred-site",
+        )
+    ]

@@ -273,6 +273,7 @@ def _note_unknown_lines(lines: Sequence[int], path: str) -> Note:
         Place(path, lines[0]),
         f"nothing is read of what begins on this line{others}, which is no output of a cmdlet that "
         "is read",
+        id="unknown-lines",
     )
 
 

@@ -218,6 +218,7 @@ def note_reduced_thresholds(export: Export, draft: Draft) -> None:
             record.place(name),
             f"{setting} is treated as {most}; what is proved for {most} also holds for more: "
             f"{whose}",
+            id="reduced-threshold",
         )
 
 

@@ -151,6 +151,7 @@ def site_notes(read: Imported, export: Export) -> Iterator[Note]:
             "and only sites are modelled, so name each rack as a site",
             _supplement([*racks.values()], read, [*racks]),
             hint=SITES_HINT,
+            id="racks-not-checked",
         )
         racks = {}
     elif not cluster.sites and not any(node.networks for node in export.nodes):
@@ -169,6 +170,7 @@ def site_notes(read: Imported, export: Export) -> Iterator[Note]:
                 where,
                 f"no {kind} is assumed to fail as a whole, because only nodes and sites are "
                 f"modelled: {first_few(others)}",
+                id="other-fault-domains",
             )
 
 

@@ -79,6 +79,7 @@ def note_unknown_owners(export: Export, supplement: Supplement, draft: Draft) ->
             f"export does not list their owners: {first_few([name for _, name in missing])}; if "
             "one has fewer, roles on it may not come back; add Get-ClusterSharedVolume | "
             "Get-ClusterOwnerNode, or export again with the current quorate export-script",
+            id="volume-owners",
         )
     limited = [row["name"] for row in draft.document.get("storage", ())]
     given = supplement.resources_with("writes_to")
@@ -294,4 +295,5 @@ def report_machine_files(
             "the files of these virtual machines are on file servers, which are assumed to let "
             "only one node open them, as SMB 3 does; an isolated node is assumed to pause them, "
             f"although it runs them until another node opens the files: {first_few(list(served))}",
+            id="vm-on-file-server",
         )

@@ -116,6 +116,7 @@ def _pools(export: Export, since: Since, draft: Draft) -> None:
             "the drives of these storage pools are assumed to be in enclosures that every node can "
             "reach, because Storage Spaces Direct is off; the loss of an enclosure is not "
             "modelled",
+            id="shared-enclosures",
         )
         return
     for pool in storage_pools:
@@ -186,6 +187,7 @@ def _sites(export: Export, draft: Draft) -> None:
             records[0].place("PreferredSite"),
             "roles are assumed to move to any node that can take them, even if PreferredSite "
             "names a site",
+            id="role-preferred-site",
         )
         return
     draft.add_unmodelled(
@@ -238,6 +240,7 @@ def _shutdown(export: Export, draft: Draft) -> None:
         cluster.record.place("DrainOnShutdown"),
         "a node is not drained when it is shut down, so its roles stop as in a crash; set "
         "DrainOnShutdown to 1, or drain nodes by hand",
+        id="no-drain-on-shutdown",
     )
 
 
@@ -257,6 +260,7 @@ def _order(export: Export, draft: Draft) -> None:
             groups[0].record.place("Priority"),
             "roles are assumed to start in any order, even if Priority gives one: "
             + first_few([group.name for group in groups]),
+            id="role-priority",
         )
 
 

@@ -247,6 +247,7 @@ def write_version(export: Export, supplement: Supplement, draft: Draft) -> Windo
                 export.quorum.record.place("QuorumType"),
                 f"{export.quorum.kind} is a name from Windows Server 2012 R2 or older, but the "
                 "export does not say which version it is",
+                id="old-quorum-name",
             )
         # An invalid version is refused where the supplement is read.
         named = supplement.value("version")
@@ -258,5 +259,6 @@ def write_version(export: Export, supplement: Supplement, draft: Draft) -> Windo
             NoteKind.DEFAULTED,
             shown.place,
             f"the rules of {shown.version.title} are used: {shown.doubt}",
+            id="inferred-version",
         )
     return shown.version
