@@ -121,7 +121,8 @@ def test_advise_proposes_only_the_edit_that_breaks_no_other_claim():
     assert repair["decisions"] == ["set the write quorum to 2"]
     assert repair["undo"] == [{"command": "storectl set Carts write 1"}]
     assert repair["diff"] == (
-        "--- stale.ini\n+++ stale.ini\n@@ -2,5 +2,5 @@\n name = Carts\n read = 2\n"
+        "--- quorate's summary of the configuration (not your file)\n+++ after this change\n"
+        "@@ -2,5 +2,5 @@\n name = Carts\n read = 2\n"
         "-write = 1\n+write = 2\n [zones]\n a = east\n"
     )
 

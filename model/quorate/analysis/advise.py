@@ -1,17 +1,23 @@
 """Looks for the changes that repair a cluster."""
 
+from quorate.analysis.check import Show, ignore
 from quorate.analysis.loading import AnyPath, load_all
 from quorate.checker.advice import Advice, find_advice
 from quorate.checker.parallel.run import Limits
+from quorate.checker.selection import Progress
 from quorate.errors import InputError
 
 
 def advise(
-    path: AnyPath, *others: AnyPath, supplement: AnyPath | None = None, limits: Limits | None = None
+    path: AnyPath,
+    *others: AnyPath,
+    supplement: AnyPath | None = None,
+    limits: Limits | None = None,
+    progress: Show = ignore,
 ) -> Advice:
     """Finds the changes after which every claim holds that fails now. `others` are more files of
     the same cluster. Raises `InputError` if the input cannot be used."""
     loaded, *more = load_all([path, *others], supplement)
     if more:
         raise InputError("this describes another cluster; ask about one at a time", more[0].source)
-    return find_advice(loaded, limits or Limits())
+    return find_advice(loaded, limits or Limits(), progress=Progress(progress))

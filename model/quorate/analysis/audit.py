@@ -17,6 +17,7 @@ from quorate.checker.causes import replay_query
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import ConfigFile, Family, Loaded
 from quorate.checker.installed import families
+from quorate.checker.notes import Note
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query
 from quorate.checker.results import Outcome, Result
@@ -198,9 +199,9 @@ def _read(
         return _Member(file, key if store.key(source) == key else None, loaded, selection)
 
     member = attempted(read)
-    return (
-        AuditedCluster(file, file, "", (), (), member.why) if isinstance(member, Failed) else member
-    )
+    if isinstance(member, Failed):
+        return AuditedCluster(file, file, "", (), (), member.why, family=family.name)
+    return member
 
 
 @dataclass(frozen=True)
@@ -269,6 +270,7 @@ def _decide(
                 result.outcome,
                 result.accepted or result.reason,
                 problem=_problem(result, is_first=result is first),
+                is_refuted=result.verdict == "refuted",
             )
             if result.counterexample is not None and result.outcome is not Outcome.AS_EXPECTED:
                 decided = fleet.representatives[index][result.query]
@@ -285,15 +287,16 @@ def _decide(
         member, pairs = members[index], fleet.representatives[index].items()
         results = member.selection.completed(known[other].answering(own) for own, other in pairs)
         checked = Checked(member.selection.noted(member.loaded, results), results)
-        notes = tuple(f"{note.kind.value}: {note.where}: {note.text}" for note in checked.notes)
         cluster = AuditedCluster(
             member.file,
             checked.name,
             checked.description,
-            notes,
+            tuple(map(_note, checked.notes)),
             tuple(claims(index, results)),
             facts=dict(member.loaded.family.facts(member.loaded.config)),
             warnings=tuple(_warnings(results)),
+            family=member.loaded.family.name,
+            file_warning=next((_note(note) for note in checked.notes if note.is_warning), ""),
         )
         is_final = not any(isinstance(r.answer, Unknown) and r.is_modelled for r in results)
         return member, cluster, is_final
@@ -305,6 +308,10 @@ def _decide(
             missing[index].remove(result.query)
             if not missing[index]:
                 yield audited(index)
+
+
+def _note(note: Note) -> str:
+    return f"{note.kind.value}: {note.where}: {note.text}{note.suffix}"
 
 
 def _warnings(results: Sequence[Result]) -> Iterator[str]:

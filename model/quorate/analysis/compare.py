@@ -2,16 +2,20 @@
 
 from functools import partial
 
+from quorate.analysis.check import Show, ignore
 from quorate.analysis.loading import AnyPath, load, read_all
 from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Selection, solve
+from quorate.checker.selection import Progress, Selection, solve
 
 
-def compare(before: AnyPath, after: AnyPath, *, limits: Limits | None = None) -> Comparison:
+def compare(
+    before: AnyPath, after: AnyPath, *, limits: Limits | None = None, progress: Show = ignore
+) -> Comparison:
     """Decides every claim about two clusters. Raises `InputError` if the input cannot be used."""
     both = read_all(partial(load, path) for path in (before, after))
-    results = [solve(Selection(side.family, side.config), limits or Limits()) for side in both]
+    limits, counter = limits or Limits(), Progress(progress)
+    results = [solve(Selection(side.family, side.config), limits, counter) for side in both]
     results = [[result for result in own if not result.claim.is_warning] for own in results]
     old, new = both
     return Comparison(

@@ -12,7 +12,7 @@ from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Outcome, Result
-from quorate.checker.selection import Selection, SharedAnswers, solve
+from quorate.checker.selection import Progress, Selection, SharedAnswers, solve
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED
 from quorate.text import escaped
 
@@ -29,6 +29,8 @@ ALL_TRIED = "Every single change and every pair of changes was tried"
 NO_TIME = "There was no time to try every change."
 NO_EDITS = "No changes are known for this kind of file, so none was tried."
 
+_NOT_A_FILE = ("quorate's summary of the configuration (not your file)", "after this change")
+
 
 @dataclass(frozen=True)
 class Repair:
@@ -41,8 +43,8 @@ class Repair:
     never happen.
 
     `reason`, `cost` and the vendor's `guidance` are sentences. If it `changes_promise`, less is
-    promised afterwards. `diff` is a unified diff of the user's file, and `patch` has its lines
-    without the headers. Unless the family is an `Adviser`, that is the file as its `dump` has it.
+    promised afterwards. `diff` is a unified diff, and `patch` has its lines without the headers.
+    For an `Adviser`, it is of the user's file; otherwise its headers say that it is of a summary.
     """
 
     config: Any
@@ -144,14 +146,16 @@ def find_advice(
     limits: Limits,
     known: Sequence[Result] | None = None,
     until: float = float("inf"),
+    progress: Progress | None = None,
 ) -> Advice:
     """Tries the family's edits, first alone, then in pairs, then for one failure after another.
     `known` are the results of all claims, if they were decided already. The search ends at `until`,
     on the monotonic clock."""
-    family = loaded.family
+    family, progress = loaded.family, progress or Progress()
     if isinstance(family, Adviser):
-        return family.advise(loaded, limits, known, until)
-    results = solve(Selection(family, loaded.config), limits) if known is None else known
+        with progress.doing("looking for changes"):
+            return family.advise(loaded, limits, known, until)
+    results = solve(Selection(family, loaded.config), limits, progress) if known is None else known
     advice = without_search(loaded, results)
     if not has_edits(loaded):
         return replace(advice, tried=NO_EDITS, not_finished=())
@@ -160,7 +164,7 @@ def find_advice(
     shared = SharedAnswers(family)
     for result in results:
         shared.add(result)
-    decide = partial(solve, limits=limits, shared=shared)
+    decide = partial(solve, limits=limits, progress=progress, shared=shared)
     repairs, is_decided = list[Repair](), True
     for edits in _edited(loaded):
         if len(repairs) == MANY or (repairs and len(edits) > len(repairs[0].decisions)):
@@ -309,7 +313,7 @@ def _repair(
 ) -> Repair:
     before, after = map(loaded.family.dump, (loaded.config, edits[-1].config))
     old, new = (text.removesuffix("\n").split("\n") for text in (before, after))
-    diff = difflib.unified_diff(old, new, loaded.source, loaded.source, n=2, lineterm="")
+    diff = difflib.unified_diff(old, new, *_NOT_A_FILE, n=2, lineterm="")
     return Repair(
         edits[-1].config,
         tuple(edit.decision for edit in edits),

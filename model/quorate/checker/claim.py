@@ -36,10 +36,12 @@ class Illustration:
 class SideCondition:
     """A condition without which a claim says nothing. `what` follows "if" in a sentence.
     `decided_by` is the name of the claim about the same subject that decides it; empty if none
-    does."""
+    does. If it `is_prescribed`, it follows from a design that the vendor recommends, so reports
+    state it without a warning."""
 
     what: str
     decided_by: str = ""
+    is_prescribed: bool = field(default=False, compare=False)
 
     @property
     def sentence(self) -> str:

@@ -138,7 +138,7 @@ def check(
         report = CheckReport(clusters)
         if as_json:
             printer.lines(json_output(report.to_json()))
-        errors = [*report.errors, *publish(report.suites, formats)]
+        errors = [*report.errors, *publish(report.suites, report.exit_code, formats)]
         # With errors the exit code is 2, which no verdict agrees with.
         if not (as_json or errors):
             printer.lines([_verdict_line(report)])
@@ -150,5 +150,5 @@ def check(
 
 def _verdict_line(report: CheckReport) -> str:
     if spec_text.are_of_specs(report.results):
-        return spec_text.verdict_line(report.results)
-    return questions.verdict_line(report)
+        return questions.coloured(spec_text.verdict_line(report.results))
+    return questions.coloured(questions.verdict_line(report))

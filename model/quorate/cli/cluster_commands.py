@@ -23,7 +23,7 @@ from quorate.cli.shared import (
     supplement_option,
     with_limits,
 )
-from quorate.cli.streams import Printer, complain
+from quorate.cli.streams import Printer, StatusLine, complain
 from quorate.errors import InputError, Place
 from quorate.report.files.writing import write
 from quorate.report.text.changes import advice_lines, comparison_lines
@@ -44,7 +44,8 @@ def advise(
     option is proved, and comes with a diff and with the commands that make and undo it on the
     cluster. Several files may describe the one cluster.
     """
-    advice = advice_for(*files, supplement=supplement, limits=limits)
+    status = StatusLine(shown=not as_json).write
+    advice = advice_for(*files, supplement=supplement, limits=limits, progress=status)
     finish(json_output(advice.to_json()) if as_json else advice_lines(advice), advice.exit_code)
 
 
@@ -60,7 +61,8 @@ def compare(before: Path, after: Path, limits: Limits, *, as_json: bool) -> None
     configuration that differ. The exit code is 1 if a claim that is as expected before is not, or
     is unknown, after.
     """
-    comparison = compare_clusters(before, after, limits=limits)
+    status = StatusLine(shown=not as_json).write
+    comparison = compare_clusters(before, after, limits=limits, progress=status)
     text = map(flowing, comparison_lines(comparison))
     finish(json_output(comparison.to_json()) if as_json else text, comparison.exit_code)
 

@@ -68,7 +68,7 @@ def verify(
         printer.lines(verify_text.lines(report.results, quiet=quiet))
     for why in report.written.failed:
         complain(why)
-    printer.end([*report.errors, *publish(report.suites, formats)])
+    printer.end([*report.errors, *publish(report.suites, report.exit_code, formats)])
     raise SystemExit(report.exit_code)
 
 

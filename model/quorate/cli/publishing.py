@@ -13,7 +13,7 @@ from quorate.cli.shared import (
     path_option,
 )
 from quorate.cli.streams import announce
-from quorate.errors import InputError, Place
+from quorate.errors import NOT_USABLE, InputError, Place
 from quorate.report.formats import Formats
 from quorate.report.formats.annotations import annotations
 from quorate.report.reports import Suite
@@ -36,13 +36,13 @@ def is_annotated() -> bool:
     return os.environ.get("GITHUB_ACTIONS") == "true"
 
 
-def publish(suites: Iterable[Suite], formats: Formats) -> list[InputError]:
+def publish(suites: Iterable[Suite], exit_code: int, formats: Formats) -> list[InputError]:
     """Writes the files for other programs, and the annotations if quorate runs in GitHub Actions.
     Returns the errors of the files that could not be written."""
     if not (formats.wanted or is_annotated()):
         return []
     every = list(suites)
-    errors = formats.write(every)
+    errors = formats.write(every, exit_code)
     if is_annotated():
         for line in annotations(every):
             announce(line)
@@ -56,5 +56,5 @@ def publishing_errors(formats: Formats) -> Iterator[None]:
     except InputError as error:
         for picture in error.pictures:
             click.echo(f"Picture: {Place.of(picture)}")
-        publish([Suite.of_error(error)], formats)
+        publish([Suite.of_error(error)], NOT_USABLE, formats)
         raise

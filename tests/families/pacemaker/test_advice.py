@@ -12,6 +12,7 @@ from quorate.families.pacemaker.edits import edits_of
 from quorate.families.pacemaker.fencing.config import Sbd
 from quorate.families.pacemaker.fencing.doubts import doubts_of
 from quorate.families.pacemaker.fencing.rules import fencing_of
+from tests.cli import running
 from tests.families.pacemaker.test_claims import APP, MOUNT, cluster, text
 
 pytestmark = pytest.mark.usefixtures("asked_once")
@@ -154,3 +155,20 @@ def test_fencing_is_a_repair_with_a_placeholder_but_not_an_unknown_agent(tmp_pat
     advice = advice_for(tmp_path, "abc", APP, device, "property stonith-enabled=false")
     assert "no-dual-activity of app" in advice.failing
     assert len(advice.repairs) == repairs
+
+
+def test_a_prescribed_fencing_delay_is_stated_and_a_random_one_is_a_warning(tmp_path):
+    def answer(delay):
+        lines = (f"{SHARED} pcmk_delay_max=15", f"{APP} meta priority=1")
+        (path := tmp_path / "lab.crm").write_text(
+            text("ab", *lines, f"property priority-fencing-delay={delay}"), encoding="utf-8"
+        )
+        run = running.quorate("check", path, "--jobs", 1)
+        *lines, verdict = run.stdout.splitlines()
+        return next(line for line in lines if "any split" in line), verdict
+
+    line, verdict = answer(30)
+    assert line.startswith("pass ")
+    assert "Proved only if one side runs resources with a higher priority" in line
+    assert verdict == "PASS: 4 of 4 questions are proved, 1 of them on a condition."
+    assert answer(15)[0].startswith("warning ")

@@ -14,7 +14,7 @@ from quorate.checker.results import Outcome
 from quorate.errors import Place
 from quorate.report.formats.annotations import annotations
 from quorate.report.formats.junit import junit_text as junit
-from quorate.report.formats.markdown import markdown_text as markdown
+from quorate.report.formats.markdown import markdown_text
 from quorate.report.formats.sarif import sarif_text as sarif
 from quorate.report.reports import Suite
 from tests.handmade import with_claim
@@ -181,6 +181,17 @@ def test_notes_appear_in_each_format():
     assert sum("is unsupported" in line for line in annotations(whole)) == 1
     levels = [one["level"] for one in json.loads(sarif(whole))["runs"][0]["results"]]
     assert levels[-len(SEVERITIES) :] == ["note", "note", "warning", "warning", "warning"]
+
+
+def markdown(suites, **options):
+    return markdown_text(suites, 1, **options)
+
+
+@pytest.mark.parametrize(
+    ("code", "word"), [(0, "PASS"), (1, "FAIL"), (2, "FAIL"), (3, "UNDECIDED"), (4, "UNDECIDED")]
+)
+def test_the_comment_opens_with_what_the_exit_code_says(code, word):
+    assert markdown_text(report(), code).startswith(f"## {word}: quorate\n")
 
 
 def test_the_comment_begins_with_the_sum_and_what_is_not_as_expected():

@@ -2,9 +2,10 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
-from quorate.errors import InputError
+from quorate.errors import UNDECIDED, InputError
 from quorate.report.files.writing import refuse_unwritable_file, write
 from quorate.report.formats.junit import junit_text
 from quorate.report.formats.markdown import markdown_text
@@ -31,9 +32,11 @@ class Formats:
         for path in filter(None, (self.junit, self.sarif, self.markdown)):
             refuse_unwritable_file(path, inputs)
 
-    def write(self, suites: Sequence[Suite]) -> list[InputError]:
-        """Writes the files, and returns the errors of those that could not be written."""
-        makers: list[Callable[[Sequence[Suite]], str]] = [junit_text, sarif_text, markdown_text]
+    def write(self, suites: Sequence[Suite], exit_code: int = UNDECIDED) -> list[InputError]:
+        """Writes the files, and returns the errors of those that could not be written. Only
+        Markdown tells the `exit_code`."""
+        markdown = partial(markdown_text, exit_code=exit_code)
+        makers: list[Callable[[Sequence[Suite]], str]] = [junit_text, sarif_text, markdown]
         errors = []
         for path, make in zip((self.junit, self.sarif, self.markdown), makers, strict=True):
             try:

@@ -53,7 +53,12 @@ def _of_note(name: str, note: Note) -> str:
         case _:
             assert_never(note.severity)
     title = f"{name}: {note.severity.value}"
-    return _command("notice" if note.accepted else level, note.place.relative(), title, note.text + escaped(note.suffix))
+    return _command(
+        "notice" if note.accepted else level,
+        note.place.relative(),
+        title,
+        note.text + escaped(note.suffix),
+    )
 
 
 def _command(level: str, place: Place | None, title: str, message: str) -> str:

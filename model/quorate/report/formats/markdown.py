@@ -11,7 +11,9 @@ from collections.abc import Iterator, Sequence
 from typing import assert_never
 
 from quorate.checker.results import Outcome
+from quorate.errors import NOT_USABLE
 from quorate.report.reports import Case, Suite, cases_of
+from quorate.report.text.questions import Mark
 from quorate.text import escaped
 
 MOST_CHARACTERS = 60_000
@@ -23,17 +25,18 @@ FEW = 2
 _SIGN = re.compile(r"([\\`*_{}\[\]<>()#+!|~&$@])")
 
 
-def markdown_text(suites: Sequence[Suite], most: int = MOST_CHARACTERS) -> str:
+def markdown_text(suites: Sequence[Suite], exit_code: int, most: int = MOST_CHARACTERS) -> str:
     """The text, with at most `most` characters unless the summary alone is longer."""
-    full = _written(suites, runs=True, table=True)
+    mark = Mark.FAIL if exit_code == NOT_USABLE else Mark.of_exit_code(exit_code)
+    full = _written(suites, mark, runs=True, table=True)
     if len(full) <= most:
         return full
-    shorter = _written(suites, runs=False, table=True)
-    return shorter if len(shorter) <= most else _written(suites, runs=False, table=False)
+    shorter = _written(suites, mark, runs=False, table=True)
+    return shorter if len(shorter) <= most else _written(suites, mark, runs=False, table=False)
 
 
-def _written(suites: Sequence[Suite], *, runs: bool, table: bool) -> str:
-    lines = ["## quorate", "", _sum(cases_of(suites)), ""]
+def _written(suites: Sequence[Suite], mark: Mark, *, runs: bool, table: bool) -> str:
+    lines = [f"## {mark.name}: quorate", "", _sum(cases_of(suites)), ""]
     for suite in suites:
         lines += _subject(suite, runs=runs, table=table)
     if not runs:

@@ -8,7 +8,7 @@ from quorate.checker.advice import NO_EDITS, Advice
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Outcome, Result
 from quorate.report.html.pages import claim_anchor
-from quorate.report.text.questions import Mark, assumptions_of, questions
+from quorate.report.text.questions import Mark, assumptions_of, is_as_prescribed, questions
 from quorate.report.text.results import listed, some
 from quorate.text import capital, escaped, number_of
 
@@ -91,7 +91,8 @@ def _of_topic(
         verdict, sentence = worst.verdict_text, worst.reason or worst.sentence
     else:
         verdict, sentence, relevant = "Yes", f"proved: {worst.sentence}", ranked
-    if outcome is Outcome.AS_EXPECTED and not _is_plain(worst):
+    is_fine = all(_is_plain(result) or is_as_prescribed(result) for result in same)
+    if outcome is Outcome.AS_EXPECTED and not is_fine:
         outcome = Outcome.OPEN
     given = dict.fromkeys(part for result in relevant for part in assumptions_of(result.claim))
     more = [f"This assumes that {text}." for text in given]

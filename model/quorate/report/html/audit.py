@@ -52,10 +52,11 @@ class AuditedClaim:
     line: str = ""
     in_names_of: str = ""
     problem: str = ""
+    is_refuted: bool = False
 
     @property
     def mark(self) -> Mark:
-        is_limit = self.outcome is Outcome.AS_EXPECTED and self.verdict.startswith("REFUTED")
+        is_limit = self.outcome is Outcome.AS_EXPECTED and self.is_refuted
         return Mark.NOTE if is_limit else Mark.of(self.outcome)
 
 
@@ -64,7 +65,7 @@ class AuditedCluster:
     """A cluster with all claims about it, safety first. `file` is its path below the audited
     folder. If it could not be read, it has an `objection` and no claims. `facts` are the columns
     that its family adds to the list. `warnings` are the questions that `check` marks so, each with
-    its answer."""
+    its answer. `file_warning` is the first of the `notes` that is a warning."""
 
     file: str
     name: str
@@ -74,6 +75,8 @@ class AuditedCluster:
     objection: str = ""
     facts: Mapping[str, str] = field(default_factory=dict, hash=False)
     warnings: tuple[str, ...] = ()
+    family: str = ""
+    file_warning: str = ""
 
     def to_json(self) -> dict[str, Any]:
         claims = [{**asdict(claim), "outcome": claim.outcome.value} for claim in self.claims]
@@ -84,6 +87,7 @@ class AuditedCluster:
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> "AuditedCluster":
         """Raises `KeyError`, `TypeError` or `ValueError` if the data is malformed."""
+        data = _upgraded(data)
         claims = (AuditedClaim(**{**c, "outcome": Outcome(c["outcome"])}) for c in data["claims"])
         plain = {key: value for key, value in data.items() if key != "standing"}
         plain |= {"notes": tuple(data["notes"]), "warnings": tuple(data.get("warnings", ()))}
@@ -121,10 +125,9 @@ class AuditedCluster:
         passes, the accepted findings, the warnings, and the first warning about its file."""
         if self.standing is ClusterStanding.HOLDS:
             accepted = sum(claim.outcome is Outcome.ACCEPTED for claim in self.claims)
-            warnings = (note for note in self.notes if note.startswith(NoteKind.WARNING.value))
             counted = f"{number_of(accepted, 'accepted finding')}." if accepted else ""
             asked = (f"Warning: {warning}" for warning in self.warnings)
-            return " ".join((counted, *asked, capital(next(warnings, "")))).strip()
+            return " ".join((counted, *asked, capital(self.file_warning))).strip()
         if self.objection or not self.worst:
             return self.objection
         first, *others = self.worst
@@ -139,20 +142,31 @@ class AuditedCluster:
         return (list(ClusterStanding).index(self.standing), first, -len(self.worst), self.file)
 
 
+def _upgraded(data: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Earlier releases stored these two facts only as parts of texts."""
+    warnings = (note for note in data["notes"] if note.startswith(NoteKind.WARNING.value))
+    claims = [{"is_refuted": c["verdict"].startswith("REFUTED"), **c} for c in data["claims"]]
+    return {"file_warning": next(warnings, ""), **data, "claims": claims}
+
+
 def audited_schema() -> dict[str, Any]:
     """The JSON Schema of `AuditedCluster.to_json`."""
     claim, cluster = ({f.name: TEXT for f in fields(c)} for c in (AuditedClaim, AuditedCluster))
     outcome = {"enum": [outcome.value for outcome in Outcome]}
-    # Results of earlier releases have no `problem`, `facts` or `warnings`.
-    del claim["problem"]
-    items = object_schema({**claim, "outcome": outcome}, problem=TEXT)
+    # Results of earlier releases lack some keys.
+    del claim["problem"], claim["is_refuted"]
+    items = object_schema(
+        {**claim, "outcome": outcome}, problem=TEXT, is_refuted={"type": "boolean"}
+    )
     claims = {"type": "array", "items": items}
     standing = {"enum": [standing.value for standing in ClusterStanding]}
-    del cluster["facts"], cluster["warnings"]
+    del cluster["facts"], cluster["warnings"], cluster["family"], cluster["file_warning"]
     return object_schema(
         {**cluster, "standing": standing, "notes": TEXTS, "claims": claims},
         facts={"type": "object", "additionalProperties": TEXT},
         warnings=TEXTS,
+        family=TEXT,
+        file_warning=TEXT,
     )
 
 
@@ -238,12 +252,14 @@ def lines(audit: FleetAudit, *, quiet: bool = False) -> Iterator[str]:
     is_short = quiet or len(audit.clusters) > FEW
     # An empty last column, because the last one is aligned to the right.
     rows = [
-        (cluster.standing.word, *map(written, (cluster.name, cluster.file, cluster.why)), "")
-        for cluster in audit.clusters
-        if not is_short or cluster.standing is not ClusterStanding.HOLDS
+        (c.standing.word, written(c.name), c.family, written(c.file), written(c.why), "")
+        for c in audit.clusters
+        if not is_short or c.standing is not ClusterStanding.HOLDS
     ]
     if rows:
-        table = plain_columns([("result", "cluster", "file", "what goes wrong", ""), *rows])
+        table = plain_columns(
+            [("result", "cluster", "family", "file", "what goes wrong", ""), *rows]
+        )
         yield from (line.rstrip() for line in table.splitlines())
     if not quiet:
         counts = [f"{count} {word}" for word, count in audit.totals().items()]

@@ -1,6 +1,9 @@
 """The default output of `check`: a line for each question, each failure, and the verdict."""
 
 import enum
+import os
+import re
+import sys
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -89,8 +92,16 @@ def questions(results: Iterable[Result]) -> list[Question]:
 
 def _mark(result: Result) -> Mark:
     mark = Mark.of(result.outcome)
-    is_plain = result.is_proved or result.verdict == "reached"
+    is_plain = result.is_proved or result.verdict == "reached" or is_as_prescribed(result)
     return Mark.WARNING if mark is Mark.PASS and not is_plain else mark
+
+
+def is_as_prescribed(result: Result) -> bool:
+    """It is proved, on no other condition than one that the vendor prescribes."""
+    provided = result.claim.provided
+    if provided is None or not provided.is_prescribed:
+        return False
+    return result.condition == provided.what and not result.refused
 
 
 def lines(checked: Checked, *, quiet: bool = False) -> list[str]:
@@ -112,9 +123,26 @@ def lines(checked: Checked, *, quiet: bool = False) -> list[str]:
     room = (FAILING_LINES if failed else HEALTHY_LINES) - _height([*head, _verdict(checked)])
     failures = _failures(checked, failed, room - _height([] if quiet else _notes(checked, 0)))
     notes = [] if quiet else _notes(checked, room - _height(failures))
-    # Lines of a supplement are not wrapped, because a broken one may no longer be valid.
-    every = (*head, *notes, *failures)
-    return [line if line.startswith("    ") else flowing(line) for line in every]
+    description, *labelled = map(_fitted, (*head, *notes))
+    return [description, *map(coloured, labelled), *map(_fitted, failures)]
+
+
+def _fitted(line: str) -> str:
+    """Lines of a supplement are not wrapped, because a broken one may no longer be valid."""
+    return line if line.startswith("    ") else flowing(line)
+
+
+_COLOURS = {"fail": "1;31", "undecided": "33", "warning": "33", "accepted": "36", "pass": "32"}
+
+
+def coloured(line: str) -> str:
+    """On a terminal, the line with its first word in colour if that is a mark. Not for a line that
+    may begin with the user's words."""
+    word = re.split("[ :]", line, maxsplit=1)[0]
+    is_wanted = not os.environ.get("NO_COLOR") and os.environ.get("TERM") != "dumb"
+    if not (is_wanted and sys.stdout.isatty() and word.lower() in _COLOURS):
+        return line
+    return f"\x1b[{_COLOURS[word.lower()]}m{word}\x1b[0m{line[len(word) :]}"
 
 
 def _height(lines: Iterable[str]) -> int:
@@ -168,6 +196,7 @@ def _line(checked: Checked, question: Question, assumed: _Assumed, told: set[str
         sentences += reasons[:FEW]
         if len(reasons) > FEW:
             sentences.append(f"And {len(reasons) - FEW} more (-v).")
+    sentences += _by_reason(checked, [*filter(is_as_prescribed, question.marked(Mark.PASS))])
     new = [*dict.fromkeys("As above." if text in told else text for text in sentences)]
     told.update(sentences)
     only_here = (parts for parts, topics in assumed.items() if topics == {question.text})
@@ -385,6 +414,9 @@ def _passed(clusters: Sequence[Checked], where: str = "") -> str:
     accepted = sum(len(question.marked(Mark.ACCEPTED)) for question in asked)
     verb = "is" if 1 in {proved, len(asked)} else "are"
     text = f"{proved} of {number_of(len(asked), 'question')} {verb} proved"
+    passed = (question for question in asked if question.mark is Mark.PASS)
+    if conditional := sum(any(map(is_as_prescribed, q.results)) for q in passed):
+        text += f", {conditional} of them on a condition"
     if warned:
         text += ", and 1 is a warning" if warned == 1 else f", and {warned} are warnings"
     if refuted := "; ".join(_named_refutations(clusters)):

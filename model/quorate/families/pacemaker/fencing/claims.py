@@ -7,7 +7,7 @@ from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.config import ALL
 from quorate.families.pacemaker.fencing.doubts import doubt_about
-from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.naming import slug
 from quorate.text import written
@@ -126,9 +126,11 @@ def _about_race(config: Config, claim: Claim, fault: str) -> Claim:
     if is_delayed and all(fencing.ways.values()):
         skips = scenario.mutant("SKIPS_DELAYS", "fencing has no delay", spec.SkipsDelays)
         own = own.with_mutants(skips)
+    # Random delays may be equal, so a proof that needs them to differ stays a warning.
+    staggered = SideCondition(fencing.stagger, is_prescribed=fencing.stagger == BY_PRIORITY)
     return replace(
         own,
         assuming="a fencing delay, where one is set, is longer than fencing takes",
-        provided=SideCondition(fencing.stagger) if fencing.stagger else None,
+        provided=staggered if fencing.stagger else None,
         expectation=Expectation.HOLDS if len(config.nodes) == 2 else claim.expectation,
     )

@@ -218,7 +218,7 @@ def _acceptances(rows: Sequence[Table], origin: Origin) -> Iterator[Acceptance]:
         claim, group, note = (row[key] or "" for key in ("claim", "group", "note"))
         if note and (claim or group):
             reason = "a note is accepted without a claim or group; keep one"
-            raise RefusedKeyError(("accept", index, "note"), reason)
+            raise RefusedKeyError(("accept", index, "claim" if claim else "group"), reason)
         if not (note or claim):
             raise RefusedKeyError(("accept", index), "this accepts nothing; add claim or note")
         yield Acceptance(claim, group, row["reason"], place, note)

@@ -153,7 +153,7 @@ def synchronised_replica_notes(rows: Sequence[Table], origin: Origin) -> Iterato
             place,
             f"replicas of {first_few([name for _, name in groups])} are synchronised; if not, no "
             "node takes over",
-            id="replicas-synchronised",
+            id="in-sync",
         )
 
 

@@ -1,0 +1,100 @@
+"""Notes have ids, which the manual lists and files can accept."""
+
+import ast
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+import quorate as package
+from tests.cli.running import quorate, refused
+from tests.cli.test_pytest_plugin import COROSYNC
+
+pytestmark = pytest.mark.usefixtures("asked_once")
+
+PAGE = Path(__file__).parents[2] / "docs" / "reference" / "notes.md"
+WINDOWS = """name = "lab"
+nodes = ["A", "B"]
+[quorum]
+mode = "node-and-file-share-majority"
+[witness]
+kind = "file-share"
+on_node = "A"
+"""
+
+
+def accepting(note):
+    return f'[[accept]]\nnote = "{note}"\nreason = "we know"\n'
+
+
+def checked(folder, supplement, *options, conf=COROSYNC):
+    (folder / "corosync.conf").write_text(conf, encoding="utf-8")
+    (folder / "with.toml").write_text(supplement, encoding="utf-8")
+    only = ("--claim", "no-split-brain", "--jobs", 1)
+    return quorate("check", "corosync.conf", "--with", "with.toml", *only, *options, cwd=folder)
+
+
+def notes(run):
+    return {note["id"]: note for note in json.loads(run.stdout)[0]["notes"]}
+
+
+def test_every_note_has_an_id_and_the_manual_lists_each_once():
+    ids = set()
+    for path in Path(package.__file__).parent.rglob("*.py"):
+        if "checker.notes import" not in (source := path.read_text(encoding="utf-8")):
+            continue
+        for call in (node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Call)):
+            given = [keyword.value for keyword in call.keywords if keyword.arg == "id"]
+            assert given or getattr(call.func, "id", "") != "Note", f"{path}:{call.lineno}"
+            ids |= {value.value for value in given if isinstance(value, ast.Constant)}
+    listed = re.findall(r"^\| `([a-z-]+)` \|", PAGE.read_text(encoding="utf-8"), re.MULTILINE)
+    assert sorted(listed) == sorted(ids)
+
+
+def test_an_accepted_note_keeps_its_text_in_every_format(tmp_path):
+    assert notes(checked(tmp_path, 'name = "pair"', "--json"))["one-link"]["accepted"] is None
+    run = checked(tmp_path, accepting("one-link"), "--json", "--sarif", "s", "--markdown", "m")
+    assert {key: note["accepted"] for key, note in notes(run).items()} == {"one-link": "we know"}
+    [result] = json.loads((tmp_path / "s").read_text(encoding="utf-8"))["runs"][0]["results"]
+    assert result["suppressions"][0]["justification"] == "we know"
+    assert "Accepted: we know" in (tmp_path / "m").read_text(encoding="utf-8")
+    said = checked(tmp_path, accepting("one-link")).stdout
+    assert re.search(r"corosync has one link.* \[one-link\] Accepted: we know\n", said)
+
+
+def test_an_id_that_matches_nothing_is_a_warning(tmp_path):
+    found = notes(checked(tmp_path, accepting("one-lnk"), "--json"))
+    assert found["one-link"]["accepted"] is None
+    assert (found["unused-acceptance"]["kind"], found["unused-acceptance"]["line"]) == (
+        "warning",
+        1,
+    )
+    assert "'one-lnk' matches no note" in found["unused-acceptance"]["text"]
+
+
+def test_what_is_not_modelled_cannot_be_accepted(tmp_path):
+    conf = COROSYNC.replace("provider:", "of_the_future: 1\n    provider:")
+    run = checked(tmp_path, accepting("not-modelled"), "--json", conf=conf)
+    assert (run.returncode, notes(run)["not-modelled"]["accepted"]) == (3, None)
+    assert "cannot be accepted" in notes(run)["unused-acceptance"]["text"]
+
+
+@pytest.mark.parametrize("key", ["claim", "group"])
+def test_an_entry_is_for_a_note_or_for_a_claim(tmp_path, key):
+    both = f'{accepting("one-link")}{key} = "x"\n'
+    assert "without a claim or group" in refused(checked(tmp_path, both))
+    (tmp_path / "lab.toml").write_text(WINDOWS + both, encoding="utf-8")
+    assert "without a claim or group" in refused(quorate("check", tmp_path / "lab.toml"))
+
+
+def test_an_accepted_warning_is_printed_counted_apart_and_converted(tmp_path):
+    (path := tmp_path / "lab.toml").write_text(
+        f"{WINDOWS}[survives]\ncrash = 0\nisolation = 0\nwitness = 0\n{accepting('witness-on-node')}",
+        "utf-8",
+    )
+    lines = quorate("check", path, "--jobs", 1).stdout.splitlines()
+    [line] = [line for line in lines if "[witness-on-node]" in line]
+    assert line.startswith("accepted  The witness is on 'A'")
+    assert lines[-1].endswith("(1 accepted warning).")
+    assert 'note = "witness-on-node"' in quorate("convert", path).stdout
