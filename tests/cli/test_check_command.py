@@ -218,6 +218,8 @@ def test_json_has_the_place_of_a_note_as_data(tmp_path):
     assert note == {
         "kind": "doubtful",
         "supplement": [],
+        "id": "impossible-promise",
+        "accepted": None,
         "where": f"{file}:11: survives.witness",
         "file": str(file),
         "line": 11,

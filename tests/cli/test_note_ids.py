@@ -56,7 +56,7 @@ def test_an_accepted_note_keeps_its_text_in_every_format(tmp_path):
     assert notes(checked(tmp_path, 'name = "pair"', "--json"))["one-link"]["accepted"] is None
     run = checked(tmp_path, accepting("one-link"), "--json", "--sarif", "s", "--markdown", "m")
     assert {key: note["accepted"] for key, note in notes(run).items()} == {"one-link": "we know"}
-    [result] = json.loads((tmp_path / "s").read_text(encoding="utf-8"))["runs"][0]["results"]
+    *_, result = json.loads((tmp_path / "s").read_text(encoding="utf-8"))["runs"][0]["results"]
     assert result["suppressions"][0]["justification"] == "we know"
     assert "Accepted: we know" in (tmp_path / "m").read_text(encoding="utf-8")
     said = checked(tmp_path, accepting("one-link")).stdout
@@ -88,13 +88,19 @@ def test_an_entry_is_for_a_note_or_for_a_claim(tmp_path, key):
     assert "without a claim or group" in refused(quorate("check", tmp_path / "lab.toml"))
 
 
-def test_an_accepted_warning_is_printed_counted_apart_and_converted(tmp_path):
-    (path := tmp_path / "lab.toml").write_text(
-        f"{WINDOWS}[survives]\ncrash = 0\nisolation = 0\nwitness = 0\n{accepting('witness-on-node')}",
-        "utf-8",
-    )
-    lines = quorate("check", path, "--jobs", 1).stdout.splitlines()
-    [line] = [line for line in lines if "[witness-on-node]" in line]
-    assert line.startswith("accepted  The witness is on 'A'")
+def test_an_accepted_warning_is_printed_and_counted_apart(tmp_path):
+    quorate("init", "corosync-three-nodes", "-o", "corosync.conf", cwd=tmp_path)
+    text = (conf := tmp_path / "corosync.conf").read_text(encoding="utf-8")
+    conf.write_text(text.replace("provider:", "auto_tie_breaker: 1\nprovider:"), encoding="utf-8")
+    (tmp_path / "with.toml").write_text(accepting("tie-breaker-off"), encoding="utf-8")
+    lines = quorate("check", conf, "--with", tmp_path / "with.toml").stdout.splitlines()
+    [line] = [line for line in lines if "[tie-breaker-off]" in line]
+    assert line.startswith("accepted  Corosync switches auto_tie_breaker off")
     assert lines[-1].endswith("(1 accepted warning).")
+
+
+def test_a_windows_file_accepts_a_note_and_keeps_that_when_it_is_converted(tmp_path):
+    (path := tmp_path / "lab.toml").write_text(WINDOWS + accepting("witness-on-node"), "utf-8")
+    run = quorate("check", path, "--claim", "no-split-brain", "--json")
+    assert notes(run)["witness-on-node"]["accepted"] == "we know"
     assert 'note = "witness-on-node"' in quorate("convert", path).stdout

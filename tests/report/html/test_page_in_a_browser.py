@@ -322,4 +322,4 @@ def test_an_audit_without_a_script_lists_every_cluster(browser, fleet):
     page.goto(fleet)
     assert listed(page) == ["North", "East", "West"]
     assert page.locator("button, input").count() == 0
-    assert page.locator("tbody td").nth(2).inner_text() == HOSTILE
+    assert page.locator("tbody td").nth(3).inner_text() == HOSTILE
