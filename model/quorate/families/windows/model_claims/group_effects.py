@@ -26,6 +26,7 @@ from quorate.families.windows.model_claims.group_conditions import may_move_live
 from quorate.system import EachStep, Formula, Term, Variable
 from quorate.system.connectives import And, If, Not, Or
 from quorate.system.counting.sets import Members, empty, has, lowest, meets, some
+from quorate.system.steps import actions_of
 
 _Effects = Iterator[Formula]
 
@@ -34,12 +35,14 @@ def steps_take_effect(model: Groups, name: str) -> EachStep:
     """Each step leaves nodes, resources and data as its rule says."""
     place = claimed(model, name)
     lacking = model.lacking(place.group.variables)
-    effects = {label: [*_effects(place, label)] for label in ActionLabel if label not in lacking}
+    effects = {
+        label: [*_effects(model, place, label)] for label in ActionLabel if label not in lacking
+    }
     rules = {label: And(*formulas) for label, formulas in effects.items() if formulas}
     return place.each_step("steps-take-effect", model, rules)
 
 
-def _effects(place: ClaimedPlace, label: ActionLabel) -> _Effects:  # noqa: PLR0915 - an arm for each action label
+def _effects(model: Groups, place: ClaimedPlace, label: ActionLabel) -> _Effects:  # noqa: PLR0915 - an arm for each action label
     group, state = place.group, place.state
     own, node, chosen = group.variables, state.node.term, group.resource
     match label:
@@ -99,6 +102,8 @@ def _effects(place: ClaimedPlace, label: ActionLabel) -> _Effects:  # noqa: PLR0
             yield empty(own.failovers_variable.next)
         case ActionLabel.ASK_AGAIN:
             yield there(own.asked).next == group.online & group.addresses
+        case ActionLabel.TAKE_OFFLINE:
+            yield from _taken_offline(model, group)
         case ActionLabel.BRING_ONLINE:
             yield from _loses(own.failed_variable, chosen | group.needed_by_chosen)
         case (
@@ -106,7 +111,6 @@ def _effects(place: ClaimedPlace, label: ActionLabel) -> _Effects:  # noqa: PLR0
             | ActionLabel.RESTART_PERIOD_PASSES
             | ActionLabel.START_CUT_OFF
             | ActionLabel.COME_ONLINE_CUT_OFF
-            | ActionLabel.TAKE_OFFLINE
         ):
             return
         case _:
@@ -217,6 +221,23 @@ def _failure(group: ClaimedGroup, lost: Members) -> _Effects:
     if own.writes is not None:
         yield from _loses(own.writes.unwritten, gone)
     yield _is_cut_short(group, And(group.is_in(Phase.MIGRATING), some(lost)))
+
+
+def _taken_offline(model: Groups, group: ClaimedGroup) -> _Effects:
+    """The dependents are exactly what loses a provider on this owner (rules R2, R4). What becomes
+    of them is not documented, so the step chooses: they wait for the provider, stay offline until
+    the group starts anew, or are no longer wanted."""
+    own, chosen = group.variables, group.resource
+    left = group.desired & ~chosen
+    for _ in group.resources:
+        left &= group.supported(left)
+    dependents = group.desired & ~left
+    (action,) = actions_of(model.system, ActionLabel.TAKE_OFFLINE, about=group.key)
+    waiting, _, unwanted = range(3)
+    for fate in (choice.term for choice in action.inputs if choice.name == "dependents"):
+        stopped = group.sets.where(fate != waiting, dependents)
+        yield from _loses(own.driven_variable, chosen | stopped)
+        yield from _loses(own.wanted_variable, chosen | group.sets.where(fate == unwanted, stopped))
 
 
 def _going_offline(place: ClaimedPlace) -> _Effects:

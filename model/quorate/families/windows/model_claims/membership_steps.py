@@ -46,7 +46,9 @@ def steps_have_causes(model: Membership) -> EachStep:
     """A step happens only under its condition."""
     cluster = claimed_step(model)
     rules = _conditions(cluster)
-    return _each_step("steps-have-causes", model, [rules, _arbitrations(cluster)])
+    return _each_step(
+        "steps-have-causes", model, [rules, _arbitrations(cluster), _winners(cluster)]
+    )
 
 
 def _arbitrations(cluster: ClaimedStep) -> Mapping[ActionLabel, Formula]:
@@ -56,6 +58,16 @@ def _arbitrations(cluster: ClaimedStep) -> Mapping[ActionLabel, Formula]:
     reaching = cluster.after(state.sets.where(state.witness_up, state.up & state.paths))
     is_won = z3.Implies(meets(cluster.partition_of(state.holder), reaching), some(cluster.winner))
     return {label: is_won for label in _MAY_READ if label is not ActionLabel.TAKE_WITNESS}
+
+
+def _winners(cluster: ClaimedStep) -> Mapping[ActionLabel, Formula]:
+    """A fault gives the witness to no partition that it leaves alone. A free witness is taken in a
+    step of its own."""
+    node, holder = cluster.state.node.term, cluster.state.holder
+    return {
+        ActionLabel.ISOLATION: subset(cluster.winner, cluster.partition_of(node | holder)),
+        ActionLabel.PATH_FAILURE: subset(cluster.winner, cluster.partition_of(holder)),
+    }
 
 
 def _each_step(
@@ -103,6 +115,7 @@ def _conditions(cluster: ClaimedStep) -> dict[ActionLabel, Formula]:
         ),
         ActionLabel.CATCH_UP: meets(cluster.partition_of(node), _ahead_of_the_node(state)),
         ActionLabel.TAKE_WITNESS: meets(node, cluster.may_take_witness),
+        ActionLabel.WITNESS_FAILURE: And(state.witness_up, empty(cluster.winner)),
         ActionLabel.GIVE_WAY: _meets_the_forced_side(cluster),
         **({} if state.changing is None else {ActionLabel.ADJUST_VOTES: may_adjust(cluster)}),
         **_faults_without_witness(cluster),
@@ -159,14 +172,35 @@ def steps_take_effect(model: Membership) -> EachStep:
         if state.witness is None
         else _is_read(cluster),
     }
-    tables = (rules, _forcing(cluster), _overruling(cluster), history_after(cluster))
+    tables = (
+        rules,
+        _holding(cluster),
+        _forcing(cluster),
+        _overruling(cluster),
+        history_after(cluster),
+    )
     own, faults = _each_step("steps-take-effect", model, tables), faults_take_effect(model).formulas
     return EachStep(own.name, {name: And(faults[name], own.formulas[name]) for name in faults})
 
 
+def _holding(cluster: ClaimedStep) -> Mapping[ActionLabel, Formula]:
+    """A holder keeps the witness when other nodes form a cluster. If another node loses its path to
+    the witness, no partition changes either (wsfc.md 1.6)."""
+    state = cluster.state
+    if state.witness is None:
+        return {}
+    holder = state.witness.holder
+    same = And(*(v.next == v.term for v in (holder, *state.partition_variables)))
+    return {
+        ActionLabel.FORM: holder.next == If(some(holder.term), holder.term, cluster.winner),
+        ActionLabel.PATH_FAILURE: z3.Implies(disjoint(state.node.term, holder.term), same),
+    }
+
+
 def _forcing(cluster: ClaimedStep) -> Mapping[ActionLabel, Formula]:
     """A partition that is started by force without a majority is marked so. No cut stops any of
-    its members then, and parts without a majority keep the mark (rule Q16)."""
+    its members then, and parts without a majority keep the mark (rule Q16). Prevent quorum ends
+    only for a node that joins or is started anew (rules Q17, Q18)."""
     state, node = cluster.state, cluster.state.node.term
     if state.forced_marks is None:
         return {}
@@ -177,9 +211,10 @@ def _forcing(cluster: ClaimedStep) -> Mapping[ActionLabel, Formula]:
     weak = union([*map(state.sets.where, map(Not, ends), after)])
     goes_on = And(subset(forced, union(after)), subset(forced & weak, marked))
     prevented, partition = state.forced_marks.prevented, cluster.chosen_partition
+    is_released = prevented.next == prevented.term & ~node
     return dict.fromkeys(cuts, goes_on) | {
-        ActionLabel.FORCE: meets(node, marked) == meets(node, weak),
-        ActionLabel.JOIN: And(goes_on, prevented.next == prevented.term & ~node),
+        ActionLabel.FORCE: And(meets(node, marked) == meets(node, weak), is_released),
+        ActionLabel.JOIN: And(goes_on, is_released),
         ActionLabel.TAKE_WITNESS: goes_on,
         ActionLabel.RESTART: prevented.next == prevented.term & ~state.side.term,
         ActionLabel.GIVE_WAY: And(
@@ -233,12 +268,21 @@ def _may_form(cluster: ClaimedStep) -> Formula:
 
 
 def _faults_without_witness(cluster: ClaimedStep) -> Mapping[ActionLabel, Formula]:
-    """Any node can crash. Any partition can happen that hits one partition at most, and leaves no
-    more partitions than the model has room for (docs/windows/semantics.md, "One partition at a
-    time")."""
-    state, side = cluster.state, cluster.state.side.term
+    """Any node can crash, and any nodes can be cut off if the model has room for the result."""
+    state, node, side = cluster.state, cluster.state.node.term, cluster.state.side.term
     if state.witness is not None:
         return {}
+    return {
+        ActionLabel.CRASH: meets(node, state.up),
+        ActionLabel.PARTITION: And(some(side), some(~side), _may_be_cut_off(cluster, side)),
+        ActionLabel.ISOLATION: And(meets(node, state.up), _may_be_cut_off(cluster, node)),
+    }
+
+
+def _may_be_cut_off(cluster: ClaimedStep, side: Members) -> Formula:
+    """The cut hits one partition at most, and leaves no more partitions than the model has room for
+    (docs/windows/semantics.md, "One partition at a time")."""
+    state = cluster.state
     hits_two = [And(meets(a, side), meets(b, side)) for a, b in combinations(state.partitions, 2)]
     splits = [
         And(
@@ -247,11 +291,7 @@ def _faults_without_witness(cluster: ClaimedStep) -> Mapping[ActionLabel, Formul
         )
         for partition, forced in zip(state.partitions, state.forced, strict=True)
     ]
-    fits = Or(_has_room(state), Not(Or(*splits)))
-    return {
-        ActionLabel.CRASH: meets(state.node.term, state.up),
-        ActionLabel.PARTITION: And(some(side), some(~side), Not(Or(*hits_two)), fits),
-    }
+    return And(Not(Or(*hits_two)), Or(_has_room(state), Not(Or(*splits))))
 
 
 def _falls_apart(cluster: ClaimedStep) -> Formula:
