@@ -2,9 +2,11 @@
 no node left."""
 
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
+from quorate import load
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.families.windows.config import (
     Cluster,
@@ -21,6 +23,7 @@ from quorate.families.windows.config import (
     WitnessKind,
 )
 from quorate.families.windows.importers import parse_native
+from quorate.families.windows.review.consequences import CUT_OFF
 from quorate.families.windows.review.matrix import Stopping
 from quorate.families.windows.review.survival import survival
 
@@ -335,3 +338,12 @@ def test_isolation_is_survived_only_partly_if_the_node_that_is_cut_off_may_win(n
     matrix = survival(imported.cluster, Exposure(), 60).matrix(lambda _: "run")
     [row] = (row for row in matrix.rows if "cut off" in row.name)
     assert (row.word, word in matrix.legend) == (word, True)
+
+
+def test_two_faults_after_which_only_a_cut_off_node_may_run_are_not_called_runs():
+    cluster = load(Path(__file__).parents[4] / "docs/cluster.json").config.cluster
+    matrix = survival(cluster, Exposure(), 60).matrix(lambda _: "run")
+    told = [said for _, _, after in matrix.after_two() for said in after]
+    words = {word for (_, word), then in told if CUT_OFF in then}
+    assert "partly" in words
+    assert "runs" not in words
