@@ -324,7 +324,7 @@ def has_type(value: Any, type_: Type, members: Members) -> bool:
         case EnumType(values):
             return any(type(value) is type(option) and value == option for option in values)
         case SortType(sort):
-            return value in members[sort]
+            return isinstance(value, sort) and value in members[sort][value.index : value.index + 1]
         case OtherType():
             return _has_other_type(value, type_, members)
         case RecordType(record, fields):

@@ -13,8 +13,7 @@ from quorate.checker.model import Scenario
 from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.model import SpecModel
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
-from quorate.spec.instance import Method, SpecInstance
-from quorate.spec.instance import summary as summary  # noqa: PLC0414 - the kit imports it from here
+from quorate.spec.instance import Method, SpecInstance, summary
 from quorate.spec.language import Role, Spec
 from quorate.spec.types import SortType
 from quorate.system import (

@@ -11,7 +11,7 @@ def layout_of(cluster: Cluster) -> Layout:
     return Layout(
         [PlacedNode(node.name, node.site) for node in cluster.nodes],
         [site.name for site in cluster.sites],
-        {link.name: link.sites for link in cluster.links},
+        {link.name: link.sites for link in cluster.all_links},
         PlacedWitness(cluster.witness_name, cluster.witness_site, witness.on_node)
         if witness
         else None,

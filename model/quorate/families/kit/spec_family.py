@@ -12,7 +12,7 @@ from quorate.checker.family import Loaded
 from quorate.checker.files import shown
 from quorate.checker.model import Context
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.specs.claims import spec_claim, summary
+from quorate.checker.specs.claims import spec_claim
 from quorate.errors import InputError, Place
 from quorate.families.kit import promises, stored
 from quorate.families.kit.cluster import MOST_FAULTS, MOST_NODES, Cluster
@@ -36,7 +36,7 @@ from quorate.families.kit.steps import read_steps, titles_of
 from quorate.families.kit.supplement import KEYS, Table, supplemented
 from quorate.families.kit.what_if import starting
 from quorate.report.text.what_if import WhatIf
-from quorate.spec.instance import SpecInstance
+from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
 from quorate.spec.language import Role
 from quorate.text import capital

@@ -49,6 +49,10 @@ def starting(
 
     def after(past: Sequence[str]) -> WhatIf:
         result = replace(_answered(loaded, answer, [*past, *own]), steps=[*map(str.strip, texts)])
+        # Only `availability` asks for faults at once, and it shows no further failure.
+        if result.find_next_failure and not any(isinstance(text, AtOnce) for text in texts):
+            sentence = result.find_next_failure()
+            result = replace(result, next_failure=sentence, find_next_failure=None)
         if result.reason or len(own) == len(texts):
             return result
         return replace(result, assumptions=[*result.assumptions, SLOW_REBOOT])

@@ -189,7 +189,7 @@ def _picture(simulator: Simulator, course: Course, titles: Sequence[str], title:
     for event, stage in zip(titles, course.stages[-len(titles) :], strict=True):
         armed, roles = simulator.armed(stage.states), _roles(simulator, stage)
         rows.append(Row(event, cells(config, stage.now, armed, stage.reset, roles)))
-    return RunTable(config.cluster.names, rows, STYLE).picture(capital(title))
+    return RunTable(config.cluster.names, rows, STYLE, config.cluster).picture(capital(title))
 
 
 def _roles(simulator: Simulator, stage: Stage) -> dict[str, list[str]]:

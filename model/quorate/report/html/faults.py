@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import permutations
+from itertools import permutations, takewhile
 from time import monotonic
 from typing import Any, Literal, TypeAlias
 
@@ -20,6 +20,8 @@ MOST_NODES_IN_PAIRS = 8
 """Of more nodes, pairs have only `ALIKE` of those that share their site, votes and roles."""
 ALIKE = 2
 MOST_PAIRS = 1000
+MOST_SECONDS = 20.0
+"""For one answer."""
 
 
 @dataclass(frozen=True)
@@ -117,7 +119,8 @@ class Survey:
 
 def survey(loaded: Loaded[Any], layout: Layout, seconds: float, processes: int) -> Survey:
     """No further answer is awaited after `seconds`."""
-    until, faults, healthy = monotonic() + seconds, [*single_faults(layout)], _what_if(loaded, ())
+    until, faults = monotonic() + seconds, [*single_faults(layout)]
+    [(_, healthy)] = _answers(loaded, [()], 1)
     typical = _typical_nodes(layout, healthy)
     in_pairs = [fault for fault in faults if fault.kind != "node" or fault.part in typical]
     pairs = [(a, b) for a, b in permutations(in_pairs, 2) if (a.kind, a.part) != (b.kind, b.part)]
@@ -125,19 +128,8 @@ def survey(loaded: Loaded[Any], layout: Layout, seconds: float, processes: int) 
     pairs.sort(key=lambda pair: sum(fault.action != "fail" for fault in pair))
     singles = [(fault,) for fault in dict.fromkeys((*in_pairs, *faults))]
     asked = [*singles, *pairs[:MOST_PAIRS]]
-    found: dict[int, WhatIf | str] = {}
-    for index, answer in map_unordered(partial(_asked, loaded), asked, processes, seconds):
-        if monotonic() > until:
-            break
-        match answer:
-            case NoResult():
-                found[index] = WhatIf(loaded, (), reason=answer.reason)
-            case WhatIf():
-                # Each came with a copy of the configuration, which need not be kept.
-                found[index] = replace(answer, loaded=loaded)
-            case str():
-                found[index] = answer
-    answers = {(): healthy, **{asked[index]: found[index] for index in sorted(found)}}
+    found = dict(takewhile(lambda _: monotonic() < until, _answers(loaded, asked, processes)))
+    answers = {(): healthy, **{chosen: found[chosen] for chosen in asked if chosen in found}}
     sizes, left_out = Counter(map(len, answers)), []
     if len(typical) < len(layout.nodes):
         alike = "that have the same site, votes and roles"
@@ -148,25 +140,36 @@ def survey(loaded: Loaded[Any], layout: Layout, seconds: float, processes: int) 
     return Survey(layout, faults, answers, " ".join(left_out))
 
 
-def _what_if(loaded: Loaded[Any], faults: Faults) -> WhatIf:
-    assert isinstance(loaded.family, Simulator)
-    return loaded.family.what_if(loaded, [fault.step for fault in faults], now=False)
+def _answers(
+    loaded: Loaded[Any], asked: Sequence[Faults], processes: int
+) -> Iterator[tuple[Faults, WhatIf | str]]:
+    for index, answer in map_unordered(partial(_asked, loaded), asked, processes, MOST_SECONDS):
+        match answer:
+            case NoResult():
+                yield asked[index], WhatIf(loaded, (), reason=answer.reason)
+            case WhatIf():
+                # Each came with a copy of the configuration, which need not be kept.
+                yield asked[index], replace(answer, loaded=loaded)
+            case str():
+                yield asked[index], answer
 
 
 def _asked(loaded: Loaded[Any], faults: Faults) -> WhatIf | str:
     """Runs in a worker, which can send no function that draws."""
+    assert isinstance(loaded.family, Simulator)
     try:
-        answer = _what_if(loaded, faults)
+        answer = loaded.family.what_if(loaded, [fault.step for fault in faults], now=False)
     except InputError as impossible:
         return str(impossible)
     return replace(answer, outcomes=[replace(o, picture=None, data={}) for o in answer.outcomes])
 
 
-def _typical_nodes(layout: Layout, healthy: WhatIf) -> set[str]:
+def _typical_nodes(layout: Layout, healthy: WhatIf | str) -> set[str]:
     """Nothing is concluded about the others, since a tie-breaker can tell any two nodes apart."""
     if len(layout.nodes) <= MOST_NODES_IN_PAIRS:
         return {node.name for node in layout.nodes}
-    services = [service for outcome in healthy.outcomes for service in outcome.services]
+    outcomes = healthy.outcomes if isinstance(healthy, WhatIf) else ()
+    services = [service for outcome in outcomes for service in outcome.services]
     with_roles = {name for service in services for name in service.nodes}
     host = layout.witness and layout.witness.on_node
     classes: dict[object, list[str]] = {}

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
 from typing import Any, Protocol, runtime_checkable
 
 from quorate.checker.family import Loaded
@@ -44,8 +43,8 @@ class WhatIfOutcome:
 @dataclass(frozen=True)
 class WhatIf:
     """Every outcome of `steps`, or the `reason` why they are not known. `course` has a line for the
-    start and for each step, and `find_next_failure` makes the last sentence, which takes further
-    questions."""
+    start and for each step, and `next_failure` is the last sentence. That takes further questions,
+    so the kit calls `find_next_failure` for it only where it is shown."""
 
     loaded: Loaded[Any]
     steps: Sequence[str]
@@ -53,13 +52,10 @@ class WhatIf:
     depends_on: Sequence[str] = ()
     course: Sequence[str] = ()
     assumptions: Sequence[str] = ()
-    find_next_failure: Callable[[], str] = field(default=str, compare=False, repr=False)
+    next_failure: str = ""
     reason: str | None = None
     written: Written = field(default_factory=Written)
-
-    @cached_property
-    def next_failure(self) -> str:
-        return self.find_next_failure()
+    find_next_failure: Callable[[], str] | None = field(default=None, compare=False, repr=False)
 
     @property
     def certain(self) -> bool:

@@ -2,7 +2,7 @@
 
 from quorate.checker.layout import ClusterState, Layout, PartState, PlacedNode, PlacedWitness
 from quorate.drawing.looks import Look
-from quorate.families.windows.config import Cluster, Storage
+from quorate.families.windows.config import Cluster, Storage, links_of
 from quorate.families.windows.groups import situation as groups
 from quorate.families.windows.groups.explain.run import Run as GroupsRun
 from quorate.families.windows.importers import Imported
@@ -21,7 +21,7 @@ def layout_of(imported: Imported) -> Layout:
     return Layout(
         [PlacedNode(node.name, node.site, node.votes) for node in cluster.nodes],
         [site.name for site in cluster.sites],
-        {link.name: link.sites for link in imported.exposure.links},
+        {link.name: link.sites for link in links_of(cluster, imported.exposure)},
         PlacedWitness(witness.kind.title, cluster.site_of_witness, witness.on_node)
         if witness
         else None,

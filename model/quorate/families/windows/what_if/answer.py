@@ -90,7 +90,7 @@ class _Answer:
             depends_on=[*dict.fromkeys(questions)],
             course=[*self._course()],
             assumptions=[*self._assumptions()],
-            find_next_failure=self._last_sentence,
+            next_failure=self._last_sentence(),
         )
 
     def _assumptions(self) -> Iterator[str]:
