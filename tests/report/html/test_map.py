@@ -110,12 +110,13 @@ def test_a_large_cluster_has_pairs_of_few_nodes_and_says_so(tmp_path, monkeypatc
     path.write_text(f"totem {{\nversion: 2\ncluster_name: c\n}}\nnodelist {{\n{nodes}}}\n{quorum}")
     loaded = quorate.load(path)
     layout = loaded.family.layout(loaded.config)
-    monkeypatch.setattr(faults, "MOST_PAIRS", 4)
+    monkeypatch.setattr(faults, "MOST_FURTHER", 9)
     found = survey(loaded, layout, 600, 1)
     assert {fault.part for pair in found.answers if pair[1:] for fault in pair} == {"n1", "n2"}
     assert found.left_out == (
-        "Of the nodes that have the same site, votes and roles, only the first 2 are in pairs. "
-        "To limit its time and size, the page has 27 of 27 single faults and 4 of 18 pairs."
+        "Of the nodes that have the same site, votes and roles, the first 2 are tried first, and "
+        "in pairs. "
+        "To limit its time and size, the page has 13 of 27 single faults and 2 of 18 pairs."
     )
     without_time = replace(reviewed("rooms")[0].review.map, as_it_is=survey(loaded, layout, 0, 1))
     assert without_time.rows == []

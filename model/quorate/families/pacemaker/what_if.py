@@ -13,7 +13,7 @@ from quorate.families.kit.runs import Cell, Look, Row, RunTable
 from quorate.families.kit.steps import count_past, titles_of
 from quorate.families.kit.what_if import course_of, next_failure, starting
 from quorate.families.pacemaker.config import Config, Resource
-from quorate.families.pacemaker.explanation import causes_of
+from quorate.families.pacemaker.explanation import STYLE, causes_of
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
 from quorate.families.pacemaker.fencing.simulation import MOST_IN_RACE, Ending, RaceTooLarge
 from quorate.families.pacemaker.placement import scheduler_of
@@ -43,6 +43,7 @@ _ASSUMED_FOR = {
     "no failure expires or is cleaned up; where scores decide, what it must run beside may or may "
     "not move with it",
 }
+_UP = Cell(("up",), Look.ACTIVE)
 
 
 def what_if(loaded: Loaded[Config], texts: Sequence[str], *, now: bool) -> WhatIf:
@@ -210,17 +211,19 @@ def _outcome(config: Config, course: Course, titles: Sequence[str]) -> WhatIfOut
         if node not in course.situation.running:
             return _cell_of_lost(node, ending)
         names = tuple(written(service.name) for service in services if node in service.nodes)
-        idle = Cell(("standby" if node in resting else "up",), Look.IDLE)
+        idle = Cell(("standby",), Look.IDLE) if node in resting else _UP
         return Cell(("may run:",), Look.ACTIVE, names) if names else idle
 
     def picture() -> str:
-        up, down = Cell(("up",), Look.IDLE), Cell(("down",), Look.DOWN)
+        down = Cell(("down",), Look.DOWN)
         rows = [
-            Row(title, [up if node in stage.votes else down for node in config.names])
+            Row(title, [_UP if node in stage.votes else down for node in config.names])
             for title, stage in zip(titles, course.stages[-len(titles) :], strict=True)
         ]
         rows.append(Row("Pacemaker acts.", [*map(cell, config.names)]))
-        return RunTable(config.names, rows).picture(f"{written(config.name)}: {summary}")
+        return RunTable(config.names, rows, STYLE, cluster).picture(
+            f"{written(config.name)}: {summary}"
+        )
 
     counts = [("votes", counted(cluster, votes))] if votes else []
     return WhatIfOutcome(

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import permutations, takewhile
+from math import inf
 from time import monotonic
 from typing import Any, Literal, TypeAlias
 
@@ -19,7 +20,8 @@ from quorate.text import written
 MOST_NODES_IN_PAIRS = 8
 """Of more nodes, pairs have only `ALIKE` of those that share their site, votes and roles."""
 ALIKE = 2
-MOST_PAIRS = 1000
+MOST_FURTHER = 1000
+"""Answers besides those for the single faults of typical parts."""
 MOST_SECONDS = 20.0
 """For one answer."""
 
@@ -118,26 +120,33 @@ class Survey:
 
 
 def survey(loaded: Loaded[Any], layout: Layout, seconds: float, processes: int) -> Survey:
-    """No further answer is awaited after `seconds`."""
-    until, faults = monotonic() + seconds, [*single_faults(layout)]
-    [(_, healthy)] = _answers(loaded, [()], 1)
-    typical = _typical_nodes(layout, healthy)
-    in_pairs = [fault for fault in faults if fault.kind != "node" or fault.part in typical]
-    pairs = [(a, b) for a, b in permutations(in_pairs, 2) if (a.kind, a.part) != (b.kind, b.part)]
+    """The single faults of typical parts may take twice the `seconds`, and all else once more."""
+
+    def within(limit: float, asked: Sequence[Faults]) -> dict[Faults, WhatIf | str]:
+        until = monotonic() + limit
+        found = dict(takewhile(lambda _: monotonic() < until, _answers(loaded, asked, processes)))
+        return {chosen: found[chosen] for chosen in asked if chosen in found}
+
+    answers, faults = within(inf, [()]), [*single_faults(layout)]
+    nodes = _typical_nodes(layout, answers[()])
+    typical = [fault for fault in faults if fault.kind != "node" or fault.part in nodes]
+    pairs = [(a, b) for a, b in permutations(typical, 2) if (a.kind, a.part) != (b.kind, b.part)]
+    others: list[Faults] = [*((fault,) for fault in faults if fault not in typical)]
     # Crashes are what readers try first, and so should be there if the time runs out.
-    pairs.sort(key=lambda pair: sum(fault.action != "fail" for fault in pair))
-    singles = [(fault,) for fault in dict.fromkeys((*in_pairs, *faults))]
-    asked = [*singles, *pairs[:MOST_PAIRS]]
-    found = dict(takewhile(lambda _: monotonic() < until, _answers(loaded, asked, processes)))
-    answers = {(): healthy, **{chosen: found[chosen] for chosen in asked if chosen in found}}
+    answers |= within(2 * seconds, sorted(((fault,) for fault in typical), key=_rarity))
+    answers |= within(seconds, sorted([*others, *pairs], key=_rarity)[:MOST_FURTHER])
     sizes, left_out = Counter(map(len, answers)), []
-    if len(typical) < len(layout.nodes):
+    if len(nodes) < len(layout.nodes):
         alike = "that have the same site, votes and roles"
-        left_out.append(f"Of the nodes {alike}, only the first {ALIKE} are in pairs.")
-    if len(answers) <= len(singles) + len(pairs):
-        stored = f"{sizes[1]} of {len(singles)} single faults and {sizes[2]} of {len(pairs)} pairs"
+        left_out.append(f"Of the nodes {alike}, the first {ALIKE} are tried first, and in pairs.")
+    if len(answers) <= len(faults) + len(pairs):
+        stored = f"{sizes[1]} of {len(faults)} single faults and {sizes[2]} of {len(pairs)} pairs"
         left_out.append(f"To limit its time and size, the page has {stored}.")
     return Survey(layout, faults, answers, " ".join(left_out))
+
+
+def _rarity(faults: Faults) -> int:
+    return sum(fault.action != "fail" for fault in faults)
 
 
 def _answers(

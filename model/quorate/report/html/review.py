@@ -41,7 +41,7 @@ MOST_DRAWN = 12
 """Of the runs that only sections link to, this many get a picture."""
 
 MAP_SECONDS = 15.0
-"""The time for the answers on the map, and again for those after the advised change."""
+"""The time for the pairs of faults on the map, and again for those after the advised change."""
 
 
 @dataclass(frozen=True)
