@@ -3,7 +3,7 @@
 import difflib
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import cache, partial
 from time import monotonic
 from typing import Any, Protocol, TypeAlias, runtime_checkable
 
@@ -148,7 +148,7 @@ def find_advice(
     until: float = float("inf"),
     progress: Progress | None = None,
 ) -> Advice:
-    """Tries the family's edits, first alone, then in pairs, then for one failure after another.
+    """Tries the family's edits, first alone, then for one failure after another, then in pairs.
     `known` are the results of all claims, if they were decided already. The search ends at `until`,
     on the monotonic clock."""
     family, progress = loaded.family, progress or Progress()
@@ -166,12 +166,17 @@ def find_advice(
         shared.add(result)
     decide = partial(solve, limits=limits, progress=progress, shared=shared)
     repairs, is_decided = list[Repair](), True
+    in_turn = cache(partial(_one_by_one, loaded, results, decide, until))
+    is_several = len(advice.failing) > 1
     for edits in _edited(loaded):
         if len(repairs) == MANY or (repairs and len(edits) > len(repairs[0].decisions)):
             break
+        if len(edits) > 1 and is_several and any(_is_long(advice, found) for found in in_turn()):
+            break
         if monotonic() > until:
             if not repairs:
-                return advice
+                late = replace(advice, repairs=tuple(in_turn() if is_several else ()))
+                return replace(late, not_finished=tuple(late.not_helped))
             break
         if _fails_again(family, edits[-1].config, results, decide):
             continue
@@ -180,10 +185,16 @@ def find_advice(
         is_decided &= not any(result.outcome is Outcome.UNDECIDED for result in after)
         if _is_repaired(comparison, after):
             repairs.append(_repair(loaded, edits, comparison, advice.failing))
-    if not repairs and len(advice.failing) > 1:
-        repairs += _one_by_one(loaded, results, decide, until)
+    if not repairs and is_several:
+        repairs += in_turn()
     tried = f"{ALL_TRIED}{'' if is_decided else ', but not all could be decided'}."
     return replace(advice, repairs=tuple(repairs), tried=tried, not_finished=())
+
+
+def _is_long(advice: Advice, repair: Repair) -> bool:
+    """It repairs everything, with more changes than a pair has. Failures are then most likely
+    independent, and trying every pair would take minutes and find nothing."""
+    return len(repair.decisions) > MOST_DECISIONS and repair.repaired == {*advice.failing}
 
 
 def _one_by_one(

@@ -121,7 +121,8 @@ def load_claims(path: Path, settings: Settings | None = None) -> Iterator[Claim]
 def load_specs(path: Path) -> list[type[Spec]]:
     """The specs that a file defines, in its order. Raises `InputError` if there is none."""
     if not path.is_file() or path.suffix.lower() != ".py":
-        raise InputError("there is no such Python file; name the file of a spec", Place.of(path))
+        what = "this is not a Python file" if path.exists() else "there is no such Python file"
+        raise InputError(f"{what}; name the file of a spec", Place.of(path))
     specs = specs_in(_run(path))
     if not specs:
         raise InputError("the file defines no spec; derive a class from q.Spec", Place.of(path))

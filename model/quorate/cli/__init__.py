@@ -15,7 +15,7 @@ from quorate.version import __version__
 
 COMMANDS = {
     "advise": "List changes of the cluster in FILE after which no promise fails.",
-    "availability": "Estimate how much of the time a Windows cluster runs, and what stops it.",
+    "availability": "Estimate how much of the time a cluster runs, and what stops it.",
     "audit": "Check every cluster below DIRECTORY, and list the worst first.",
     "check": "Check the cluster, specs or claims in each FILE.",
     "compare": "Compare the verdicts about two clusters.",

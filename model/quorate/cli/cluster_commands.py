@@ -123,7 +123,7 @@ def convert(file: Path, output: Path | None, supplement: Path | None, *, replace
     The notes about the original are in it as comments. Settings that an export does not contain are
     lines for you to fill in.
     """
-    if file.suffix.lower() == ".py":
+    if file.suffix.lower() in {".py", ".vmt"}:
         raise InputError("a claim file cannot be converted; name an export", Place.of(file))
     loaded = load(file, supplement)
     text = loaded.family.convert(loaded)

@@ -1,0 +1,129 @@
+"""Each command answers for each kind of input, or says in one sentence why it cannot."""
+
+import json
+import re
+
+import pytest
+
+from quorate.cli import COMMANDS
+from tests.cli.running import quorate, refused
+from tests.cli.test_pytest_plugin import COROSYNC
+
+pytestmark = pytest.mark.usefixtures("asked_once")
+
+PAIR = COROSYNC.replace("two_node: 1", "auto_tie_breaker: 1")
+FILES = {
+    "windows.toml": 'name = "pair"\nnodes = ["oak"]\n[quorum]\nmode = "node-majority"\n',
+    "export.json": json.dumps(
+        {
+            "Cluster": {"Name": "pair"},
+            "Nodes": [{"Name": "oak", "Id": "1", "State": "Up"}],
+            "Quorum": {"QuorumType": "Majority", "QuorumResource": None},
+        }
+    ),
+    "corosync.conf": PAIR,
+    "pve/corosync.conf": PAIR,
+    "pve/storage.cfg": "dir: local\n\tpath /var/lib/vz\n",
+    "pve/ha/resources.cfg": "",
+    "pair.crm": "node 1: oak\nnode 2: elm\nprimitive f stonith:fence_apc params "
+    "pcmk_host_list='oak elm' pcmk_delay_base='oak:0s;elm:15s'\n",
+    "lamp.py": """import quorate as q
+
+class Lamp(q.Spec):
+    on: bool = False
+
+    @q.action
+    def switch(self) -> None:
+        self.on = not self.on
+
+    @q.always
+    def works(self) -> bool:
+        return self.on or not self.on
+""",
+    "lamp.vmt": """(declare-fun on () Bool)
+(declare-fun later () Bool)
+(define-fun .on () Bool (! on :next later))
+(define-fun .init () Bool (! on :init true))
+(define-fun .trans () Bool (! (= later on) :trans true))
+(define-fun .works () Bool (! on :invar-property 0))
+""",
+}
+WINDOWS = ("windows.toml", "export.json")
+LINUX = ("corosync.conf", "pve", "pair.crm")
+INPUTS = (*WINDOWS, *LINUX, "lamp.py", "lamp.vmt")
+
+ARGUMENTS = {
+    "advise": ("FILE",),
+    "audit": ("in", "-o", "out"),
+    "availability": ("FILE",),
+    "check": ("FILE",),
+    "compare": ("FILE", "FILE"),
+    "convert": ("FILE",),
+    "export": ("FILE", "-o", "out"),
+    "graph": ("FILE",),
+    "recheck": ("out/certificates", "--against", "FILE"),
+    "replay": ("FILE", "log.jsonl"),
+    "review": ("FILE", "-o", "out"),
+    "simulate": ("FILE",),
+    "verify": ("FILE",),
+    "what-if": ("FILE", "crash oak"),
+}
+RESULTS = {
+    "advise": r"(?m)^\w+: (no claim fails|these claims fail)",
+    "audit": r"(PASS|FAIL) +pair +(windows|corosync|proxmox|pacemaker) ",
+    "availability": "The share of the time in which it runs",
+    "check": r"(?m)^(PASS|FAIL): ",
+    "compare": r"The same verdict before and after: (\d+) of \1 claim",
+    "convert": 'name = "pair"',
+    "export": r"Lamp\.tla",
+    "graph": "2 distinct states",
+    "recheck": r"(?i)(?<!not )confirmed",
+    "replay": "1 step",
+    "review": r"\.html",
+    "simulate": "switch",
+    "verify": "PROVED",
+    "what-if": "(?m)^Certain: ",
+}
+CLUSTERS = (*WINDOWS, *LINUX)
+REFUSALS = {
+    "audit": (CLUSTERS, "no file below this folder describes a cluster"),
+    "availability": (CLUSTERS, "there are no figures for claim files"),
+    "convert": (WINDOWS, "needs no conversion|a claim file cannot be converted"),
+    "verify": (("lamp.py", "lamp.vmt"), "if it describes a cluster, use quorate check"),
+    "what-if": (CLUSTERS, "there are no what-if steps for claim files"),
+    **dict.fromkeys(
+        ("export", "graph", "replay", "simulate"), (("lamp.py",), "this is not a Python file")
+    ),
+}
+"""For each command that is not for all inputs: those that it is for, and what it tells others."""
+
+
+def run(command, name, folder):
+    for path, text in FILES.items():
+        if path.partition("/")[0] == name:
+            (folder / "in" / path).parent.mkdir(parents=True, exist_ok=True)
+            (folder / "in" / path).write_text(text, encoding="utf-8")
+    (folder / "log.jsonl").write_text('{"action": "switch"}\n', encoding="utf-8")
+    if command == "recheck":
+        claim = {"lamp.py": "works", "lamp.vmt": "property-0"}.get(name, "no-split-brain")
+        claim = "survives-crash(1)" if name == "pair.crm" else claim
+        quorate("check", f"in/{name}", "--claim", claim, "-o", "out", cwd=folder)
+    words = (w.replace("FILE", f"in/{name}") for w in ARGUMENTS[command])
+    return quorate(command, *words, cwd=folder)
+
+
+def test_no_command_is_forgotten():
+    without_such_input = {"completion", "export-script", "init", "schema", "reproduce", "show"}
+    assert {*ARGUMENTS, *without_such_input} == {*COMMANDS}
+
+
+@pytest.mark.parametrize("name", INPUTS)
+@pytest.mark.parametrize("command", ARGUMENTS)
+def test_there_is_a_result_or_a_reason(command, name, tmp_path):
+    finished = run(command, name, tmp_path)
+    answered, reason = REFUSALS.get(command, (INPUTS, ""))
+    if name in answered:
+        assert (finished.returncode in {0, 1}, finished.stderr) == (True, "")
+        assert re.search(RESULTS[command], finished.stdout), finished.stdout
+    else:
+        assert re.search(reason, refused(finished))
