@@ -36,8 +36,8 @@ def test_each_part_has_its_faults():
     ("endings", "text", "mark"),
     [
         ([([["b"]], True)], "runs", "pass"),
-        ([([["b"]], None)], "runs, but a role may fail", "warning"),
-        ([([["b"]], False)], "runs, but a role fails", "fail"),
+        ([([["b"]], None)], "a role may fail", "warning"),
+        ([([["b"]], False)], "a role fails", "fail"),
         ([([["a"]], True)], "runs only where it is cut off", "fail"),
         ([([["b"]], True), ([], False)], "at worst, stops", "fail"),
         ([([["a"], ["b"]], True)], "split brain", "fail"),

@@ -272,6 +272,18 @@ class Config:
     is_whole: bool = True
     """False if the texts lack a part of the configuration; `unmodelled` then says which."""
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
+    with_priority: frozenset[str] = field(default=frozenset(), compare=False, repr=False)
+    """The primitives for `has_priorities`."""
+
+    @property
+    def priorities_differ(self) -> bool:
+        """One side of a split has the higher priority wherever the resources run: only one of them
+        has a priority, and it runs or is promoted once."""
+        having = [r for r in self.resources if any(p.name in self.with_priority for p in r.members)]
+        if len(having) != 1 or any(p.target_role != "Started" for p in having[0].members):
+            return False
+        clone = having[0].clone
+        return clone is None or (clone.promotable and clone.promoted_max == 1)
 
     def __post_init__(self) -> None:
         for key, reason in self._mistakes():

@@ -61,6 +61,10 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
     def layout(self, config: Config) -> Layout:
         used = {name for guest in config.guests for name in guest.storages}
         storage = {s.name: _place_of(s) for s in config.storages if s.name in used}
+        for guest in config.guests:
+            if targets := [job.target for job in config.replications if job.guest == guest.id]:
+                nodes = enumerated([*map(written, (guest.node, *targets))])
+                storage[f"disks of {guest.id}"] = f"replicated, on {nodes}"
         return replace(super().layout(config), storage=storage)
 
     def export_script(self) -> str:

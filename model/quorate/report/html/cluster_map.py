@@ -14,7 +14,7 @@ from quorate.report.html.faults import Fate, Faults, Survey, fate_of
 from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from quorate.text import abridged, capital, enumerated, escaped, written
 
-MOST_ROLES, MOST_LINES, MOST_OUTCOMES, MOST_NAMED = 4, 8, 12, 6
+MOST_ROLES, MOST_LINES, MOST_OUTCOMES = 4, 8, 12
 
 _MARKS = {Fate.RUNS: "pass", Fate.UNKNOWN: "undecided", Fate.ROLE_MAY_FAIL: "warning"}
 _FATAL = {Fate.SPLIT_BRAIN, Fate.STOPS, Fate.CUT_OFF}
@@ -87,7 +87,7 @@ class ClusterMap:
         for fault in self.as_it_is.faults:
             if isinstance(answer := answers.get((fault,)), WhatIf):
                 verdict = Verdict.of(answer, (fault,))
-                summary = answer.reason or _worst_first(answer, (fault,))[0].summary
+                summary = answer.reason or _in_short(_worst_first(answer, (fault,))[0])
                 is_over = verdict.fate in _FATAL or verdict.fate is Fate.UNKNOWN
                 fatal = "" if is_over else _fatal_after(self.as_it_is, (fault,))
                 rows.append(FaultRow(fault.title, fault.step, verdict, summary, fatal))
@@ -132,8 +132,12 @@ def _fatal_after(survey: Survey, first: Faults) -> str:
             if fate in _FATAL:
                 fatal.append(written(second.step))
     if fatal:
-        return "; ".join(abridged(fatal, MOST_NAMED))
+        return "; ".join(fatal)
     return "none" if is_complete else "none is known"
+
+
+def _in_short(outcome: WhatIfOutcome) -> str:
+    return "; ".join((outcome.summary, *(_troubled(outcome) if outcome.running else ())))
 
 
 def _worst_first(answer: WhatIf, faults: Faults) -> list[WhatIfOutcome]:
@@ -177,7 +181,7 @@ def _answer(
     outcomes = [
         {
             "summary": escaped(f"{outcome.summary}."),
-            "failing": escaped(_failing(outcome)),
+            "troubled": shared.number([*map(escaped, _troubled(outcome))]),
             "lines": shared.number(abridged([*map(escaped, _lines(outcome))], MOST_LINES)),
             "parts": _parts(layout, _state(layout, faults, outcome), shared),
         }
@@ -188,6 +192,7 @@ def _answer(
         "mark": verdict.mark,
         "verdict": capital(verdict.text),
         "remark": shared.number(escaped(_certainty(answer))),
+        "assumed": shared.number(escaped("; ".join(answer.assumptions))),
         "next": shared.number(following),
         "outcomes": [*map(shared.number, outcomes)],
     }
@@ -210,10 +215,11 @@ def _is_placed(service: Service) -> bool:
     return service.runs is not None and len(service.nodes) <= 1
 
 
-def _failing(outcome: WhatIfOutcome) -> str:
-    """A role that runs nowhere has no place on the map."""
-    names = [written(service.name) for service in outcome.services if service.runs is False]
-    return f"Failing: {enumerated(abridged(names, MOST_NAMED))}." if names else ""
+def _troubled(outcome: WhatIfOutcome) -> list[str]:
+    """The roles that are not sure to run, the worst first. Some have no node to be drawn on."""
+    services = [service for service in outcome.services if not service.runs]
+    services.sort(key=lambda service: service.runs is None)
+    return abridged([f"{written(s.name)}: {s.text}" for s in services], MOST_ROLES)
 
 
 def _lines(outcome: WhatIfOutcome) -> Iterator[str]:

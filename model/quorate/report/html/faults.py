@@ -50,9 +50,9 @@ class Fate(enum.Enum):
     SPLIT_BRAIN = "split brain"
     STOPS = "stops"
     CUT_OFF = "runs only where it is cut off"
-    ROLE_FAILS = "runs, but a role fails"
+    ROLE_FAILS = "a role fails"
     UNKNOWN = "unknown"
-    ROLE_MAY_FAIL = "runs, but a role may fail"
+    ROLE_MAY_FAIL = "a role may fail"
     RUNS = "runs"
 
     @property

@@ -126,8 +126,9 @@ def _about_race(config: Config, claim: Claim, fault: str) -> Claim:
     if is_delayed and all(fencing.ways.values()):
         skips = scenario.mutant("SKIPS_DELAYS", "fencing has no delay", spec.SkipsDelays)
         own = own.with_mutants(skips)
-    # Random delays may be equal, so a proof that needs them to differ stays a warning.
-    staggered = SideCondition(fencing.stagger, is_prescribed=fencing.stagger == BY_PRIORITY)
+    # Random delays may be equal, and so may priorities. Such a proof stays a warning.
+    is_prescribed = fencing.stagger == BY_PRIORITY and config.priorities_differ
+    staggered = SideCondition(fencing.stagger, is_prescribed=is_prescribed)
     return replace(
         own,
         assuming="a fencing delay, where one is set, is longer than fencing takes",

@@ -46,7 +46,8 @@ _OPERATIONS = ("start", "stop", "monitor", "promote", "demote")
 @dataclass
 class ResourceReader:
     """`cluster` has the cluster options. The other fields are filled by `read`: `aliases` has the
-    bundle of each primitive in one, and `derived` the primitives of each template."""
+    bundle of each primitive in one, `derived` the primitives of each template, and
+    `with_priority` those with a priority above 0."""
 
     cib: Cib
     nodes: Sequence[CibNode]
@@ -54,7 +55,7 @@ class ResourceReader:
     remote_nodes: list[CibNode] = field(default_factory=list)
     aliases: dict[str, str] = field(default_factory=dict)
     derived: dict[str, list[str]] = field(default_factory=dict)
-    has_priorities: bool = False
+    with_priority: set[str] = field(default_factory=set)
     _monitored: set[str] = field(default_factory=set)
     _priorities: dict[str, int] = field(default_factory=dict)
     _names: set[str] = field(default_factory=set)
@@ -194,7 +195,8 @@ class ResourceReader:
         kept = PARAMETERS & settings.keys()
         if kind[2] not in PING_AGENTS or parameters.text("name") == "pingd":
             kept -= {"name"}
-        self.has_priorities |= meta.score("priority", 0) > 0
+        if meta.score("priority", 0) > 0:
+            self.with_priority.add(name)
         role: Any = meta.choice("target-role", _TARGET_ROLES, "Started")
         threshold = meta.score("migration-threshold", INFINITY)
         scores = ((n.name, n.setting(f"master-{name}")) for n in self.nodes if promotable)

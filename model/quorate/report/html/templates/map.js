@@ -43,8 +43,8 @@
     const which = count > 1 ? `Outcome ${Math.min(chosen.position + 1, count)} of ${count}: ` : "Outcome: ";
     return {
       heading, count, verdict: answer.verdict, mark: answer.mark,
-      remark: shared[answer.remark], following: shared[answer.next],
-      summary: outcome && which + outcome.summary, failing: outcome?.failing,
+      remark: shared[answer.remark], following: shared[answer.next], assumed: shared[answer.assumed],
+      summary: outcome && which + outcome.summary, troubled: shared[outcome?.troubled],
       lines: shared[outcome?.lines], parts: outcome?.parts,
     };
   }
@@ -79,8 +79,11 @@
     find("verdict").firstElementChild.textContent = `${shown.verdict}.`;
     find("verdict").lastElementChild.textContent = shown.remark ?? "";
     find("summary").textContent = shown.summary ?? "";
-    find("failing").textContent = shown.failing ?? "";
-    find("lines").replaceChildren(...(shown.lines ?? []).map((line) => element("li", line)));
+    for (const list of ["troubled", "lines"]) {
+      find(list).replaceChildren(...(shown[list] ?? []).map((line) => element("li", line)));
+    }
+    find("assumed").hidden = !shown.assumed;
+    find("assumed").lastElementChild.textContent = shown.assumed ?? "";
     find("next").textContent = shown.following ?? "";
     find("command").hidden = !shown.command;
     find("command").querySelector("span").textContent = shown.command ?? "";
