@@ -283,7 +283,8 @@ class ReviewBuilder:
                 texts[-1] = " ".join((texts[-1], *run.outline.conclusion))
                 steps = [*zip(texts, states, strict=True)]
                 replays.append(Replay(run.anchor, run.result.title, steps))
-        repair = next((r for r in self.advice.repairs if r.commands.make), None)
+        of_cluster = (r for r in self.advice.repairs if r.commands.make or not r.changes_promise)
+        repair = next(of_cluster, None)
         return ClusterMap(
             surveyed(loaded.config),
             surveyed(repair.config) if repair else None,
