@@ -5,8 +5,10 @@ from dataclasses import replace
 import pytest
 
 from quorate.families.corosync.steps import read_steps
-from quorate.families.kit.cluster import Now
+from quorate.families.kit.availability import availability
+from quorate.families.kit.cluster import Now, Site
 from quorate.families.pacemaker.family import Pacemaker
+from quorate.families.pacemaker.fencing.config import Sbd
 from quorate.families.pacemaker.fencing.simulation import RaceTooLarge, endings
 from quorate.families.pacemaker.what_if import what_if
 from tests.families.pacemaker.test_claims import APP, text
@@ -97,3 +99,117 @@ def test_now_starts_with_the_nodes_of_the_status_down(load, down, steps, expecte
     loaded = load("abc", PDU)
     config = replace(loaded.config, corosync=replace(loaded.config.corosync, now=Now(down)))
     assert left(what_if(replace(loaded, config=config), steps, now=True)) == [expected]
+
+
+def fates(loaded, *steps):
+    answer = what_if(loaded, steps, now=False)
+    (outcome,) = answer.outcomes
+    return {service.name: service for service in outcome.services}
+
+
+NO_FENCING = "property stonith-enabled=false"
+DB = "primitive db Dummy"
+
+
+@pytest.mark.parametrize(
+    ("lines", "runs"),
+    [
+        ([DB, PDU], True),
+        ([DB, DISKLESS], True),
+        ([DB, NO_FENCING], None),
+        ([DB, NO_FENCING, "location l db -inf: a"], True),
+        ([DB, NO_FENCING, "clone dbs db"], True),
+        ([DB, NO_FENCING, "clone dbs db meta clone-max=1"], None),
+        ([DB, NO_FENCING, "clone dbs db meta globally-unique=true"], None),
+        ([f"{DB} meta requires=quorum", PDU], None),
+        ([DB, "primitive f stonith:fence_dummy"], None),
+        ([DB, "primitive f stonith:fence_dummy", DISKLESS], None),
+        ([DB, "primitive f stonith:fence_sbd", DISKLESS], None),
+    ],
+)
+def test_a_takeover_that_need_not_wait_for_the_old_node_may_run_twice(load, lines, runs):
+    loaded = load("abc", *lines)
+    (db,) = (s for name, s in fates(loaded, "isolate a").items() if name.startswith("db"))
+    assert (db.runs, "may run twice" in db.text) == (runs, runs is None)
+    assert fates(loaded, "crash a")[db.name].runs
+
+
+@pytest.mark.parametrize(("watchdog", "runs"), [(5, True), (10, None)])
+def test_a_reset_may_come_after_the_takeover(load, watchdog, runs):
+    loaded = load("abc", DB, DISKLESS)
+    config = replace(loaded.config, sbd=Sbd(watchdog_timeout=1000 * watchdog))
+    assert fates(replace(loaded, config=config), "isolate a")["db"].runs is runs
+
+
+MIRROR = (
+    "primitive drbd ocf:linbit:drbd params drbd_resource=r0",
+    "clone mirror drbd meta promotable=true",
+    "primitive fs Filesystem params device=/dev/drbd0 directory=/srv fstype=xfs",
+    DB,
+    "order later Mandatory: fs db",
+)
+BESIDE = "colocation c inf: fs mirror:Promoted"
+AFTER = "order o Mandatory: mirror:promote fs:start"
+
+
+@pytest.mark.parametrize("step", ["crash a", "standby a"])
+@pytest.mark.parametrize(
+    ("lines", "risk"),
+    [
+        ([BESIDE, AFTER], ""),
+        ([BESIDE, "order o Mandatory: mirror fs"], "it does not wait for the promotion of drbd"),
+        ([AFTER], "it may be placed where drbd is not promoted"),
+    ],
+)
+def test_a_start_without_what_it_needs_may_fail(load, lines, risk, step):
+    loaded = load("abc", PDU, *MIRROR, *lines)
+    assert all(service.runs for service in fates(loaded).values())
+    services = fates(loaded, step)
+    assert services["mirror"].runs
+    for service in (services["fs"], services["db"]):
+        assert service.runs is (None if risk else True)
+        assert not risk or service.text.endswith(f"the start of fs may fail, since {risk}")
+
+
+BOARDS = [
+    f"primitive f{node} stonith:fence_ipmilan params ip=10.0.0.{number} pcmk_host_list={node}"
+    for number, node in enumerate("abc", 1)
+]
+
+
+def in_sites(loaded):
+    cluster, sites = loaded.config.corosync, {"a": "N", "b": "N", "c": "S"}
+    nodes = tuple(replace(node, site=sites[node.name]) for node in cluster.nodes)
+    cluster = replace(cluster, nodes=nodes, sites=(Site("N"), Site("S")))
+    return replace(loaded, config=replace(loaded.config, corosync=cluster))
+
+
+@pytest.mark.parametrize(
+    ("steps", "fate"),
+    [
+        (["lose-site S"], "lost"),
+        (["split S"], "cut off"),
+        (["lose-link N - S"], "cut off"),
+        (["shutdown a", "lose-site S", "start a"], "lost"),
+    ],
+)
+def test_a_fence_device_may_share_the_fate_of_its_site(load, steps, fate):
+    answer = what_if(in_sites(load("abc", *BOARDS)), steps, now=False)
+    assert f"needs fc, which may be {fate} with the site S" in answer.reason
+    disk = "primitive disk stonith:fence_sbd"
+    assert left(what_if(in_sites(load("abc", *BOARDS, disk)), steps, now=False)) == ["ab/c"]
+
+
+@pytest.mark.parametrize(
+    ("step", "expected"),
+    [("crash c", "ab/c"), ("isolate c", "ab/c"), ("split a", "bc/a"), ("lose-site N", "/")],
+)
+def test_other_faults_need_no_device_in_a_lost_site(load, step, expected):
+    assert left(what_if(in_sites(load("abc", *BOARDS)), [step], now=False)) == [expected]
+
+
+def test_availability_tells_a_lost_site_from_the_crash_of_its_nodes(load):
+    loaded = in_sites(load("abc", *BOARDS))
+    rows = availability(loaded, loaded.config.corosync).tables[1].rows
+    assert ("the site S", "unknown", "1") in rows
+    assert "c" not in [row[0] for row in rows]

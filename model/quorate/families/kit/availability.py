@@ -121,7 +121,9 @@ def _together(cluster: Cluster, faults: _Faults) -> Risk:
     is_lost |= bool(witness and not witness.on_node and witness.site in sites)
     paths = set() if is_lost else {node for risk in risks for node in risk.paths} - down
     links = {link for risk in risks for link in risk.links}
-    return Risk("", (*sorted(down),), (), (*sorted(links),), (*sorted(paths),), is_lost)
+    # A site takes more with it than its nodes, such as their fence devices.
+    lost = sorted(filter(cluster.nodes_in, sites))
+    return Risk("", (*sorted(down),), (*lost,), (*sorted(links),), (*sorted(paths),), is_lost)
 
 
 def _fate(possible: set[bool | None]) -> Fate:

@@ -24,13 +24,14 @@ from quorate.families.kit.steps import (
 from quorate.families.pacemaker.config import Config, Primitive
 from quorate.families.pacemaker.failures import Reaction, reaction
 from quorate.families.pacemaker.fencing.doubts import doubt_about
-from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.fencing.rules import STOPPING, fencing_of
+from quorate.families.pacemaker.fencing.settings import Kind
 from quorate.families.pacemaker.fencing.simulation import Ending, endings
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.simulation import Placed, placements, running
 from quorate.families.pacemaker.units import Key
 from quorate.spec.interpreter import SpecState
-from quorate.text import written
+from quorate.text import enumerated, written
 
 WHO_FENCES_FIRST = "which side fences first"
 _MOST_COURSES = 128
@@ -61,7 +62,8 @@ class Stage:
 @dataclass(frozen=True)
 class Course:
     """One way in which the steps can go. The `cleared` nodes are down and need no fencing. `fenced`
-    and `reset` have not been started since. `causes` are what was open on the way."""
+    and `reset` have not been started since, nor have those `in_lost_site`. `causes` are what was
+    open on the way."""
 
     situation: Situation
     votes: SpecState
@@ -69,6 +71,7 @@ class Course:
     cleared: Nodes = _NONE
     fenced: Nodes = _NONE
     reset: Nodes = _NONE
+    in_lost_site: Nodes = _NONE
     failures: tuple[Failure, ...] = ()
     causes: tuple[str, ...] = ()
     stages: tuple[Stage, ...] = ()
@@ -108,9 +111,9 @@ def _in_standby(config: Config) -> Nodes:
 
 
 @lru_cache(maxsize=4096)
-def placed_without(config: Config, goal: Key, lost: Nodes) -> list[Placed]:
+def placed_without(config: Config, goal: Key, lost: Nodes, *others: Key) -> list[Placed]:
     """Raises `TooManyPlacements`."""
-    return placements(config, [goal], lost)
+    return placements(config, [goal, *others], lost)
 
 
 def courses_of(config: Config, texts: Sequence[str]) -> tuple[list[Course], set[str]]:
@@ -169,8 +172,12 @@ def _following(config: Config, course: Course, step: QuorumStep, after: Situatio
     if started and not before.running:
         # F5: the first nodes to start know nothing of the others.
         cleared = _NONE if config.startup_fencing else frozenset(config.names)
+    with_site = step.nodes if step.kind == "lose-site" else _NONE
+    if isinstance(step.text, AtOnce):
+        with_site = cluster.nodes_in(*step.text.risk.sites)
     course = replace(
         course,
+        in_lost_site=(course.in_lost_site | with_site) - started,
         cleared=cleared - after.running,
         fenced=course.fenced - started,
         reset=course.reset - started,
@@ -218,10 +225,10 @@ def _counted(
 def _fenced(config: Config, course: Course) -> Iterator[Course]:
     """Each way in which fencing and SBD end, as a further stage."""
     cluster, situation = config.corosync, course.situation
-    if reason := next(filter(None, _doubts(config, course)), ""):
-        raise Open(reason)
     votes = standings(Simulation.of(cluster).instance, course.votes)
     rings = tuple(map(tuple, quorate_rings(votes)))
+    if reason := next(filter(None, _doubts(config, course, rings)), ""):
+        raise Open(reason)
     ends = _endings(config, situation, rings, course.cleared)
     for ending in ends:
         off = ending.fenced | ending.reset
@@ -244,7 +251,7 @@ def _fenced(config: Config, course: Course) -> Iterator[Course]:
 _endings = lru_cache(maxsize=1024)(endings)
 
 
-def _doubts(config: Config, course: Course) -> Iterator[str]:
+def _doubts(config: Config, course: Course, quorate: Sequence[Sequence[str]]) -> Iterator[str]:
     if not config.stonith_enabled:
         return
     is_split = len(course.situation.partitions) > 1
@@ -254,6 +261,33 @@ def _doubts(config: Config, course: Course) -> Iterator[str]:
         yield doubt_about(config, "crash")
     if is_split:
         yield from (doubt_about(config, "takeover"), doubt_about(config, "race"))
+    acting = course.situation.partitions if config.no_quorum_policy == "ignore" else quorate
+    for ring in acting:
+        yield from _out_of_reach(config, course, frozenset(ring))
+
+
+def _out_of_reach(config: Config, course: Course, ring: Nodes) -> Iterator[str]:
+    """No file says where a fence device is, so it may share the fate of its node's site."""
+    fencing, situation, local = fencing_of(config), course.situation, STOPPING - {Kind.DISK}
+    reached = _NONE.union(*(network for network in situation.networks if network & ring))
+    for node in config.corosync.nodes:
+        name, site = node.name, node.site
+        if site is None or name in ring | course.cleared or fencing.by_watchdog(name):
+            continue
+        # To isolate the only node of a site leaves the site connected.
+        may_be_cut = situation.failed_links or name not in situation.isolated
+        is_cut = may_be_cut and not reached & config.corosync.nodes_in(site)
+        if not (is_cut or name in course.in_lost_site) or not fencing.fencers(name, ring):
+            continue
+        needed = [[d.name for d in way if fencing.kind(d) in local] for way in fencing.ways[name]]
+        if all(needed):
+            devices = enumerated([*dict.fromkeys(written(way[0]) for way in needed)], "or")
+            fate = "lost" if name in course.in_lost_site else "cut off"
+            yield (
+                f"fencing {written(name)} needs {devices}, which may be {fate} with the site "
+                f"{written(site)}; then {written(name)} stays UNCLEAN and nothing is recovered "
+                "(the claims assume that fence devices answer)"
+            )
 
 
 def _failed(config: Config, course: Course, text: str) -> Iterator[Course]:

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from itertools import product
 
 from quorate.checker.family import Loaded
 from quorate.families.corosync.explanation import as_json, counted, listed
@@ -10,12 +11,13 @@ from quorate.families.corosync.model import TooManyStates
 from quorate.families.corosync.what_if import assumptions_of
 from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.runs import Cell, Look, Row, RunTable
-from quorate.families.kit.steps import count_past, titles_of
+from quorate.families.kit.steps import OWN_KINDS, count_past, titles_of
 from quorate.families.kit.what_if import course_of, next_failure, starting
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.explanation import STYLE, causes_of
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
 from quorate.families.pacemaker.fencing.simulation import MOST_IN_RACE, Ending, RaceTooLarge
+from quorate.families.pacemaker.ordering import closure, ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.simulation import TooManyPlacements, running
 from quorate.families.pacemaker.steps import (
@@ -26,6 +28,7 @@ from quorate.families.pacemaker.steps import (
     courses_of,
     placed_without,
 )
+from quorate.families.pacemaker.subsystems import Subsystem
 from quorate.families.pacemaker.units import Key
 from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from quorate.text import agreeing, written
@@ -35,8 +38,9 @@ _ASSUMED = (
     "fence devices work, a fenced node stays off, and a delay is longer than fencing takes",
     "every lost node is fenced, although Pacemaker may spare an idle one that is lost with the DC",
     "an isolated node reaches no fence device but an SBD disk",
-    "replicas are in sync, and every start and stop succeeds",
+    "replicas are in sync, and every stop succeeds, as does every start that has what it needs",
 )
+_DISK_REMAINS = "an SBD disk stays in reach when a site is lost or cut off"
 _ASSUMED_FOR = {
     "standby": "a standby outlasts a reboot",
     "fail": "a monitor notices that the resource fails, it keeps failing on that node alone, and "
@@ -72,7 +76,7 @@ def _answer(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
         effects.append(_effects(config, stages, is_last=number == len(texts)))
     outcomes: dict[str, WhatIfOutcome] = {}
     for course in courses:
-        outcome = _outcome(config, course, titles)
+        outcome = _outcome(config, course, titles, kinds)
         outcomes.setdefault(repr((outcome.summary, outcome.services)), outcome)
     causes = [*dict.fromkeys(cause for course in courses for cause in course.causes)]
     return WhatIf(
@@ -97,6 +101,8 @@ def _reasons(config: Config) -> Iterator[str]:
 def _assumptions(config: Config, kinds: Collection[str], causes: Sequence[str]) -> Iterator[str]:
     yield from assumptions_of(config.corosync, kinds)
     yield from _ASSUMED
+    if config.corosync.sites and fencing_of(config).has_disk:
+        yield _DISK_REMAINS
     yield from (text for kind, text in _ASSUMED_FOR.items() if kind in kinds)
     if WHO_FENCES_FIRST in causes and fencing_of(config).stagger == BY_PRIORITY:
         yield BY_PRIORITY
@@ -118,6 +124,7 @@ def _fencing(config: Config, ending: Ending) -> list[str]:
         for nodes, what in (
             (ending.fenced, "fenced"),
             (ending.reset, "reset by SBD"),
+            (ending.late, "perhaps taken for fenced too early"),
             (ending.surviving, "taken for fenced, but not stopped"),
             (ending.unclean, "UNCLEAN"),
         )
@@ -125,7 +132,10 @@ def _fencing(config: Config, ending: Ending) -> list[str]:
     ]
 
 
-def _services(config: Config, course: Course) -> Iterator[Service]:
+def _services(config: Config, course: Course, kinds: Collection[str]) -> Iterator[Service]:
+    # What runs at first needs no start as long as all nodes stay as they are.
+    is_whole = all(stage.ending.rings == (frozenset(config.names),) for stage in course.stages)
+    may_start = not is_whole or any(kind in OWN_KINDS for kind in kinds)
     config = course.configured(config)
     scheduler = scheduler_of(config)
     stuck = [failure for failure in course.failures if failure.reaction.effect == "stays"]
@@ -143,10 +153,42 @@ def _services(config: Config, course: Course) -> Iterator[Service]:
                 yield Service(resource.name, (), text, None)
                 break
         else:
-            yield _fate(config, resource, goal, course.ending, course.situation.running)
+            service = _fate(config, resource, goal, course)
+            risks = _risks_of_start(config, goal, course.ending) if may_start else iter(())
+            if service.nodes and service.runs is not False and (risk := next(risks, "")):
+                service = replace(service, text=f"{service.text}; but {risk}", runs=None)
+            yield service
 
 
-def _fate(config: Config, resource: Resource, goal: Key, ending: Ending, up: Nodes) -> Service:
+def _risks_of_start(config: Config, goal: Key, ending: Ending) -> Iterator[str]:
+    """What the claims about order demand of the resource, and of all that it cannot run without."""
+    scheduler, ordering = scheduler_of(config), ordering_of(config)
+    required = (config.resource[key.primitive].name for key in scheduler.required([goal]))
+    for name in dict.fromkeys(required):
+        for first, then in Subsystem(config, "start", name).demands:
+            before = ordering.before(then)
+            if first not in before and first not in closure(before, ordering.before):
+                yield f"{then} may fail, since it does not wait for {first}"
+        for (user, used), ring in product(Subsystem(config, "beside", name).uses, ending.rings):
+            if reason := _why_apart(config, user, used, frozenset(config.names) - ring):
+                yield f"the start of {written(user.primitive)} may fail, since {reason}"
+
+
+def _why_apart(config: Config, user: Key, used: Key, lost: Nodes) -> str:
+    if reason := scheduler_of(config).why_unknown([user, used]):
+        return reason
+    try:
+        ends = [running(config, placed) for placed in placed_without(config, user, lost, used)]
+    except TooManyPlacements:
+        return "scores leave too many placements open"
+    if all(end[user] <= end[used] for end in ends):
+        return ""
+    state = "promoted" if used.is_promoted else "started"
+    return f"it may be placed where {written(used.primitive)} is not {state}"
+
+
+def _fate(config: Config, resource: Resource, goal: Key, course: Course) -> Service:
+    ending, up = course.ending, course.situation.running
     scheduler, cluster, name = scheduler_of(config), config.corosync, resource.name
     if reason := scheduler.why_unknown([goal]) or scheduler.units[goal].unmanaged:
         return Service(name, (), f"unknown: {reason}", None)
@@ -181,22 +223,31 @@ def _fate(config: Config, resource: Resource, goal: Key, ending: Ending, up: Nod
         texts.append(", or ".join(options))
         everywhere |= nodes
         least, most = least + all(ends), most + any(ends)
-    outside = up.difference(*ending.rings) & scheduler.ever_possible(goal)
-    is_single = goal.is_promoted or not resource.clone
+    # A takeover that waits for no fencing may come before any node of the step has stopped.
+    waits = scheduler.requires_fencing(resource.members[0])
+    alive = up | ending.late if waits else frozenset(course.stages[-1].votes)
+    outside = alive.difference(*ending.rings) & scheduler.ever_possible(goal)
+    clone = resource.clone
+    is_single = goal.is_promoted or not clone or clone.is_unique or clone.clone_max == 1
     if outside and is_single:
-        until = "" if config.no_quorum_policy == "freeze" else " until it has stopped"
-        texts.append(f"if it ran on {listed(cluster, outside, 'or')}, also there{until}")
-        most += config.no_quorum_policy == "freeze"
+        is_kept = config.no_quorum_policy == "freeze" or resource.members[0].requires == "nothing"
+        stays_on = is_kept and bool(outside & up)
+        until = "" if stays_on else " until it has stopped"
+        twice = ", so it may run twice" if most else ""
+        texts.append(f"if it ran on {listed(cluster, outside, 'or')}, also there{until}{twice}")
+        most += stays_on or most > 0
     possible = {count == 1 if is_single else count > 0 for count in range(least, most + 1)}
     runs = possible.pop() if len(possible) == 1 else None
     places = [node for node in config.names if node in everywhere]
     return Service(name, places, "; and at the same time ".join(texts), runs)
 
 
-def _outcome(config: Config, course: Course, titles: Sequence[str]) -> WhatIfOutcome:
+def _outcome(
+    config: Config, course: Course, titles: Sequence[str], kinds: Collection[str]
+) -> WhatIfOutcome:
     cluster, votes = config.corosync, course.stages[-1].votes
     ending = replace(course.ending, fenced=course.fenced, reset=course.reset)
-    services, parts = [*_services(config, course)], _fencing(config, ending)
+    services, parts = [*_services(config, course, kinds)], _fencing(config, ending)
     parts += (f"{written(f.primitive)} has failed on {written(f.node)}" for f in course.failures)
     sides = [[node for node in config.names if node in ring] for ring in ending.rings]
     resting = {node.name for node in course.configured(config).nodes if node.standby}

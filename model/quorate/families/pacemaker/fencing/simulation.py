@@ -26,13 +26,15 @@ class RaceTooLarge(Exception):
 @dataclass(frozen=True)
 class Ending:
     """The rings that may act, the nodes that were fenced or reset, those that stay unclean, and
-    those that count as fenced although they run."""
+    those that count as fenced although they run. The `late` nodes are off in the end, but may
+    count as fenced before that."""
 
     rings: tuple[Nodes, ...]
     fenced: Nodes
     reset: Nodes
     unclean: Nodes
     surviving: Nodes
+    late: Nodes
 
 
 def endings(
@@ -54,7 +56,9 @@ def endings(
 
     start = _after(python, next(python.initial_states()), begin)
     starving = _ask(python, start, lambda rules: _names(filter(rules.starves_watchdog, Node)))
-    describe = partial(_ending, stopped=stopped, starving=starving)
+    hurried = _after(python, start, _take_for_fenced)
+    trusted = _ask(python, hurried, lambda rules: _names(rules.fenced & rules.running))
+    describe = partial(_ending, stopped=stopped, starving=starving, trusted=trusted)
     ends = (_after(python, state, _finish) for state in _after_race(python, start))
     found = {_ask(python, end, describe) for end in ends}
     return sorted(found, key=lambda e: (not e.rings, [*map(sorted, e.rings)], sorted(e.fenced)))
@@ -116,6 +120,14 @@ def _after_race(python: Interpreter, start: SpecState) -> Iterator[SpecState]:
         seen |= following.keys()
 
 
+def _take_for_fenced(rules: Aftermath) -> None:
+    """The actions that stop no node. `_finish` runs them last, but they may as well come first."""
+    for target in rules.running & rules.by_watchdog:
+        any(_tries(rules.wait_for_watchdog, node, target) for node in Node)
+    for target in rules.running & rules.unreliable:
+        any(_tries(rules.fence, node, target) for node in Node)
+
+
 def _finish(rules: Aftermath) -> None:
     for node in Node:
         _tries(rules.reset, node)
@@ -129,7 +141,7 @@ def _finish(rules: Aftermath) -> None:
             any(_tries(action, node, target) for node in Node)
 
 
-def _ending(rules: Aftermath, stopped: Nodes, starving: Nodes) -> Ending:
+def _ending(rules: Aftermath, stopped: Nodes, starving: Nodes, trusted: Nodes) -> Ending:
     acting = {frozenset(rules.ring[node]) for node in Node if rules.may_act(node)}
     cleared = {ring for ring in acting if rules.has_cleared(set(ring))}
     unclean = set[Node]()
@@ -142,4 +154,5 @@ def _ending(rules: Aftermath, stopped: Nodes, starving: Nodes) -> Ending:
         starving,
         _names(unclean),
         _names(rules.fenced & rules.running),
+        trusted - _names(rules.running),
     )
