@@ -1,11 +1,10 @@
 """Looks for the changes that repair a cluster."""
 
 from quorate.analysis.check import Show, ignore
-from quorate.analysis.loading import AnyPath, load_all
+from quorate.analysis.loading import AnyPath, load_together
 from quorate.checker.advice import Advice, find_advice
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress
-from quorate.errors import InputError
 
 
 def advise(
@@ -17,7 +16,5 @@ def advise(
 ) -> Advice:
     """Finds the changes after which every claim holds that fails now. `others` are more files of
     the same cluster. Raises `InputError` if the input cannot be used."""
-    loaded, *more = load_all([path, *others], supplement)
-    if more:
-        raise InputError("this describes another cluster; ask about one at a time", more[0].source)
+    loaded = load_together([path, *others], supplement)
     return find_advice(loaded, limits or Limits(), progress=Progress(progress))

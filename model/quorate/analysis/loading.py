@@ -53,6 +53,14 @@ def load_all(
     return read_all(readers[n] for n in sorted(readers))
 
 
+def load_together(paths: Sequence[AnyPath], supplement: AnyPath | None = None) -> Loaded[Any]:
+    """The one cluster that these files describe. Raises `InputError`."""
+    loaded, *more = load_all(paths, supplement)
+    if more:
+        raise InputError("this describes another cluster; ask about one at a time", more[0].source)
+    return loaded
+
+
 def _described_together(files: Sequence[Path]) -> Iterator[tuple[Family[Any], Sequence[Path]]]:
     """Each set of several files that describe one cluster."""
     recognisers = families().recognisers()

@@ -99,16 +99,17 @@ def what_if(file: Path, steps: Sequence[str], *, as_json: bool, **options: Any) 
 
 
 @click.command()
-@file_argument
+@files_argument
 @supplement_option
 @json_option
-def availability(file: Path, supplement: Path | None, *, as_json: bool) -> None:
+def availability(files: Sequence[Path], supplement: Path | None, *, as_json: bool) -> None:
     """Estimate how much of the time a cluster runs, and what stops it.
 
     The figures follow from how reliable each part is, and from the risks that parts share, as FILE
-    or the file of --with says them. Values that neither gives are assumed, and marked.
+    or the file of --with says them. Values that neither gives are assumed, and marked. Several
+    files may describe the one cluster.
     """
-    figures = estimate_availability(file, supplement=supplement)
+    figures = estimate_availability(*files, supplement=supplement)
     finish(json_output(figures.to_json()) if as_json else figures.lines(), figures.exit_code)
 
 
