@@ -78,12 +78,11 @@ def _options(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
 
 
 def _device_commands(cluster: Cluster, device: Device, tool: Tool) -> tuple[_Steps, _Steps]:
+    host = shlex.quote(device.host) if device.host else "<address>"
     if tool == "pvecm":
         force = " --force" if len(cluster.nodes) % 2 else ""
-        return [Command(f"pvecm qdevice setup <address>{force}")], [Command("pvecm qdevice remove")]
-    add = (
-        f"pcs quorum device add model net host=<address> algorithm={shlex.quote(device.algorithm)}"
-    )
+        return [Command(f"pvecm qdevice setup {host}{force}")], [Command("pvecm qdevice remove")]
+    add = f"pcs quorum device add model net host={host} algorithm={shlex.quote(device.algorithm)}"
     return [Command(add)], [Command("pcs quorum device remove")]
 
 
@@ -118,9 +117,10 @@ def _device(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
         )
         yield "give the QDevice 1 vote and the algorithm ffsplit", {"device": fifty}, make, undo
     if device.site or device.on_node or device.reached_by is not None:
-        moved = replace(device, site=None, on_node=None, reached_by=None)
+        moved = replace(device, site=None, on_node=None, reached_by=None, host="")
+        add_moved, _ = _device_commands(cluster, moved, tool)
         decision = "move the QDevice to a place of its own that all nodes reach"
-        yield decision, {"device": moved}, [install, *remove, *add], [*remove, *add]
+        yield decision, {"device": moved}, [install, *remove, *add_moved], [*remove, *add]
 
 
 def _nodes(cluster: Cluster, tool: Tool) -> Iterator[_Change]:
