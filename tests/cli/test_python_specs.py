@@ -147,6 +147,11 @@ def test_a_deadlock_is_a_warning_unless_the_spec_names_its_ends(run, end, code, 
     assert result.returncode == code
 
 
+def test_the_warning_of_a_deadlock_says_that_faults_do_not_count(run):
+    result = run(COUNTER.replace("30", "2") + method("fault", "reset(self): self.count = 0"))
+    assert "possible after up(), up() (faults do not count). If" in " ".join(lines(result))
+
+
 @pytest.mark.parametrize("command", ["check", "verify"])
 def test_a_spec_that_is_too_large_for_the_search_of_a_deadlock_passes(tmp_path, command):
     text = COUNTER.replace("30", "3000").replace("< 25", ">= 0")

@@ -248,6 +248,8 @@ def _deadlock(result: Result) -> str:
     if len(steps) > _MOST_STEPS:
         steps[_MOST_STEPS // 2 : -_MOST_STEPS // 2] = ["..."]
     when = f"after {', '.join(steps)}" if steps else "at the start"
+    if scenario_of(result).instance.with_role(Role.FAULT):
+        when += " (faults do not count)"
     return (
         f"Warning: deadlock{_sizes([result])}: no action is possible {when}. If a run may end "
         "there, say so with @q.end."
