@@ -13,6 +13,10 @@ from quorate.families.windows.membership.script import Script
 from quorate.families.windows.what_if.outcomes import History, Running
 
 _NO_REPLICA = "no replica that fails over automatically runs, so it waits for a manual failover"
+_HELD = (
+    "it was placed there when only paused owners were left; a paused node brings no role online, "
+    "and an owner that comes back takes it only by failback"
+)
 
 
 @dataclass(frozen=True)
@@ -53,7 +57,7 @@ class Roles:
         obstacles += self._after_failure(group, owned)
         if held := {owner for owner in owned if owner.is_held}:
             is_certain = held == owned and owners <= self.script.faulty[-1].paused
-            obstacles.append(("a paused node brings no role online", is_certain))
+            obstacles.append((_HELD, is_certain))
         if not places:
             why = _NO_REPLICA if group.automatic_failover_set else "no possible owner runs"
             return Location(places, False, why if self.running else "")
