@@ -75,6 +75,14 @@ def test_the_five_commands_of_the_page_do_what_it_says():
     assert "survives-partition(1)" in recheck.stdout
 
 
+def test_the_next_failure_may_be_a_site_or_a_link():
+    write("sites.toml", SITES)
+    assert q.what_if("safe.ministore", "crash elm", supplement="sites.toml").next_failure == (
+        "after that, a crash of ash or oak, or the loss of east, west or the link Fibre can leave "
+        "no node accepting writes"
+    )
+
+
 def test_certificates_are_confirmed_only_for_their_own_cluster():
     assert quorate("check", "safe.ministore", "-o", "out", "--claim", "one-writer").returncode == 0
     assert quorate("recheck", "out", "--against", "safe.ministore").returncode == 0

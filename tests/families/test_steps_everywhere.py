@@ -10,7 +10,9 @@ import pytest
 
 import quorate
 from quorate.errors import InputError
+from quorate.families.corosync.edits import quorum_edits
 from quorate.families.windows.availability.figures import schema
+from tests.cli.running import quorate as running_quorate
 from tests.families.pacemaker.test_claims import APP, text
 
 ROOT = Path(__file__).parents[2]
@@ -191,6 +193,82 @@ def test_the_answer_ends_with_the_next_failure(crm):
     assert quorate.what_if(crm("abc", PDU, APP), "standby a,b").next_failure == (
         "after that, a crash of c may stop app"
     )
+
+
+def test_the_next_failure_promises_nothing_for_a_doubtful_resource(crm):
+    unmanaged = "primitive db ocf:heartbeat:Dummy meta is-managed=false"
+    assert quorate.what_if(crm("abc", PDU, unmanaged), "standby a").next_failure == (
+        "the cluster runs on after the loss of any one more node; the effect on db is unknown"
+    )
+    path = crm("abc", PDU, APP, unmanaged)
+    assert quorate.what_if(path, "standby a").next_failure == (
+        "after the loss of any one more node, the effect on db is unknown; every other resource "
+        "that runs now runs again"
+    )
+    assert quorate.what_if(path, "standby a,b").next_failure == (
+        "after that, a crash of c may stop app; the effect on db is unknown"
+    )
+
+
+def test_the_next_failure_says_which_services_it_is_about(crm):
+    end = "that runs now runs again after the loss of any one more node"
+    path = crm("abc", PDU, APP)
+    assert quorate.what_if(path, "standby a").next_failure == f"every resource {end}"
+    assert quorate.what_if(CEPH, "reboot pve1").next_failure == f"every HA guest {end}"
+
+
+@pytest.mark.parametrize(
+    ("has_cib", "effect"), [(False, "leave no node quorate"), (True, "stop the cluster")]
+)
+def test_the_next_failure_may_be_a_link(file, tmp_path, has_cib, effect):
+    (tmp_path / "lab").mkdir()
+    path = file(QDEVICE.read_text("utf-8"), "lab/corosync.conf")
+    if has_cib:
+        path = file(text(["node1", "node2"], PDU, APP), "lab/lab.crm").parent
+    rooms = file(TWO_ROOMS + FIBRE)
+    assert quorate.what_if(path, "crash node2", supplement=rooms).next_failure == (
+        "after that, a crash of node1, or the loss of East, West, the link Fibre or the QDevice "
+        f"can {effect}"
+    )
+    assert "Fibre" not in quorate.what_if(path, "crash node1", supplement=rooms).next_failure
+
+
+def test_windows_says_that_it_tries_no_further_link():
+    answer = quorate.what_if(STRETCHED, "lose-witness")
+    assert answer.next_failure.endswith("; the loss of a link was not tried")
+
+
+def test_a_role_stays_on_a_paused_node_when_another_owner_comes_back(file):
+    path = file(
+        'name = "c"\nversion = "2022"\nnodes = ["A", "B", "C"]\nquorum.mode = "node-majority"\n'
+        '[[groups]]\nname = "App"\nresources = [{ name = "S", possible_owners = ["A", "B"] }]\n'
+    )
+    (outcome,) = quorate.what_if(path, "standby A", "reboot B").outcomes
+    assert outcome.services[0].text == (
+        "on A, but not online: it was placed there when only paused owners were left; a paused "
+        "node brings no role online, and an owner that comes back takes it only by failback"
+    )
+
+
+def test_availability_takes_several_files_of_one_cluster(file, crm, tmp_path):
+    files = file(QDEVICE.read_text("utf-8"), "corosync.conf"), crm(["node1", "node2"], PDU, APP)
+    whole = quorate.availability(tmp_path)
+    assert whole.data
+    assert quorate.availability(*files).data == whole.data
+    assert running_quorate("availability", *map(str, files)).stdout == (
+        running_quorate("availability", str(tmp_path)).stdout
+    )
+    with pytest.raises(InputError, match="another cluster"):
+        quorate.availability(SQL, STRETCHED)
+
+
+@pytest.mark.parametrize(("tool", "form"), [("pcs", "host={} "), ("pvecm", "setup {}")])
+def test_the_undo_of_a_moved_qdevice_names_its_present_host(file, tool, form):
+    cluster = quorate.load(QDEVICE, file(TWO_ROOMS)).config
+    (edit,) = (e for e in quorum_edits(cluster, tool) if e.decision.startswith("move the QDevice"))
+    assert form.format("<address>") in str(edit.commands.make[-1])
+    assert cluster.device.host
+    assert form.format(cluster.device.host) in str(edit.commands.undo[-1])
 
 
 @pytest.mark.parametrize("path", [QDEVICE, EXAMPLES["proxmox-pair"], DRBD], ids=lambda p: p.stem)

@@ -18,9 +18,16 @@ from quorate.families.corosync.explanation import (
     table_of,
 )
 from quorate.families.corosync.model import Simulation, TooManyStates, standings
-from quorate.families.corosync.steps import QuorumStep, events_between, read_steps, why_open
-from quorate.families.kit.steps import OWN_KINDS, Situation, count_past, titles_of
-from quorate.families.kit.what_if import course_of, starting
+from quorate.families.corosync.steps import (
+    QuorumStep,
+    events_between,
+    read_step,
+    read_steps,
+    why_open,
+)
+from quorate.families.kit.cluster import Risk
+from quorate.families.kit.steps import OWN_KINDS, Situation, UnknownStep, count_past, titles_of
+from quorate.families.kit.what_if import course_of, leaving_no_node, loss_step, losses_of, starting
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from quorate.spec.interpreter import SpecState, SpecStep
 from quorate.text import written
@@ -104,7 +111,7 @@ def assumptions_of(cluster: Cluster, kinds: Collection[str]) -> Iterator[str]:
 def _next_failure(
     cluster: Cluster, steps: Sequence[QuorumStep], states: Sequence[SpecState]
 ) -> str:
-    """Tries each single crash, and the loss of the QDevice."""
+    """Tries each single crash, and the loss of each site, each link and the QDevice."""
     if not all(state["quorate"] for state in states):
         return ""
     simulation = Simulation.of(cluster)
@@ -114,14 +121,16 @@ def _next_failure(
         ends = simulation.after(states, events_between(cluster, last, after))
         return not all(state["quorate"] for state in ends)
 
-    has_device = cluster.device is not None and not last.witness_is_down
+    def can_loss_stop(what: str, risk: Risk) -> bool | None:
+        try:
+            step = read_step(loss_step(what, risk), cluster, last)
+            return None if why_open(cluster, [step]) else can_stop(step.after)
+        except (UnknownStep, TooManyStates):
+            return None
+
     try:
         needed = [n for n in last.running if can_stop(replace(last, running=last.running - {n}))]
-        failures = [f"a crash of {listed(cluster, needed, 'or')}"] if needed else []
-        if has_device and can_stop(replace(last, witness_is_down=True)):
-            failures.append("the loss of the QDevice")
     except TooManyStates:
         return "the effect of a further failure is unknown"
-    if not failures:
-        return "some node stays quorate after any one more crash"
-    return f"after that, {', or '.join(failures)} can leave no node quorate"
+    stops = {what: can_loss_stop(what, risk) for what, risk in losses_of(cluster).items()}
+    return leaving_no_node("quorate", listed(cluster, needed, "or") if needed else "", stops)

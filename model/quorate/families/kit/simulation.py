@@ -1,6 +1,6 @@
 """`what-if` for a `ClusterSpec`: after each step, its actions run in every order until none can."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from graphlib import CycleError, TopologicalSorter
@@ -11,7 +11,7 @@ from quorate.families.kit.runs import RunTable
 from quorate.families.kit.scenario import ask, listed
 from quorate.families.kit.spec import ClusterSpec, Node
 from quorate.families.kit.steps import count_past, titles_of
-from quorate.families.kit.what_if import course_of
+from quorate.families.kit.what_if import course_of, leaving_no_node
 from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecState, key
@@ -32,11 +32,12 @@ class Undecided(Exception):
 @dataclass(frozen=True)
 class Simulation:
     """Of an `instance` with `GivenSteps`. `service` is as in `SpecFamily`, and `table` shows events
-    with the states after them."""
+    with the states after them. `try_losses` gives the `stops` of `leaving_no_node`."""
 
     instance: SpecInstance
     service: str
     table: Callable[[Sequence[str], Sequence[SpecState]], RunTable]
+    try_losses: Callable[[], Mapping[str, bool | None]] = dict
 
     def answer(self, loaded: Loaded[Any], texts: Sequence[str]) -> WhatIf:
         """Raises `Undecided`."""
@@ -96,9 +97,8 @@ class Simulation:
             needed = {node for node in states[0]["up"] if self._is_needed(node, states)}
         except Undecided:
             return ""
-        if not needed:
-            return f"some node is {self.service} after any one more crash"
-        return f"after that, a crash of {listed(needed, 'or')} can leave no node {self.service}"
+        crashes = listed(needed, "or") if needed else ""
+        return leaving_no_node(self.service, crashes, self.try_losses())
 
     def _are_available(self, states: Iterable[SpecState]) -> bool:
         return all(ask(self.instance, state, ClusterSpec.is_available) for state in states)

@@ -17,6 +17,7 @@ from quorate.errors import InputError, Place
 from quorate.families.kit import promises, stored
 from quorate.families.kit.cluster import MOST_FAULTS, MOST_NODES, Cluster
 from quorate.families.kit.family import ClusterFamily
+from quorate.families.kit.names import StepError
 from quorate.families.kit.promises import Faults, Promise
 from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
 from quorate.families.kit.scenario import SpecProblem, SpecScenario, ask, listed
@@ -34,7 +35,7 @@ from quorate.families.kit.spec_model import (
 )
 from quorate.families.kit.steps import read_steps, titles_of
 from quorate.families.kit.supplement import KEYS, Table, supplemented
-from quorate.families.kit.what_if import starting
+from quorate.families.kit.what_if import loss_step, losses_of, starting
 from quorate.report.text.what_if import WhatIf
 from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
@@ -206,11 +207,26 @@ class SpecFamily(ClusterFamily[_C]):
         if config.unmodelled:
             return WhatIf(loaded, texts, reason=config.unmodelled[0].reason)
         scenario = ClusterScenario(type(self), config, Faults(steps=tuple(texts)))
-        simulation = Simulation(scenario.instance, self.service, scenario.table)
+        try_losses = partial(self._try_losses, loaded, texts)
+        simulation = Simulation(scenario.instance, self.service, scenario.table, try_losses)
         try:
             return replace(simulation.answer(loaded, texts), assumptions=[*scenario.settling()])
         except Undecided as error:
             return WhatIf(loaded, texts, reason=str(error))
+
+    def _try_losses(self, loaded: Loaded[_C], texts: Sequence[str]) -> dict[str, bool | None]:
+        def can_stop(step: str) -> bool | None:
+            try:
+                after = self._from_healthy(loaded, [*texts, step])
+            except StepError:
+                # There are too many steps, or no model follows the loss.
+                return None
+            fates = (service.runs for outcome in after.outcomes for service in outcome.services)
+            return None if after.reason else False in fates
+
+        # The steps of a spec know no witness.
+        losses = {what: risk for what, risk in losses_of(loaded.config).items() if not risk.witness}
+        return {what: can_stop(loss_step(what, risk)) for what, risk in losses.items()}
 
 
 @dataclass(frozen=True)

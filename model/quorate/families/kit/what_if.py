@@ -1,6 +1,6 @@
 """What the answers of `quorate what-if` share."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
 from typing import Any, TypeAlias
@@ -89,9 +89,39 @@ def course_of(texts: Sequence[str], titles: Sequence[str], effects: Sequence[str
     return [" ".join(parts) for parts in zip(labels, titles, effects, strict=True)]
 
 
-def next_failure(cluster: Cluster, texts: Sequence[str], answer: Answer) -> str:
-    """Which one more crash, or loss of the witness or a site, can stop the cluster or a service
-    that is sure to run after the steps."""
+def losses_of(cluster: Cluster) -> dict[str, Risk]:
+    """The single failures other than crashes, by the words for what is lost."""
+    losses = {written(site.name): Risk("", sites=(site.name,)) for site in cluster.sites}
+    for link in cluster.all_links:
+        losses[f"the link {written(link.name)}"] = Risk("", links=(link.name,))
+    if cluster.witness:
+        losses[f"the {cluster.witness_name}"] = Risk("", witness=True)
+    return losses
+
+
+def loss_step(what: str, risk: Risk) -> AtOnce:
+    return AtOnce.of(replace(risk, name=f"the loss of {what}"))
+
+
+def leaving_no_node(service: str, crashes: str, stops: Mapping[str, bool | None]) -> str:
+    """The last sentence where only the cluster itself can stop. `crashes` lists the nodes that it
+    needs. `stops` says for each of `losses_of` whether it can stop it, or None if that is open."""
+    failures = [f"a crash of {crashes}"] if crashes else []
+    if fatal := [what for what in stops if stops[what]]:
+        failures.append(f"the loss of {enumerated(fatal, 'or')}")
+    sentence = f"some node is {service} after any one more crash"
+    if failures:
+        sentence = f"after that, {', or '.join(failures)} can leave no node {service}"
+    if unknown := [what for what in stops if stops[what] is None]:
+        sentence += f"; the effect of the loss of {enumerated(unknown, 'or')} is unknown"
+    return sentence
+
+
+def next_failure(
+    cluster: Cluster, texts: Sequence[str], answer: Answer, service: str = "resource"
+) -> str:
+    """Which one more crash, or loss of a site, a link or the witness, can stop the cluster or a
+    service that is sure to run after the steps. `service` is the word for those that it follows."""
     before = answer(texts)
     if not all(len(outcome.running) == 1 for outcome in before.outcomes):
         return ""
@@ -99,9 +129,7 @@ def next_failure(cluster: Cluster, texts: Sequence[str], answer: Answer) -> str:
         limits = f"{MOST_FOR_NEXT_FAILURE} nodes and {MOST_STEPS - 1} steps"
         return f"further failures are tried only for up to {limits}"
     faults = {("a crash of", written(n)): Risk("", nodes=(n,)) for n in cluster.names}
-    faults |= {("the loss of", written(s.name)): Risk("", sites=(s.name,)) for s in cluster.sites}
-    if cluster.witness:
-        faults["the loss of", f"the {cluster.witness_name}"] = Risk("", witness=True)
+    faults |= {("the loss of", what): risk for what, risk in losses_of(cluster).items()}
     stops, harms, unknown = [], [], []
     sure, harmed = _sure_to_run(before), set[str]()
     for fault, risk in faults.items():
@@ -125,14 +153,25 @@ def next_failure(cluster: Cluster, texts: Sequence[str], answer: Answer) -> str:
         )
         if some
     ]
+    services = [one for outcome in before.outcomes for one in outcome.services]
+    doubtful = {
+        written(s.name): None for s in services if s.runs is not False and s.name not in sure
+    }
+    doubt = doubtful and f"on {enumerated(abridged([*doubtful], LISTED))} is unknown"
     if clauses:
-        return f"after that, {'; '.join(clauses)}"
+        return f"after that, {'; '.join(clauses)}" + (f"; the effect {doubt}" if doubt else "")
     kinds = [
         "node",
         *["site"] * bool(cluster.sites),
+        *["link"] * bool(cluster.all_links),
         *[cluster.witness_name] * bool(cluster.witness),
     ]
-    return f"all that runs now runs again after the loss of any one more {enumerated(kinds, 'or')}"
+    loss = f"after the loss of any one more {enumerated(kinds, 'or')}"
+    if not sure:
+        return f"the cluster runs on {loss}" + (f"; the effect {doubt}" if doubt else "")
+    if doubt:
+        return f"{loss}, the effect {doubt}; every other {service} that runs now runs again"
+    return f"every {service} that runs now runs again {loss}"
 
 
 def _sure_to_run(answer: WhatIf) -> list[str]:

@@ -61,7 +61,9 @@ def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     endings = [[*_by_choice(simulator, course)] for course in courses]
     outcomes = [_outcome(simulator, course, titles) for same in endings for course in same]
     outcomes = [*{repr((o.summary, o.details, o.data)): o for o in outcomes}.values()]
-    further = partial(next_failure, config.cluster, texts, partial(_from_healthy, loaded))
+    further = partial(
+        next_failure, config.cluster, texts, partial(_from_healthy, loaded), "HA guest"
+    )
     answer = WhatIf(
         loaded, texts, outcomes, course=lines, assumptions=_ASSUMPTIONS, find_next_failure=further
     )

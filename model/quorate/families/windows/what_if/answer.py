@@ -339,9 +339,9 @@ class _Answer:
         which = f" in outcome {[*self._fatal].index(running) + 1}" if len(self._fatal) > 1 else ""
         what = "the cluster" if self.script.cluster.pool is None else "the cluster or its pool"
         what = what if len(running) == 1 else "all clusters"
-        return (
-            f"smallest further failure that stops {what}{which}: {self._failures(going[running])}"
-        )
+        links = "; the loss of a link was not tried" if self.script.cluster.sites[1:] else ""
+        failures = self._failures(going[running])
+        return f"smallest further failure that stops {what}{which}: {failures}{links}"
 
     def _failures(self, fatal: Mapping[Failure, bool]) -> str:
         names, texts = self.outcomes.names, []
