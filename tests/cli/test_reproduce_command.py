@@ -15,6 +15,7 @@ from quorate.checker.trace_lines import trace_line
 from quorate.families.corosync import daemons
 from quorate.families.corosync.claims import quorum_claims
 from quorate.families.corosync.cluster import Cluster, Device, Node
+from quorate.families.kit import namespaces
 from quorate.families.kit.promises import promising
 from quorate.system import Refuted
 from quorate.system.traces import to_line
@@ -75,7 +76,7 @@ def test_another_system_than_linux_is_refused(crash, monkeypatch):
 @pytest.mark.parametrize(("user", "remedy"), [(1000, "sudo"), (0, "install corosync, iproute2")])
 def test_what_is_missing_is_named(crash, monkeypatch, tmp_path, user, remedy):
     monkeypatch.setattr(os, "geteuid", lambda: user)
-    monkeypatch.setattr(daemons, "_path", lambda: str(tmp_path))
+    monkeypatch.setattr(namespaces, "search_path", lambda: str(tmp_path))
     assert remedy in refusal(crash)
 
 

@@ -131,7 +131,7 @@ def assert_signal_leaves_nothing(name, line, programs):
     command = [sys.executable, "-c", script, "reproduce", line]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
         try:
-            assert process.stdout.readline() == b"\n"
+            assert process.stdout.readline() == b"\n", process.stderr.read().decode()
             started = psutil.Process(process.pid).children(recursive=True)
             assert programs <= {p.name() for p in started if is_alive(p)}
             os.kill(process.pid, getattr(signal, name))

@@ -1,33 +1,23 @@
-"""Runs a cluster of real corosync daemons on this machine.
+"""Runs a cluster of real corosync daemons in namespaces. Programs that build on corosync run on the
+same machines."""
 
-Each node, corosync-qnetd and the switch between them is a shell in anonymous namespaces of its own,
-with no route out. The shell is the first process of its PID namespace and dies with this process.
-The kernel then ends the daemons and frees their network and their files, so no ending of quorate
-leaves anything behind. Only numbers and fixed words reach a shell or a configuration. Programs that
-build on corosync run on the same machines.
-"""
-
-import os
-import platform
 import re
-import selectors
-import shutil
-import subprocess
-import sys
 import time
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager, suppress
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from itertools import pairwise
 from pathlib import Path
 from typing import TypeAlias
 
-from quorate.errors import QuorateError
 from quorate.families.corosync.cluster import Cluster, Device, Node
 from quorate.families.corosync.conf_file import conf_text
 from quorate.families.corosync.model import Standing
+from quorate.families.kit import namespaces
 from quorate.families.kit.cluster import Nodes
-from quorate.text import enumerated, escaped
+from quorate.families.kit.namespaces import NETWORK, Network
+from quorate.families.kit.namespaces import DaemonError as DaemonError  # noqa: PLC0414
+from quorate.text import escaped
 
 Reports: TypeAlias = Mapping[str, Standing]
 Link: TypeAlias = tuple[Nodes, Nodes]
@@ -36,15 +26,7 @@ Link: TypeAlias = tuple[Nodes, Nodes]
 NEVER = 86_400.0
 """A last_man_standing_window, in seconds, that does not end during a run."""
 
-_PACKAGES = {
-    "corosync": "corosync",
-    "corosync-quorumtool": "corosync",
-    "ip": "iproute2",
-    "nft": "nftables",
-    "unshare": "util-linux",
-    "setpriv": "util-linux",
-    "mount": "mount",
-}
+_PACKAGES = {"corosync": "corosync", "corosync-quorumtool": "corosync"}
 _DEVICE_PACKAGES = {
     "corosync-qdevice": "corosync-qdevice",
     "corosync-qdevice-tool": "corosync-qdevice",
@@ -52,138 +34,18 @@ _DEVICE_PACKAGES = {
     "corosync-qnetd-tool": "corosync-qnetd",
 }
 
-_NETWORK, _QNETD = "192.0.2.", 254
-"""These addresses are reserved for documentation."""
+_QNETD = 254
 _TOKEN, _CONSENSUS, _DEVICE_TIMEOUT, _LONGEST_WAIT, _GRACE = 0.5, 1.0, 2.0, 25.0, 3.0
 """In seconds, at a patience of 1."""
-_LONGEST_COMMAND = 120
 _MERGE_DETECTION = 0.45
 """A ring announces itself to other nodes within this time."""
-_DONE = "quorate: exit status "
-
-
-class DaemonError(QuorateError):
-    """This machine cannot run the daemons."""
-
-
-def _path() -> str:
-    folders = (*os.get_exec_path(), "/usr/sbin", "/sbin")
-    return os.pathsep.join(filter(os.path.isabs, folders))
 
 
 def why_unavailable(*, with_device: bool, more: Mapping[str, str] | None = None) -> str:
     """A sentence without its full stop; empty if the daemons can run. `more` has further programs,
     with their packages."""
-    if platform.system() != "Linux":
-        return "the corosync daemons run only on Linux; use quorate show, or a Linux machine"
-    if sys.platform != "win32" and os.geteuid():
-        return "only root can make network namespaces for the daemons; run this with sudo"
-    needed = {**_PACKAGES, **(_DEVICE_PACKAGES if with_device else {}), **(more or {})}
-    if absent := [program for program in needed if not shutil.which(program, path=_path())]:
-        packages = enumerated([*dict.fromkeys(map(needed.__getitem__, absent))])
-        return f"{enumerated(absent)} cannot be found; install {packages}"
-    try:
-        with _switch():
-            return ""
-    except DaemonError as error:
-        return str(error)
-
-
-class _Machine:
-    def __init__(self, process: "subprocess.Popen[bytes]") -> None:
-        self.process = process
-
-    def run(self, command: str, *, check: bool = True) -> str:
-        """The output of a command of the shell."""
-        assert self.process.stdin
-        assert self.process.stdout
-        with suppress(BrokenPipeError):
-            self.process.stdin.write(f"{{ {command}\n}} </dev/null; echo {_DONE}$?\n".encode())
-        output = ""
-        while _DONE not in output or not output.endswith("\n"):
-            with selectors.DefaultSelector() as selector:
-                selector.register(self.process.stdout, selectors.EVENT_READ)
-                if not selector.select(_LONGEST_COMMAND):
-                    raise DaemonError("a daemon does not respond; try again with less load")
-            if not (chunk := os.read(self.process.stdout.fileno(), 1 << 16)):
-                break
-            output += chunk.decode(errors="replace")
-        output, _, status = output.partition(_DONE)
-        if not status or (check and status.split()[0] != "0"):
-            reason = escaped(output.strip().partition("\n")[0]) or "a shell has ended"
-            raise DaemonError(
-                f"the namespaces for the daemons cannot be set up ({reason}); use a machine or a "
-                "container that allows namespaces, bridges and nftables"
-            )
-        return output
-
-
-@contextmanager
-def _machine(*descriptors: int, privileges: str = "") -> Iterator[_Machine]:
-    # Like corosync on a real node, the daemons go before other work, or they would lose the token.
-    command = (
-        f"setpriv --pdeathsig KILL {privileges} unshare --net --ipc --uts --mount "
-        "--propagation private --pid --fork --mount-proc --kill-child nice -n -10 sh"
-    )
-    with subprocess.Popen(
-        command.split(),
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        bufsize=0,
-        cwd="/",
-        env={"PATH": _path(), "LC_ALL": "C"},
-        pass_fds=descriptors,
-        start_new_session=True,
-    ) as process:
-        try:
-            machine = _Machine(process)
-            machine.run(
-                "ulimit -c 0 && mount -n -t tmpfs none /run && mount -n -t tmpfs none /dev/shm && "
-                "mkdir /run/corosync-qdevice /run/corosync-qnetd && ip link set lo up"
-            )
-            yield machine
-        except BaseException:
-            # The shell may be busy. Otherwise it exits at the end of its input.
-            process.kill()
-            raise
-
-
-@contextmanager
-def _switch() -> Iterator[_Machine]:
-    with _machine() as switch:
-        switch.run(
-            "ip link add name switch up type bridge && nft 'add table bridge quorate; "
-            "add chain bridge quorate links { type filter hook forward priority 0; policy drop; }'"
-        )
-        yield switch
-
-
-class _Network:
-    """Machines on one switch, by their numbers. Each has the `configuration` of corosync."""
-
-    def __init__(self, stack: ExitStack, configuration: str, privileges: str) -> None:
-        self.switch = stack.enter_context(_switch())
-        self.machines: dict[int, _Machine] = {}
-        self._stack, self._configuration, self._privileges = stack, configuration, privileges
-        self._namespace = os.open(f"/proc/{self.switch.process.pid}/ns/net", os.O_RDONLY)
-        stack.callback(os.close, self._namespace)
-
-    def add(self, number: int) -> None:
-        machine = self._stack.enter_context(_machine(self._namespace, privileges=self._privileges))
-        machine.run(
-            f"ip link add name eth0 up type veth peer name port{number} netns "
-            f"/proc/self/fd/{self._namespace} && ip address add {_NETWORK}{number}/24 dev eth0 "
-            f"&& cat >/run/corosync.conf <<'END'\n{self._configuration}END"
-        )
-        self.switch.run(f"ip link set port{number} master switch up")
-        self.machines[number] = machine
-
-    def remove(self, number: int) -> None:
-        self.switch.run(f"ip link delete port{number}")
-        process = self.machines.pop(number).process
-        process.kill()
-        process.wait()
+    programs = {**_PACKAGES, **(_DEVICE_PACKAGES if with_device else {}), **(more or {})}
+    return namespaces.why_unavailable(programs)
 
 
 def configuration(cluster: Cluster, patience: float = 1, window: float = NEVER) -> str:
@@ -222,7 +84,7 @@ def configuration(cluster: Cluster, patience: float = 1, window: float = NEVER) 
         "device": f"timeout: {_DEVICE_TIMEOUT * patience * 1000:.0f}",
         "net": "tls: off",
     }
-    text = conf_text(plain, loopback=True).replace("127.0.0.", _NETWORK)
+    text = conf_text(plain, loopback=True).replace("127.0.0.", NETWORK)
     for section, settings in sections.items():
         text = text.replace(f"{section} {{\n", f"{section} {{\n{settings}\n")
     return (
@@ -249,7 +111,7 @@ class Layout:
 class Daemons:
     """Nodes go by their names in the cluster. `patience` stretches every timer and wait."""
 
-    def __init__(self, cluster: Cluster, network: _Network, patience: float, window: float) -> None:
+    def __init__(self, cluster: Cluster, network: Network, patience: float, window: float) -> None:
         self.cluster, self.patience, self.window = cluster, patience, window
         self.layout = Layout(frozenset())
         self._network = network
@@ -298,7 +160,7 @@ class Daemons:
 
     def folder(self, node: str) -> Path:
         """Its /run, which can be watched without starting a process."""
-        return Path(f"/proc/{self._network.machines[self._numbers[node]].process.pid}/root/run")
+        return self._network.machines[self._numbers[node]].folder
 
     def _stages(self, before: Layout, after: Layout) -> list[tuple[list[Link], float]]:
         """Links, and how long they last, with which totem most likely forms each ring at once.
@@ -405,7 +267,7 @@ class Daemons:
         fields = dict(re.findall(r"(?m)^(\w[\w ]*):[ \t]+(\w+)", text))
         if "Quorum" not in fields:
             return None
-        ring = self._named(re.findall(rf"(?m)^ *(\d+) .*{re.escape(_NETWORK)}", text))
+        ring = self._named(re.findall(rf"(?m)^ *(\d+) .*{re.escape(NETWORK)}", text))
         total, expected, quorum = (
             int(fields[field]) for field in ("Total votes", "Expected votes", "Quorum")
         )
@@ -413,18 +275,11 @@ class Daemons:
         return Standing(ring, fields["Quorate"] == "Yes", total, expected, quorum, total - own)
 
     def _connect(self, links: Iterable[Link], clients: Nodes) -> None:
-        """The switch drops packets. corosync would react differently to a link that goes down."""
+        def numbers(nodes: Nodes) -> list[int]:
+            return [self._numbers[name] for name in nodes]
 
-        def addresses(nodes: Collection[str]) -> str:
-            return f"{{ {', '.join(f'{_NETWORK}{self._numbers[name]}' for name in nodes)} }}"
-
-        pairs = [(addresses(senders), addresses(others)) for senders, others in links if senders]
-        if clients:
-            ends = addresses(clients), f"{_NETWORK}{_QNETD}"
-            pairs += [ends, ends[::-1]]
-        rules = ["ether type arp", *(f"ip saddr {one} ip daddr {other}" for one, other in pairs)]
-        added = "; ".join(f"add rule bridge quorate links {rule} accept" for rule in rules)
-        self._network.switch.run(f"nft 'flush chain bridge quorate links; {added}'")
+        pairs = [(numbers(senders), numbers(others)) for senders, others in links]
+        self._network.connect([*pairs, (numbers(clients), [_QNETD]), ([_QNETD], numbers(clients))])
 
     def _named(self, numbers: Iterable[str]) -> Nodes:
         return frozenset(self.cluster.names[int(number) - 1] for number in numbers)
@@ -451,8 +306,12 @@ def daemons(
 ) -> Iterator[Daemons]:
     """The machines of the cluster. No node runs yet. `window` is last_man_standing_window, and
     `privileges` are options of setpriv for all that runs on the machines."""
+    setup = (
+        "mkdir /run/corosync-qdevice /run/corosync-qnetd && "
+        f"cat >/run/corosync.conf <<'END'\n{configuration(cluster, patience, window)}END"
+    )
     with ExitStack() as stack:
-        network = _Network(stack, configuration(cluster, patience, window), privileges)
+        network = Network(stack, setup, privileges)
         for number in range(1, len(cluster.nodes) + 1):
             network.add(number)
         if cluster.device:

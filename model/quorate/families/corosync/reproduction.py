@@ -231,12 +231,17 @@ def _play(
         where = f"step {step} of {len(run.steps)}"
         progress(where if attempt == 1 else f"attempt {attempt}, {where}")
 
-    # The daemons do not have the broken rule of a mutant, however often they try.
-    patiences = _PATIENCES[:1] if replayed.mutant else _PATIENCES
-    for number, patience in enumerate(patiences, 1):
-        with daemons(cluster, patience, min(NEVER, window_for(changes) * patience)) as real:
-            attempt = _attempt(real, changes, courses, partial(tell, number))
-        if attempt.is_reproduced:
+    for number, patience in enumerate(_PATIENCES, 1):
+        try:
+            with daemons(cluster, patience, min(NEVER, window_for(changes) * patience)) as real:
+                attempt = _attempt(real, changes, courses, partial(tell, number))
+        except DaemonError:
+            # On a busy machine, corosync can abort under short timers.
+            if number == len(_PATIENCES):
+                raise
+            continue
+        # The daemons do not have the broken rule of a mutant, however often they try.
+        if attempt.is_reproduced or replayed.mutant:
             break
     progress("")
     last, course = max(attempt.reports), attempt.course

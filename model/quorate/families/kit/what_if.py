@@ -160,12 +160,12 @@ def next_failure(
     doubt = doubtful and f"on {enumerated(abridged([*doubtful], LISTED))} is unknown"
     if clauses:
         return f"after that, {'; '.join(clauses)}" + (f"; the effect {doubt}" if doubt else "")
-    kinds = [
-        "node",
-        *["site"] * bool(cluster.sites),
-        *["link"] * bool(cluster.all_links),
-        *[cluster.witness_name] * bool(cluster.witness),
-    ]
+    parts = {
+        "site": cluster.sites,
+        "link": cluster.all_links,
+        cluster.witness_name: cluster.witness,
+    }
+    kinds = ["node", *(kind for kind in parts if parts[kind])]
     loss = f"after the loss of any one more {enumerated(kinds, 'or')}"
     if not sure:
         return f"the cluster runs on {loss}" + (f"; the effect {doubt}" if doubt else "")

@@ -310,8 +310,10 @@ def _failed(config: Config, course: Course, text: str) -> Iterator[Course]:
     # Of the members with one effect, the ban of the last must reach all before it.
     failing = {reaction(now, member).effect: member for member in members}
     causes = [*course.causes]
-    causes += [f"where {written(name)} runs"] * (len(places) > 1)
-    causes += [f"which member of {written(name)} fails"] * (len(failing) > 1)
+    if len(places) > 1:
+        causes.append(f"where {written(name)} runs")
+    if len(failing) > 1:
+        causes.append(f"which member of {written(name)} fails")
     for node, member in product(filter(places.__contains__, config.names), failing.values()):
         failure = Failure(member.name, node, reaction(now, member))
         after, events = course.situation, []
