@@ -44,7 +44,9 @@ def departures(variant: SpecInstance, run: SpecRun) -> dict[int, str]:
             for a in base.attributes
         }
         names = [name for name in names if state[name] == run.initial[name]]
-        for number, step in enumerate(run.steps if actions else (), 1):
+        if not actions:
+            return found
+        for number, step in enumerate(run.steps, 1):
             action = actions.get(step.action)
             after = python.step(action, state, step.arguments) if action else None
             if after is None:

@@ -49,10 +49,12 @@ class Proof:
 
     def hints(self, discharged: Discharged) -> dict[str, Any]:
         """The laws with which its obligations were discharged."""
+        if not discharged.has_laws:
+            return {}
         definitions = self.stored.system.definitions
         return {
             str(number): [[u.definition, u.rule.value, u.added, u.subtracted] for u in uses]
-            for number, obligation in enumerate(self.obligations() if discharged.has_laws else ())
+            for number, obligation in enumerate(self.obligations())
             if (uses := discharged.laws(obligation, definitions)) is not None
         }
 

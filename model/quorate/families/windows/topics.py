@@ -160,8 +160,10 @@ def _switch(config: Imported, claim: Claim) -> str:
         ):
             return f"{fault.value} = 0 below [survives]"
     promise = GROUP_PROMISES.get(in_any_reading(claim.name), "")
-    for group in config.cluster.groups_named([claim.about] if promise else []):
-        if promise != "apart" and not group.promises.is_written(promise):
+    if promise in {"", "apart"}:
+        return ""
+    for group in config.cluster.groups_named([claim.about]):
+        if not group.promises.is_written(promise):
             return f"survives.{promise} = {'0' if promise == 'crash' else 'false'} for this role"
     return ""
 

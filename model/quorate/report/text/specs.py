@@ -87,8 +87,9 @@ def lines(
     for sizes in properties(results):
         for result in [r for r in sizes if r.run and (every_run or not r.as_expected)][:1]:
             yield from _run(result, with_line=every_run)
-    for result in filter(is_deadlock, results if every_run else ()):
-        yield from _run(result, with_line=True)
+    if every_run:
+        for result in filter(is_deadlock, results):
+            yield from _run(result, with_line=True)
     if notes and not quiet:
         yield from (flowing(escaped(f"Note: {note.where}: {note.text}.")) for note in notes)
         yield ""

@@ -372,7 +372,9 @@ def _violated(
 ) -> list[Law]:
     """Some new laws of each of the first `shapes`; without that, of the first that has any."""
     new = list[Law]()
-    for violated in islice(violations([row for _, row in observed]) if observed else (), shapes):
+    if not observed:
+        return new
+    for violated in islice(violations([row for _, row in observed]), shapes):
         laws = (
             _law(rule, [(sign, observed[index][0]) for sign, index in parts])
             for rule, parts in violated

@@ -290,7 +290,9 @@ class ConstraintReader:
         score = options.score("score", 0)
 
         def add(pairs: Iterable[tuple[str, str]], score: int, roles: Sequence[Role]) -> None:
-            for pair in self._pairs(pairs if score else ()):
+            if not score:
+                return
+            for pair in self._pairs(pairs):
                 self._check_roles(element, pair, [role != "Started" for role in roles])
                 colocation = Colocation(element.id, *pair, score, roles[0], roles[1], place=place)
                 self.colocations.append(colocation)

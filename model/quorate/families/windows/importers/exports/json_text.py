@@ -188,7 +188,9 @@ def _refuse_other_than_nodes(entries: list[Any], source: str, path: str) -> None
         isinstance(entry, dict) and kind_of([*map(canonical, entry)], Kind.NODE) is not None
         for entry in entries
     ]
-    for index, entry in enumerate(entries if any(are_read) else ()):
+    if not any(are_read):
+        return
+    for index, entry in enumerate(entries):
         if not are_read[index] and entry and not isinstance(entry, list):
             raise InputError(
                 "this entry in the list of nodes has no Name; export it like the others",
