@@ -4,7 +4,7 @@ The script of the page only looks these up. It knows no rule of any cluster.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
@@ -202,7 +202,8 @@ def _certainty(answer: WhatIf) -> str:
     if answer.reason is not None:
         return f"{capital(answer.reason)}."
     if answer.certain:
-        is_open = any(not _is_placed(service) for service in answer.outcomes[0].services)
+        [outcome] = answer.outcomes
+        is_open = not (outcome.states or all(map(_is_placed, outcome.services)))
         return "Who has quorum is certain." if is_open else "This is certain."
     why = f" It depends on {enumerated(answer.depends_on)}." if answer.depends_on else ""
     shown = f"Only the {MOST_OUTCOMES} worst are shown."
@@ -240,6 +241,8 @@ def _state(layout: Layout, faults: Faults, outcome: WhatIfOutcome) -> ClusterSta
             failing.update(service.nodes)
 
     def state_of(node: str) -> PartState:
+        if node in outcome.states:
+            return replace(outcome.states[node], is_cut_off=node in cut_off - down)
         is_fenced = node in outcome.fenced
         if node in running and len(outcome.running) > 1:
             look, text = Look.WRONG, "has quorum, as has another side"

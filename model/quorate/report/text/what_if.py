@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from typing import Any, Protocol, runtime_checkable
 
 from quorate.checker.family import Loaded
+from quorate.checker.layout import PartState
 from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, UNDECIDED, Place
 from quorate.report.reports import Written
 from quorate.report.text.notes import warnings
@@ -29,7 +30,8 @@ class WhatIfOutcome:
     """One way in which the steps can end. `running` has the nodes of each cluster that runs then,
     and `summary` says so in words, without a full stop. `details` are labels with their texts,
     `data` more keys for JSON, and `picture` makes DOT source. `services` are those that are meant
-    to run, and `fenced` the nodes that were fenced or reset themselves, which may be up again."""
+    to run, and `fenced` the nodes that were fenced or reset themselves, which may be up again.
+    With `states`, a map shows the nodes so, and not by whether they have quorum."""
 
     running: Sequence[Sequence[str]]
     summary: str
@@ -38,6 +40,7 @@ class WhatIfOutcome:
     picture: Callable[[], str] | None = None
     services: Sequence[Service] = ()
     fenced: Sequence[str] = ()
+    states: Mapping[str, PartState] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
