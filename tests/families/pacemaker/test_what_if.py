@@ -213,3 +213,56 @@ def test_availability_tells_a_lost_site_from_the_crash_of_its_nodes(load):
     rows = availability(loaded, loaded.config.corosync).tables[1].rows
     assert ("the site S", "unknown", "1") in rows
     assert "c" not in [row[0] for row in rows]
+
+
+def app_runs(loaded, *steps):
+    answer = what_if(loaded, steps, now=False)
+    return {s.runs for outcome in answer.outcomes for s in outcome.services if s.name == "app"}
+
+
+@pytest.mark.parametrize("step", ["shutdown a", "stop a", "reboot a"])
+@pytest.mark.parametrize("value", ["true", "removed"])
+def test_a_shutdown_lock_leaves_planned_stops_unknown(load, step, value):
+    assert app_runs(load("abc", PDU, "property shutdown-lock=false"), step) == {True}
+    locked = load("abc", PDU, f"property shutdown-lock={value}")
+    assert "shutdown-lock" in what_if(locked, [step], now=False).reason
+    assert app_runs(locked, "crash a") == app_runs(locked, "standby a", step) == {True}
+
+
+def test_a_node_that_is_down_now_may_hold_a_shutdown_lock(load):
+    loaded = load("abc", PDU, "property shutdown-lock=true")
+    corosync = replace(loaded.config.corosync, now=Now(down=("a",)))
+    loaded = replace(loaded, config=replace(loaded.config, corosync=corosync))
+    assert "shutdown-lock" in what_if(loaded, [], now=True).reason
+
+
+def test_only_a_monitor_notices_a_failure(load):
+    for monitor, runs in (("op monitor interval=10", True), ("", False)):
+        answer = what_if(load("abc", PDU, f"primitive db Dummy {monitor}"), ["fail db"], now=False)
+        assert {s.runs for o in answer.outcomes for s in o.services if s.name == "db"} == {runs}
+
+
+NOT_FOR_C = f"{PDU} params pcmk_host_list=a,b"
+
+
+def test_a_shutdown_that_nobody_hears_leaves_a_node_unclean(load):
+    loaded = load("abc", NOT_FOR_C)
+    (outcome,) = what_if(loaded, ["isolate c", "shutdown c"], now=False).outcomes
+    assert "c is UNCLEAN" in outcome.summary
+    assert app_runs(loaded, "isolate c", "heal", "shutdown c") == {True}
+
+
+def test_an_unclean_node_does_not_disturb_what_can_only_run_on_another(load):
+    loaded = load("abc", NOT_FOR_C, *(f"location no-{n} app -inf: {n}" for n in "bc"))
+    assert app_runs(loaded, "crash c") == {True}
+    assert app_runs(loaded, "crash b,c", "start b") == {None}
+    assert app_runs(load("abc", NOT_FOR_C), "crash c") == {None}
+
+
+def test_nodes_that_may_have_fenced_themselves_are_not_counted_on(load):
+    steps = ["crash a,b", "start a"]
+    assert app_runs(load("abc", PDU), *steps) == {True}
+    loaded = load("abc", PDU, "property no-quorum-policy=suicide")
+    assert "fenced themselves" in what_if(loaded, steps, now=False).reason
+    assert "c may fence itself" in what_if(loaded, steps[:1], now=False).outcomes[0].summary
+    assert app_runs(loaded, "crash a", "start a") == {True}

@@ -274,6 +274,11 @@ class Config:
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
     with_priority: frozenset[str] = field(default=frozenset(), compare=False, repr=False)
     """The primitives for `has_priorities`."""
+    unmonitored: frozenset[str] = field(default=frozenset(), compare=False, repr=False)
+    """All primitives without a monitor. Like `shutdown_lock`, it matters to `what-if` alone, so
+    certificates do not store it."""
+    shutdown_lock: bool = field(default=False, compare=False, repr=False)
+    """It is set, and not known to be false."""
 
     @property
     def priorities_differ(self) -> bool:

@@ -52,11 +52,8 @@ CLUSTER_OPTIONS: Table = SettingsTable(
         Entry("enable-startup-probes", Touches("all", TRUE)),
         Entry("remove-after-stop", Touches("all", FALSE), removed=(3,)),
         Entry("default-resource-failure-stickiness", Touches("placement", ("0",)), removed=(2,)),
-        Entry(
-            "shutdown-lock shutdown-lock-limit",
-            Harmless("it holds resources only for a node that was shut down in order"),
-            since=(2, 0, 4),
-        ),
+        Entry("shutdown-lock", Modelled("P10"), since=(2, 0, 4)),
+        Entry("shutdown-lock-limit", _TIMING, since=(2, 0, 4)),
         Entry(
             "cluster-recheck-interval cluster-delay batch-limit migration-limit node-action-limit "
             "load-threshold dc-deadtime election-timeout shutdown-escalation",

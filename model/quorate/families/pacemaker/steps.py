@@ -17,6 +17,7 @@ from quorate.families.kit.steps import (
     AtOnce,
     Situation,
     UnknownStep,
+    count_past,
     follow,
     service_in,
     word_and_rest,
@@ -34,6 +35,10 @@ from quorate.spec.interpreter import SpecState
 from quorate.text import enumerated, written
 
 WHO_FENCES_FIRST = "which side fences first"
+_LOCKED = (
+    "with shutdown-lock, the resources of a node that was shut down in order stay stopped, which "
+    "quorate does not follow"
+)
 _MOST_COURSES = 128
 _NONE: Nodes = frozenset()
 
@@ -80,6 +85,12 @@ class Course:
     def ending(self) -> Ending:
         return self.stages[-1].ending
 
+    def fencing_themselves(self, config: Config) -> Nodes:
+        """N6: the nodes that count as running, although they may not."""
+        if not (config.stonith_enabled and config.no_quorum_policy == "suicide"):
+            return _NONE
+        return self.situation.running.difference(*self.ending.rings)
+
     def configured(self, config: Config) -> Config:
         """With the standby and the fail counts that the steps have left."""
         return _configured(config, self.standby, self.failures)
@@ -119,6 +130,9 @@ def placed_without(config: Config, goal: Key, lost: Nodes, *others: Key) -> list
 def courses_of(config: Config, texts: Sequence[str]) -> tuple[list[Course], set[str]]:
     """Also the kinds of the steps. Raises `StepError`, `Open`, `RaceTooLarge`, `TooManyStates` and
     `TooManyPlacements`."""
+    now = config.corosync.now
+    if config.shutdown_lock and count_past(texts) and now and now.down:
+        raise Open(f"a node is down now; {_LOCKED}")
     healthy, kinds = Situation.healthy(config.corosync), set[str]()
     start = Course(healthy, Simulation.of(config.corosync).initial(), _in_standby(config))
     # The nodes that no step has taken down, although fencing may have.
@@ -168,7 +182,9 @@ def _following(config: Config, course: Course, step: QuorumStep, after: Situatio
         raise Open(reason_open)
     cleared = course.cleared
     if step.kind in {"shutdown", "stop"}:
-        cleared |= before.running - after.running
+        # Across a split, nobody hears that a node leaves in order.
+        hearing = course.ending.rings if len(before.partitions) > 1 else before.partitions
+        cleared = cleared.union(*(ring - after.running for ring in hearing if ring & after.running))
     if started and not before.running:
         # F5: the first nodes to start know nothing of the others.
         cleared = _NONE if config.startup_fencing else frozenset(config.names)
@@ -201,6 +217,15 @@ def _reasons(config: Config, course: Course, step: QuorumStep, after: Situation)
         yield "quorate follows this step only in a quorate cluster that has no node left to fence"
     if any(failure.reaction.effect == "stays" for failure in course.failures):
         yield "quorate does not follow steps after a resource has failed and was not recovered"
+    gone = course.situation.running - after.running
+    if config.shutdown_lock and step.kind in {"shutdown", "stop"} and gone - course.standby:
+        yield _LOCKED
+    stays_down = step.kind in {"crash", "lose-site", "lose-witness"} and not ending.rings
+    if course.fencing_themselves(config) and (len(after.networks) > 1 or not stays_down):
+        yield (
+            "under this no-quorum-policy, nodes without quorum may have fenced themselves, "
+            "and quorate does not follow the steps after that"
+        )
     if not config.stonith_enabled:
         return
     if ending.surviving or ending.rings[1:]:
@@ -295,7 +320,11 @@ def _failed(config: Config, course: Course, text: str) -> Iterator[Course]:
     names = [name for name, r in config.resource.items() if not r.members[0].is_fence_device]
     name, now = service_in(text, names, "resource"), course.configured(config)
     resource, scheduler = now.resource[name], scheduler_of(now)
-    members = [member for member in now.members(name) if member.target_role != "Stopped"]
+    members = [
+        replace(member, is_monitored=False) if member.name in config.unmonitored else member
+        for member in now.members(name)
+        if member.target_role != "Stopped"
+    ]
     if not (members and (goal := scheduler.goal(resource))):
         raise StepError(f"{written(name)} is disabled; leave the step out")
     reasons = [s.reason for s in now.unmodelled if resource in map(now.resource.get, s.resources)]

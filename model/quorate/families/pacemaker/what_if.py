@@ -43,7 +43,7 @@ _ASSUMED = (
 _DISK_REMAINS = "an SBD disk stays in reach when a site is lost or cut off"
 _ASSUMED_FOR = {
     "standby": "a standby outlasts a reboot",
-    "fail": "a monitor notices that the resource fails, it keeps failing on that node alone, and "
+    "fail": "the resource keeps failing on that node alone, and "
     "no failure expires or is cleaned up; where scores decide, what it must run beside may or may "
     "not move with it",
 }
@@ -187,13 +187,23 @@ def _why_apart(config: Config, user: Key, used: Key, lost: Nodes) -> str:
     return f"it may be placed where {written(used.primitive)} is not {state}"
 
 
+def _is_undisturbed(config: Config, goal: Key, course: Course) -> bool:
+    """It and all that it depends on have one node to run on, which could do so throughout."""
+    scheduler = scheduler_of(config)
+    nodes = frozenset[str]().union(*map(scheduler.ever_possible, scheduler.cone([goal])))
+    if len(nodes) != 1 or any(node.capacity for node in config.nodes):
+        return False
+    return all(any(nodes <= ring for ring in stage.ending.rings) for stage in course.stages)
+
+
 def _fate(config: Config, resource: Resource, goal: Key, course: Course) -> Service:
     ending, up = course.ending, course.situation.running
     scheduler, cluster, name = scheduler_of(config), config.corosync, resource.name
     if reason := scheduler.why_unknown([goal]) or scheduler.units[goal].unmanaged:
         return Service(name, (), f"unknown: {reason}", None)
-    stays = "runs on where it ran, if that node is up; it is not recovered"
-    if ending.unclean and scheduler.requires_fencing(resource.members[0]):
+    stays = "keeps running if its node is unaffected; it is not recovered"
+    waits = scheduler.requires_fencing(resource.members[0])
+    if ending.unclean and waits and not _is_undisturbed(config, goal, course):
         text = f"{stays} while {listed(cluster, ending.unclean)} cannot be fenced"
         return Service(name, (), text, None)
     if not ending.rings:
@@ -224,7 +234,6 @@ def _fate(config: Config, resource: Resource, goal: Key, course: Course) -> Serv
         everywhere |= nodes
         least, most = least + all(ends), most + any(ends)
     # A takeover that waits for no fencing may come before any node of the step has stopped.
-    waits = scheduler.requires_fencing(resource.members[0])
     alive = up | ending.late if waits else frozenset(course.stages[-1].votes)
     outside = alive.difference(*ending.rings) & scheduler.ever_possible(goal)
     clone = resource.clone
@@ -249,6 +258,9 @@ def _outcome(
     ending = replace(course.ending, fenced=course.fenced, reset=course.reset)
     services, parts = [*_services(config, course, kinds)], _fencing(config, ending)
     parts += (f"{written(f.primitive)} has failed on {written(f.node)}" for f in course.failures)
+    if doomed := course.fencing_themselves(config):
+        whom = agreeing(doomed, "itself", "themselves")
+        parts.append(f"{listed(cluster, doomed)} may fence {whom} for lack of quorum")
     sides = [[node for node in config.names if node in ring] for ring in ending.rings]
     resting = {node.name for node in course.configured(config).nodes if node.standby}
     if resting := resting & frozenset[str]().union(*ending.rings):

@@ -18,7 +18,7 @@ from quorate.families.pacemaker.readers.cib import Cib, Options
 from quorate.families.pacemaker.readers.constraints import ConstraintReader
 from quorate.families.pacemaker.readers.nodes import CibNode, contexts
 from quorate.families.pacemaker.readers.resources import ResourceReader
-from quorate.families.pacemaker.settings import CLUSTER_OPTIONS, OLD_NAMES, names_read
+from quorate.families.pacemaker.settings import CLUSTER_OPTIONS, FALSE, OLD_NAMES, names_read
 from quorate.text import written
 
 _POLICIES: Mapping[str, Any] = {
@@ -71,6 +71,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
     )
     levels = [level for level in constraints.levels() if level.node in corosync.names]
     locations = [*_exclusive(cib, constraints.locations, named, corosync.names)]
+    lock = options.settings.get("shutdown-lock")
     try:
         config = Config(
             corosync.name,
@@ -90,6 +91,8 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
             priority_fencing_delay=options.time("priority-fencing-delay", 0),
             has_priorities=bool(reader.with_priority),
             with_priority=frozenset(reader.with_priority),
+            unmonitored=frozenset(reader.unmonitored),
+            shutdown_lock=bool(lock and (lock.doubt or lock.value.strip().lower() not in FALSE)),
             startup_fencing=options.flag("startup-fencing", True),
             no_quorum_policy=options.choice("no-quorum-policy", {**_POLICIES, **fence}, "stop"),
             symmetric_cluster=is_symmetric,

@@ -46,8 +46,8 @@ _OPERATIONS = ("start", "stop", "monitor", "promote", "demote")
 @dataclass
 class ResourceReader:
     """`cluster` has the cluster options. The other fields are filled by `read`: `aliases` has the
-    bundle of each primitive in one, `derived` the primitives of each template, and
-    `with_priority` those with a priority above 0."""
+    bundle of each primitive in one, `derived` the primitives of each template,
+    `with_priority` those with a priority above 0, and `unmonitored` those without a monitor."""
 
     cib: Cib
     nodes: Sequence[CibNode]
@@ -56,7 +56,7 @@ class ResourceReader:
     aliases: dict[str, str] = field(default_factory=dict)
     derived: dict[str, list[str]] = field(default_factory=dict)
     with_priority: set[str] = field(default_factory=set)
-    _monitored: set[str] = field(default_factory=set)
+    unmonitored: set[str] = field(default_factory=set)
     _priorities: dict[str, int] = field(default_factory=dict)
     _names: set[str] = field(default_factory=set)
 
@@ -118,7 +118,7 @@ class ResourceReader:
         is_fatal = self.cluster.flag("start-failure-is-fatal", True)
         if not is_fatal or any(member.says_on_failure for member in primitives):
             primitives = tuple(
-                replace(p, is_monitored=p.name in self._monitored) for p in primitives
+                replace(p, is_monitored=p.name not in self.unmonitored) for p in primitives
             )
         if clone and clone.is_unique and any(member.fail_counts for member in primitives):
             what = f"the fail counts of single instances of {written(clone.name)}"
@@ -276,8 +276,8 @@ class ResourceReader:
             operations |= overriding
         written_ops = [op for ops in operations.values() for op in ops]
         monitors = operations.get(("monitor", "Promoted" if promotable else ""), [])
-        if any(milliseconds(op.get("interval")) for op in monitors):
-            self._monitored.add(name)
+        if not any(milliseconds(op.get("interval")) for op in monitors):
+            self.unmonitored.add(name)
         if self._deciding.isdisjoint([None, *written_ops]):
             return ()
         for op in written_ops:
