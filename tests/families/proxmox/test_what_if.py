@@ -132,3 +132,19 @@ def test_a_step_after_a_split_brain_is_unknown():
 def test_an_impossible_step_is_refused(steps, reason):
     with pytest.raises(InputError, match=reason):
         answer(config(3, ONE), steps)
+
+
+@pytest.mark.parametrize("step", ["shutdown a", "reboot a"])
+def test_a_shutdown_in_maintenance_mode_says_that_it_waits(step):
+    for guest in (TIED, ONE):
+        outcomes = answer(config(3, guest), f"maintenance a; {step}").outcomes
+        assert {"shutdown of a waits" in o.summary for o in outcomes} == {guest is TIED}
+
+
+def test_a_shutdown_that_waits_is_not_forgotten():
+    pinned = config(4, ONE, prefers(1, strict=True, a=0, b=0))
+    steps = "maintenance b; maintenance a; shutdown a"
+    for node in "ab":
+        assert "has waited" in answer(pinned, f"{steps}; end-maintenance {node}").reason
+    assert "waits" in answer(pinned, f"{steps}; crash c").outcomes[0].summary
+    assert "waits" not in answer(pinned, f"{steps}; crash a").outcomes[0].summary

@@ -63,8 +63,8 @@ class Stage:
 @dataclass(frozen=True)
 class Course:
     """One way in which the nodes fare. The guests can still fare in several. `perhaps` are nodes
-    that may be armed for a disabled guest. `draining` are in maintenance mode for a shutdown, and
-    `restarted` have been down."""
+    that may be armed for a disabled guest. `draining` are in maintenance mode for a shutdown,
+    `waiting` cannot finish one, and `restarted` have been down."""
 
     situation: Situation
     votes: SpecState
@@ -72,6 +72,7 @@ class Course:
     maintenance: Nodes
     perhaps: Nodes
     draining: Nodes = _NONE
+    waiting: Nodes = _NONE
     restarted: Nodes = _NONE
     reset: Nodes = _NONE
     stages: tuple[Stage, ...] = ()
@@ -248,8 +249,22 @@ class Simulator:
 
     def _step(self, course: Course, text: str) -> Iterator[Course]:
         step = quorum.read_step(text, self.config.cluster, course.situation, OWN_KINDS)
-        for after in self._taken(course, step):
-            yield from self._settled(after)
+        for taken in self._taken(course, step):
+            for after in self._settled(taken):
+                for name in sorted(course.waiting & after.waiting):
+                    if not self._is_held(after, name):
+                        raise UnknownStep(
+                            f"the shutdown of {written(name)} has waited for a guest, and quorate "
+                            "does not follow how it goes on"
+                        )
+                yield after
+
+    def _is_held(self, course: Course, name: str) -> bool:
+        """It is in maintenance mode and runs a guest, whatever the manager has chosen."""
+        return name in course.maintenance and any(
+            all(any(self.node[name] in runs for runs in s["runs"].values()) for s in states)
+            for states in course.states
+        )
 
     def _taken(self, course: Course, step: quorum.QuorumStep) -> Iterable[Course]:
         """Just after the step, before watchdogs and the manager have acted."""
@@ -299,7 +314,8 @@ class Simulator:
     def _with_votes(self, course: Course, votes: SpecState) -> Course:
         down = frozenset(self.node) - _names(votes["running"])
         course = replace(course, perhaps=course.perhaps - down, restarted=course.restarted | down)
-        return self._each(replace(course, votes=votes), lambda part, s: [part.follow(s, votes)])
+        course = replace(course, votes=votes, waiting=course.waiting - down)
+        return self._each(course, lambda part, s: [part.follow(s, votes)])
 
     def _after(
         self, course: Course, after: Situation, events: Iterable[quorum.Event] | None = None
@@ -318,7 +334,7 @@ class Simulator:
         return self._after(course, replace(situation, running=situation.running - nodes))
 
     def _shut_down(self, course: Course, nodes: Nodes, *, reboot: bool) -> Iterator[Course]:
-        """M1. A node that cannot be emptied stays up."""
+        """M1. A node in maintenance mode that cannot be emptied stays up."""
         if self.config.shutdown_policy == "migrate":
             draining = (nodes & _names(course.votes["quorate"])) - course.maintenance
             course = self._in_mode(course, draining, is_entering=True)
@@ -337,7 +353,7 @@ class Simulator:
                     node in runs for ss in one.states for s in ss for runs in s["runs"].values()
                 )
                 if is_held and name in one.maintenance:
-                    following.append((one, down))
+                    following.append((replace(one, waiting=one.waiting | {name}), down))
             courses = following
         for one, down in courses:
             yield from self._stopped(one, down)

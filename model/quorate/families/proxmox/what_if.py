@@ -140,7 +140,7 @@ def _outcome(simulator: Simulator, course: Course, titles: Sequence[str]) -> Wha
         reset, "has reset itself, with all its", "have reset themselves, with all their"
     )
     parts.append(f"{listed(cluster, reset)} {verb} guests" if reset else "no node has reset itself")
-    if waiting := course.draining & course.situation.running:
+    if waiting := course.waiting:
         parts.append(
             f"the shutdown of {listed(cluster, waiting)} waits for a guest that cannot move"
         )
