@@ -116,6 +116,8 @@ class Storage:
     pool: Pool | None = None
     path: str = field(default="", compare=False)
     content: tuple[str, ...] = field(default=(), compare=False)
+    is_modelled: bool = field(default=True, compare=False)
+    """If not, claims about the guests on it are UNKNOWN."""
 
 
 @dataclass(frozen=True)

@@ -20,6 +20,7 @@ from quorate.text import written
 _Steps: TypeAlias = Sequence[Command | ByHand]
 _Change: TypeAlias = tuple[str, dict[str, Any], _Steps, _Steps]
 """The decision, the fields that change, and the steps that make and undo it."""
+_WITHOUT_NEW_DISKS = "cephfs", "iscsi", "iscsidirect"
 
 
 def edits(config: Config) -> Iterator[Edit[Config]]:
@@ -160,12 +161,17 @@ def _replicated(config: Config, jobs: Sequence[Replication]) -> _Change:
 
 
 def _to_shared_storage(config: Config, guests: Sequence[str]) -> Iterator[_Change]:
-    """Only a storage that has disks of guests is known to take them."""
+    """A storage takes them if its content says so, or if it has none and is in use."""
     used = {name for guest in config.guests for name in guest.storages}
-    used -= {storage.name for storage in config.storages if storage.type == "cephfs"}
-    shared = (s for s in config.storages if s.shared and s.nodes is None and s.name in used)
     replicated = {job.guest for job in config.replications}
     moving = dict.fromkeys(guest for guest in guests if guest not in replicated)
+    needed = {"rootdir" if guest.startswith("ct:") else "images" for guest in moving}
+    shared = (
+        s
+        for s in sorted(config.storages, key=lambda s: s.name not in used)
+        if s.shared and s.nodes is None and s.is_modelled and s.type not in _WITHOUT_NEW_DISKS
+        if (needed <= {*s.content} if s.content else s.name in used)
+    )
     if moving and (storage := next(shared, None)):
         what = f"the disks and ISO images of {called(config, moving)}"
         changed = (
@@ -175,8 +181,8 @@ def _to_shared_storage(config: Config, guests: Sequence[str]) -> Iterator[_Chang
         yield (
             f"move {what} to the storage {written(storage.name)}",
             {"guests": tuple(changed)},
-            [ByHand(f"Move {what} to {written(storage.name)} ({tools}).")],
-            [ByHand("Move them back.")],
+            [ByHand(f"Move {what} to {written(storage.name)} ({tools})")],
+            [ByHand("Move them back")],
         )
 
 

@@ -75,6 +75,7 @@ def config_of(sources: Sources, table: Table | None, report: Report) -> tuple[Co
         if name in storages and storages[name].shared:
             reason = f"the storage {name} is not active on a node; check again when it is"
             remarks[name] = Remark(NoteKind.UNSUPPORTED, reason, place)
+    unsupported = {name for name, remark in remarks.items() if remark.kind is NoteKind.UNSUPPORTED}
     guests = {}
     for file in files:
         if guest := file.read(storages, report):
@@ -100,7 +101,7 @@ def config_of(sources: Sources, table: Table | None, report: Report) -> tuple[Co
             tuple(guests.values()),
             tuple(rule for rule in rules if isinstance(rule, NodeRule)),
             tuple(rule for rule in rules if isinstance(rule, ResourceRule)),
-            tuple(storages.values()),
+            tuple(replace(s, is_modelled=s.name not in unsupported) for s in storages.values()),
             tuple(replications(jobs, given.failing_jobs, guests, cluster.names, report)),
             ceph.ceph,
             policy,
