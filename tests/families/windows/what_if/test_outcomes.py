@@ -5,6 +5,7 @@ import random
 import pytest
 
 from quorate.engines.graph import Graph
+from quorate.errors import InputError
 from quorate.families.windows.config.steps import StepError, StepKind, read_steps
 from quorate.families.windows.importers import parse_native
 from quorate.families.windows.membership import Assumptions, Membership
@@ -258,3 +259,13 @@ def test_random_steps_have_the_outcomes_of_the_unrestricted_model(seed):
         assert running(text, "; ".join(texts)) >= unrestricted(cluster, steps)
     else:
         assert running(text, "; ".join(texts)) == unrestricted(cluster, steps)
+
+
+@pytest.mark.parametrize("first", ["lose-link East - West", "isolate B"])
+def test_a_node_that_is_alone_can_still_be_cut_off_from_the_witness(first):
+    text = cluster_file("A B", "share", on='site = "East"')
+    assert running(text, first) == {"A"}
+    assert running(text, f"{first}; isolate A") == {""}
+    assert running(text, f"{first}; isolate A; heal") == {"AB"}
+    with pytest.raises(InputError, match="cuts no connection"):
+        answer(text, f"{first}; isolate B")

@@ -304,9 +304,12 @@ def _after(step: ScriptStep, cluster: Cluster, before: Faulty) -> Faulty:
                 lost_sites=before.lost_sites - back,
             )
         case StepKind.ISOLATE:
-            return replace(
-                _divided(before, step.sides), isolated=before.isolated | nodes, is_split=True
-            )
+            # A node that has lost all others may still have the witness to lose.
+            is_remote = cluster.witness and cluster.witness.kind.reached_over_network
+            has_path = is_remote and nodes - before.isolated - before.hidden
+            cuts_path = has_path and len(before.networks) > 1 and not witness_host(cluster)
+            cut = before if cuts_path and nodes in before.networks else _divided(before, step.sides)
+            return replace(cut, isolated=before.isolated | nodes, is_split=True)
         case StepKind.SPLIT:
             left_out = frozenset(cluster.node_names) - nodes - before.off - before.stopped
             if len(step.sides) > 1:
