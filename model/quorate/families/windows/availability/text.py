@@ -190,6 +190,8 @@ def not_counted(cluster: Cluster, undecided: Sequence[str] = ()) -> Sequence[str
     others = ["the network to the clients", "the software itself", time]
     if not cluster.sites and places_by_subnet(cluster.nodes):
         others.insert(0, "the loss of a whole site, because no sites are named")
+    if cluster.enforced_anti_affinity and any(map(cluster.rivals, cluster.groups)):
+        others.insert(0, "that enforced anti-affinity may leave a role no node")
     if undecided:
         others.insert(0, f"that perhaps no node takes over {_named(undecided)}")
     return others if cluster.pool is not None else (_storage_in_words(cluster), *others)

@@ -104,6 +104,8 @@ class _Answer:
             yield "a role with preferred owners starts on the first that can run it"
         if cluster.groups:
             yield "no role is moved by hand or to balance load"
+        if any(group.automatic_failover_set for group in cluster.groups):
+            yield "a replica is in sync once it runs in a cluster with the primary"
         steps = self.script.steps
         if any(step.kind is StepKind.DRAIN for step in steps):
             yield "a drain pauses the node, which keeps its vote, and moves the roles that can go"
@@ -139,6 +141,9 @@ class _Answer:
             is_down = self.script.steps[index].kind in {StepKind.CRASH, StepKind.SHUTDOWN}
             return f"no effect, because it is {'down' if is_down else 'up'} already"
         pause = " after an outage" if index in history.outages and before and after else ""
+        if after and (role := self.script.steps[index].after.failed_role):
+            recovery = "is restarted, and then failed over, as far as its settings allow"
+            return f"{written(role)} {recovery}; {self._runs(after)}"
         return self._runs(after) + pause
 
     def _runs(self, running: Running) -> str:
@@ -351,7 +356,8 @@ class _Answer:
             parts = []
             if singles:
                 parts.append(f"{'any of ' if len(singles) > 1 else ''}{names.listed(singles)}")
-            for failure in failures:
+            # An example comes last, so that nothing reads as a part of it.
+            for failure in sorted(failures, key=_size):
                 if failure.site is not None:
                     parts.append(f"the site {names.site(failure.site)}")
                 elif _size(failure) > 1:

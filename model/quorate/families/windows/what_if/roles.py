@@ -13,6 +13,7 @@ from quorate.families.windows.membership.script import Script
 from quorate.families.windows.what_if.outcomes import History, Running
 
 _NO_REPLICA = "no replica that fails over automatically runs, so it waits for a manual failover"
+_STALE = "the replica there may have missed changes, and then waits for a forced failover"
 _HELD = (
     "it was placed there when only paused owners were left; a paused node brings no role online, "
     "and an owner that comes back takes it only by failback"
@@ -31,11 +32,26 @@ class Location:
 
 class _Owner(NamedTuple):
     """A role `is_held` offline if it came to the node while that was paused (M6). If it
-    `has_failed` there, it has not failed over."""
+    `has_failed` there, it has not failed over. If it `is_crowded`, it was placed when its rivals
+    may have had every node (G6)."""
 
     node: str
     is_held: bool = False
     has_failed: bool = False
+    is_crowded: bool = False
+
+
+def _stale(group: Group, history: History) -> list[frozenset[str]]:
+    """At the start and after each step, the running replicas that may be behind: no replica in
+    their cluster ran with the last primary."""
+    replicas = frozenset(group.automatic_failover_set or ())
+    current, stale = replicas.intersection(frozenset[str]().union(*history.running[0])), []
+    for running in history.running:
+        present = [nodes & replicas for nodes in running if nodes & replicas]
+        if present:
+            current = frozenset[str]().union(*(n for n in present if n & current or n == replicas))
+        stale.append(frozenset[str]().union(*present) - current)
+    return stale
 
 
 @dataclass(frozen=True)
@@ -55,6 +71,11 @@ class Roles:
         places = frozenset(filter(None, (owners & nodes for nodes in self.running)))
         obstacles = [*self._obstacles(group, owners, was_moved=any(moved for _, moved in followed))]
         obstacles += self._after_failure(group, owned)
+        if any(owner.is_crowded for owner in owned):
+            why = "anti-affinity is enforced, and there may be no node left for it"
+            obstacles.append((why, False))
+        if any(owners & _stale(group, history)[-1] for history in self.histories):
+            obstacles.append((_STALE, False))
         if held := {owner for owner in owned if owner.is_held}:
             is_certain = held == owned and owners <= self.script.faulty[-1].paused
             obstacles.append((_HELD, is_certain))
@@ -88,10 +109,32 @@ class Roles:
         )
         paused = self.script.faulty[-1].paused
         can_move = True in actions and group.failover_threshold != 0 and heirs
+        is_crowded = self._may_be_taken(group, heirs)
         if can_move:
-            yield from (_Owner(node, node in paused) for node in heirs)
-        if not can_move or False in actions or has_counted or heirs <= paused:
+            yield from (_Owner(node, node in paused, is_crowded=is_crowded) for node in heirs)
+        if not can_move or False in actions or has_counted or heirs <= paused or is_crowded:
             yield owner._replace(has_failed=True)
+
+    def _enforced_rivals(self, group: Group) -> tuple[Group, ...]:
+        cluster = self.script.cluster
+        return cluster.rivals(group) if cluster.enforced_anti_affinity else ()
+
+    def _may_be_taken(self, group: Group, nodes: Collection[str]) -> bool:
+        """G6: whether it has enough rivals to bar it from all of these nodes."""
+        rivals = [r for r in self._enforced_rivals(group) if r.possible_owners((*nodes,))]
+        return 0 < len(nodes) <= len(rivals)
+
+    def _begins_crowded(self, group: Group) -> bool:
+        if group.name in self._exported or not self._may_be_taken(
+            group, self.script.cluster.can_run(group)
+        ):
+            return False
+        usual = self._usual_owners
+        return any(
+            usual[one.name] == usual[other.name]
+            for one in self._enforced_rivals(group)
+            for other in self._enforced_rivals(one)
+        )
 
     def _obstacles(
         self, group: Group, owners: frozenset[str], *, was_moved: bool
@@ -127,9 +170,6 @@ class Roles:
             return
         if not group.auto_start:
             yield "it may have to be started by hand", False
-        rivals = cluster.rivals(group) if cluster.enforced_anti_affinity else ()
-        if rivals and any(len(group.possible_owners((*n,))) <= len(rivals) for n in self.running):
-            yield "anti-affinity is enforced, and there may be no node left for it", False
         if cluster.keepers(group):
             yield "it needs a disk of another role on the same node", False
         if cluster.start_conditions(group.name):
@@ -160,8 +200,9 @@ class Roles:
 
     def _followed(self, group: Group, history: History) -> tuple[frozenset[_Owner], bool]:
         """Its possible owners at the end, and whether it may have been started again."""
-        owners, was_moved = frozenset(map(_Owner, self._first_owners(group))), False
-        before = history.running[0]
+        is_crowded = self._begins_crowded(group)
+        owners = frozenset(_Owner(n, is_crowded=is_crowded) for n in self._first_owners(group))
+        before, stale, was_moved = history.running[0], _stale(group, history), False
         for index, after in enumerate(history.running):
             step = self.script.steps[index - 1] if index else None
             # Nodes that were no members of a cluster that went on know nothing of the role.
@@ -178,9 +219,18 @@ class Roles:
                         )
                         continue
                     was_moved |= not has_stayed
-                    for node in self._next(group, owner.node, nodes, earlier, step):
+                    heirs = self._next(group, owner.node, nodes, earlier, step)
+                    must_go = not has_stayed or owner.node not in heirs
+                    is_crowded = owner.is_crowded or (must_go and self._may_be_taken(group, heirs))
+                    if has_stayed and is_crowded:
+                        heirs.add(owner.node)  # The move of a drain may be refused.
+                    if owner.is_crowded or (index and owner.node in stale[index - 1]):
+                        # If it is not online, a node that comes back may take it.
+                        heirs.update(group.possible_owners((*(nodes - earlier),)))
+                    for node in heirs:
                         is_new = not has_stayed or node != owner.node
-                        moved.add(_Owner(node, node in paused) if is_new else owner)
+                        new = _Owner(node, node in paused, is_crowded=is_crowded)
+                        moved.add(new if is_new else owner)
             owners, before = frozenset(moved) or owners, after
         is_failed = self.script.faulty[-1].failed_role == group.name
         return owners, was_moved or is_failed

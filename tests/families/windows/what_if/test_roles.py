@@ -1,0 +1,62 @@
+"""When a role is not sure to be online after given steps."""
+
+import pytest
+
+from quorate.families.windows.availability.text import not_counted
+from quorate.families.windows.importers import parse_native
+from tests.families.windows.what_if.clusters import answer, cluster_file
+
+
+def role(name, more):
+    return f'[[groups]]\nname = "{name}"\nresources = [{{name = "r{name}"}}]\n{more}\n'
+
+
+def rivals(nodes, homes="AB", enforced="true"):
+    roles = "".join(
+        role(f"G{number}", f'anti_affinity = ["x"]\npreferred_owners = ["{home}"]')
+        for number, home in enumerate(homes)
+    )
+    more = f"[failover]\nenforced_anti_affinity = {enforced}\n{roles}"
+    return cluster_file(nodes, "disk", more=more)
+
+
+def first_role(text, steps):
+    (outcome,) = answer(text, steps).outcomes
+    return "".join(outcome.services[0].nodes), outcome.services[0].runs
+
+
+@pytest.mark.parametrize("steps", ["drain A", "fail G0", "crash A; start A"])
+def test_enforced_anti_affinity_may_leave_a_role_no_node(steps):
+    assert first_role(rivals("AB"), steps) == ("AB", None)
+    assert first_role(rivals("AB", enforced="false"), steps) == ("B", True)
+    assert first_role(rivals("ABC"), steps)[1] is True
+
+
+def test_a_paused_node_is_no_room_for_a_rival():
+    assert first_role(rivals("ABC"), "drain C; crash A")[1] is None
+
+
+def test_more_rivals_than_nodes_are_not_all_online_at_the_start():
+    assert first_role(rivals("AB", "ABA"), "lose-witness")[1] is None
+    assert first_role(rivals("AB"), "lose-witness")[1] is True
+
+
+@pytest.mark.parametrize("enforced", ["true", "false"])
+def test_availability_says_that_it_does_not_count_anti_affinity(enforced):
+    cluster = parse_native(rivals("AB", enforced=enforced), "cluster.toml").cluster
+    assert ("anti-affinity" in " ".join(not_counted(cluster))) == (enforced == "true")
+
+
+@pytest.mark.parametrize(
+    ("steps", "expected"),
+    [
+        ("crash B; crash A; start B", ("B", None)),
+        ("isolate B; crash A; heal", ("B", None)),
+        ("crash B; crash A; start B; start A", ("AB", True)),
+        ("crash B; crash A; start A", ("A", True)),
+        ("crash B; start B; crash A", ("B", True)),
+    ],
+)
+def test_a_replica_that_was_away_is_not_sure_to_take_over(steps, expected):
+    text = cluster_file("ABCDE", more=role("AG", 'automatic_failover_set = ["A", "B"]'))
+    assert first_role(text, steps) == expected
