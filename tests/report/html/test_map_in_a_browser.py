@@ -120,3 +120,13 @@ def test_the_map_fits_a_phone_and_is_a_table_on_paper(opened):
     page.evaluate("dispatchEvent(new Event('beforeprint'))")
     assert page.is_visible("#faults table")
     assert not page.is_visible(".tools")
+
+
+def test_paper_has_the_cluster_as_it_is_whatever_was_chosen(opened):
+    healthy = opened("rooms").inner_text(".drawing")
+    page = opened("rooms", "#fault=crash+ash&repaired=yes")
+    chosen = page.inner_text(".drawing")
+    page.evaluate("dispatchEvent(new Event('beforeprint'))")
+    assert page.inner_text(".drawing") == healthy != chosen
+    page.evaluate("dispatchEvent(new Event('afterprint'))")
+    assert page.inner_text(".drawing") == chosen

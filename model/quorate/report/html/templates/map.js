@@ -134,6 +134,10 @@
   find("repaired")?.addEventListener("change", (event) => choose({ repaired: event.target.checked }));
   find("replay")?.addEventListener("change", (event) => choose({ steps: [], replay: event.target.value }));
   addEventListener("hashchange", () => follow() && map.scrollIntoView());
+  // Paper does not say what was chosen, so it has the cluster that the table of faults is about.
+  let onScreen = null;
+  addEventListener("beforeprint", () => { onScreen ??= chosen; show(HEALTHY); });
+  addEventListener("afterprint", () => { show(onScreen ?? chosen); onScreen = null; });
   map.classList.add("live");
   if (!follow()) show(HEALTHY);
 })();
