@@ -130,3 +130,10 @@ def test_paper_has_the_cluster_as_it_is_whatever_was_chosen(opened):
     assert page.inner_text(".drawing") == healthy != chosen
     page.evaluate("dispatchEvent(new Event('afterprint'))")
     assert page.inner_text(".drawing") == chosen
+
+
+def test_a_phone_has_the_map_in_its_first_screen_and_nothing_covers_it(opened):
+    page = opened("rooms")
+    page.set_viewport_size({"width": 375, "height": 667})
+    view = page.locator(".view").first.bounding_box()
+    assert view["y"] + view["height"] < min(500, page.locator(".outcome").bounding_box()["y"])
