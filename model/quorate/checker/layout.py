@@ -45,12 +45,14 @@ class Layout:
 
 @dataclass(frozen=True)
 class PartState:
-    """How a node or the witness fares, and the `roles` that run on it."""
+    """How a node or the witness fares, and the `roles` that run on it. `cause` is what about it
+    leads to the failure."""
 
     look: Look
     text: str
     roles: tuple[str, ...] = ()
     is_cut_off: bool = False
+    cause: str = ""
 
 
 @dataclass(frozen=True)

@@ -1,9 +1,14 @@
 """Clicks through the map of each family, and compares it with what-if."""
 
+from dataclasses import replace
 from itertools import islice
 
 import pytest
 
+from quorate.checker.layout import ClusterState, PartState
+from quorate.drawing.looks import Look
+from quorate.report.html.cluster_map import Replay
+from quorate.report.html.review import page as page_of
 from tests.report.html.mapped import EXAMPLES, reviewed, what_if
 from tests.report.html.test_page_in_a_browser import browser
 
@@ -18,9 +23,9 @@ def opened(browser, tmp_path):
     window.on("pageerror", lambda error: errors.append(str(error)))
     window.on("console", lambda message: errors.append(message.text))
 
-    def open_page(name, address=""):
+    def open_page(name, address="", text=None):
         path = tmp_path / "page.html"
-        path.write_text(reviewed(name)[1], encoding="utf-8")
+        path.write_text(text or reviewed(name)[1], encoding="utf-8")
         window.goto("about:blank")
         window.goto(path.as_uri() + address)
         return window
@@ -137,3 +142,20 @@ def test_a_phone_has_the_map_in_its_first_screen_and_nothing_covers_it(opened):
     page.set_viewport_size({"width": 375, "height": 667})
     view = page.locator(".view").first.bounding_box()
     assert view["y"] + view["height"] < min(500, page.locator(".outcome").bounding_box()["y"])
+
+
+def test_a_node_without_quorum_is_amber(opened):
+    page = opened("rooms", "#fault=isolate+ash")
+    assert part(page, "node ash").get_attribute("data-look") == "waiting"
+
+
+def test_the_cause_has_a_dark_mark_of_its_own(opened):
+    review = reviewed("rooms")[0].review
+    state = ClusterState({"ash": PartState(Look.ACTIVE, "online", cause="<b>a ban")})
+    cluster_map = replace(review.map, replays=[Replay("run", "", [("", state)])])
+    page = opened("rooms", "#play=run", page_of(replace(review, map=cluster_map)))
+    mark = page.locator(".cause:visible")
+    assert mark.inner_text() == "cause: <b>a ban"
+    assert mark.evaluate("one => getComputedStyle(one).backgroundColor") == "rgb(140, 16, 64)"
+    page.click("#map-reset")
+    assert mark.count() == 0

@@ -252,7 +252,7 @@ def _state(layout: Layout, faults: Faults, outcome: WhatIfOutcome) -> ClusterSta
         elif node in down:
             look, text = Look.DOWN, "down, fenced" if is_fenced else "down"
         else:
-            look, text = (Look.RESET, "fenced") if is_fenced else (Look.IDLE, "no quorum")
+            look, text = (Look.RESET, "fenced") if is_fenced else (Look.WAITING, "no quorum")
         own = () if look is Look.DOWN else tuple(roles.get(node, ()))
         return PartState(look, text, own, node in cut_off and node not in down)
 
@@ -273,4 +273,5 @@ def _part(state: PartState) -> Mapping[str, Any]:
         "text": escaped(state.text),
         "roles": abridged([*map(escaped, state.roles)], MOST_ROLES),
         "cut": state.is_cut_off,
+        "cause": escaped(state.cause),
     }

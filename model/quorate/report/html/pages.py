@@ -20,6 +20,7 @@ from markupsafe import Markup
 from quorate.checker.notes import NoteKind
 from quorate.checker.results import Outcome
 from quorate.drawing.looks import COLOURS, SITE
+from quorate.drawing.shapes import WRONG
 from quorate.errors import InputError
 from quorate.report.text.changes import commands_heading, typed
 from quorate.report.text.results import listed
@@ -87,7 +88,7 @@ def _colours() -> str:
         f"[data-look={look.name.lower()}] {{ --fill: {fill}; --stroke: {stroke}; }}\n"
         for look, (fill, stroke) in COLOURS.items()
     ]
-    return "".join((*rules, f":root {{ --site: {SITE}; }}\n"))
+    return "".join((*rules, f":root {{ --site: {SITE}; --cause: {WRONG}; }}\n"))
 
 
 def _digest(text: str) -> str:

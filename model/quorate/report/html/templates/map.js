@@ -62,6 +62,7 @@
       button.classList.toggle("cut", Boolean(state?.cut));
       const words = [state?.text, state?.cut && !chosen.replay && "cut off"];
       button.querySelector(".state").textContent = words.filter(Boolean).join(", ");
+      button.querySelector(".cause").textContent = state?.cause ? `cause: ${state.cause}` : "";
       button.querySelector(".roles").replaceChildren(...(state?.roles ?? []).map((role) => element("span", `${role} `)));
     }
   }
