@@ -121,3 +121,10 @@ def test_a_large_cluster_has_pairs_of_few_nodes_and_says_so(tmp_path, monkeypatc
     without_time = replace(reviewed("rooms")[0].review.map, as_it_is=survey(loaded, layout, 0, 1))
     assert without_time.rows == []
     assert json.dumps([*without_time.data()["views"][0]["answers"]]) == '[""]'
+
+
+def test_the_table_names_second_faults_as_it_names_its_rows():
+    rows = {row.step: row for row in reviewed("corosync-qdevice")[0].review.map.rows}
+    crash = next(row for step, row in rows.items() if step.startswith("crash"))
+    assert "The QDevice fails." in crash.fatal
+    assert crash.title in rows["lose-witness"].fatal

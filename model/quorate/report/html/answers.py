@@ -216,7 +216,7 @@ def what_to_change(advice: Advice, results: Sequence[Result]) -> Answer:
         decisions = advice.repairs[0].decisions
         verdict, steps = capital(listed(decisions)), tuple[str, ...]()
         if len(verdict) > SHORT:
-            verdict = f"Make {number_of(len(decisions), 'change')}"
+            verdict = "Change the configuration"
             steps = tuple(f"{capital(decision)}." for decision in decisions)
         if not left:
             less = advice.repairs[0].changes_promise

@@ -130,9 +130,9 @@ def _fatal_after(survey: Survey, first: Faults) -> str:
             fate = Verdict.of(answer, (*first, second)).fate
             is_complete &= fate is not Fate.UNKNOWN
             if fate in _FATAL:
-                fatal.append(written(second.step))
+                fatal.append(second.title)
     if fatal:
-        return "; ".join(fatal)
+        return " ".join(f"{title}." for title in fatal)
     return "none" if is_complete else "none is known"
 
 
