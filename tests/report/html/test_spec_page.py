@@ -48,6 +48,7 @@ class Queue(q.Spec):
 
     @q.each_step
     def one_at_a_time(self, after: "Queue") -> bool:
+        """Items leave one by one."""
         return len(self.items) - len(after.items) < 2
 '''
 
@@ -194,3 +195,8 @@ def test_the_end_of_the_stored_states_is_not_told_as_a_deadlock(window, queue):
     assert "not stored in the page" in window.locator(".none").text_content()
     window.goto(f"{queue.page.as_uri()}#spec-1-explorer/9.9/9")
     window.get_by_text("At the start").wait_for()
+
+
+def test_the_headline_says_in_words_what_fails(queue, two_phase):
+    assert queue.review.why.startswith("Violated: “Items leave one by one” — one-at-a-time of")
+    assert "Violated" not in two_phase.review.why

@@ -105,8 +105,17 @@ def spec_review(checked: Checked, render: Render, parts: Parts) -> SpecReview:
     ]
     mark = Mark.of_exit_code(CheckReport([replace(checked, written=Written())]).exit_code)
     why = text.verdict_line(checked.results).removeprefix(f"{mark.name}: ")
+    if mark is Mark.FAIL and (headline := _what_fails(specs)):
+        why = f"{headline} — {why}"
     source = checked.loaded.source
     return SpecReview(source, mark, why, specs, checked.notes, today(), [*parts.missing])
+
+
+def _what_fails(specs: Sequence[SpecPart]) -> str:
+    """The title of the run that refutes the first property that fails; empty without a run."""
+    first = next((row.run for s in specs for row in s.properties if row.mark is Mark.FAIL), None)
+    runs = (run for spec in specs for run in spec.runs if run.anchor == first)
+    return next((run.explanation.headline for run in runs), "")
 
 
 def _part(anchor: str, results: Sequence[Result], render: Render, parts: Parts) -> SpecPart:
