@@ -32,6 +32,7 @@ class LockServer(q.Spec):
 
     @q.action(fair="strong")
     def grant(self, client: Client) -> None:
+        """By the server."""
         q.require(self.free)
         self.receive(Message("request", sender=client))
         self.free = False

@@ -79,6 +79,7 @@ class Outbox(q.Spec):
 
     @q.refines(Billing)
     def keeps_promise(self) -> dict[str, object]:
+        """The customer pays for the orders in turn, and for none twice."""
         return {"placed": self.placed, "charges": [payment.order for payment in self.ledger]}
 
     @q.leads_to
@@ -91,7 +92,7 @@ class Outbox(q.Spec):
 
 
 class NoIdempotencyKey(Outbox, violates="keeps_promise"):
-    """The bank takes a repeated request for a new one."""
+    """The bank takes a repeated request for a new one, so the customer pays twice."""
 
     def is_new(self, payment: Payment) -> bool:
         return True

@@ -162,7 +162,7 @@ def test_a_title_has_at_most_two_lines():
 
 def test_faults_and_the_steps_that_the_original_would_not_take_are_tagged():
     assert {n: [tag.text for tag in tags] for n, tags in forgetful().tags().items()} == {
-        4: ["fault", "ToyConsensus refuses this step"],
+        4: ["fault", "only the broken spec allows this step"],
         7: ["violates agreement"],
     }
 
@@ -259,3 +259,17 @@ def test_values_are_read_back_from_json_and_from_itf():
             value = step.state[attribute.name]
             for data in (to_json(value), itf[attribute.name]):
                 assert from_json(data, attribute.type, instance.member) == value
+
+
+def test_the_title_of_a_refinement_quotes_its_mapping():
+    calls = [(name,) for name in ("place", "send", "send", "book", "book")]
+    run = played(spec("outbox", "NoIdempotencyKey"), *calls)
+    explanation = explain(*run, Context("keeps-promise", "it fails"))
+    assert explanation.headline.startswith("Violated: “The customer pays")
+    assert explanation.tags()[5][0].text == "only the broken spec gives this result"
+
+
+def test_a_docstring_names_the_lane_of_who_is_no_member():
+    calls = ("request", "client1"), ("grant", "client1"), ("time_out",)
+    steps = events(*played(spec("lock_server", "Impatient"), *calls))
+    assert [step.lane for step in steps] == ["client1", "server", "server"]

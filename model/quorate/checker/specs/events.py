@@ -4,13 +4,14 @@ A message is a record in a set, or what passes a `q.Network`. Nothing here affec
 only arranges pictures.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from quorate.checker.specs.cells import visible
 from quorate.spec.debugger import states_of
-from quorate.spec.instance import SpecInstance
+from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
 from quorate.spec.language import OrderedSort, Sort
 from quorate.spec.network import Network
@@ -45,7 +46,7 @@ def events(instance: SpecInstance, run: SpecRun) -> list[Event]:
     nodes = _node_sorts(instance)
     actors = [_actor(*pair, nodes) for pair in zip(run.steps, changed, strict=True)]
     others = _other_lanes(
-        [(s, c) for s, c, a in zip(run.steps, changed, actors, strict=True) if not a]
+        instance, [(s, c) for s, c, a in zip(run.steps, changed, actors, strict=True) if not a]
     )
     added: dict[Any, int] = {}
     result = []
@@ -142,7 +143,7 @@ def _network_lanes(
         for change in changed:
             if actor and not isinstance(change, Transfer):
                 changers.setdefault(change.path[0], set()).add(actor)
-    others = _other_lanes([pair for pair, actor in zip(steps, actors, strict=True) if not actor])
+    others = _other_lanes(instance, [p for p, actor in zip(steps, actors, strict=True) if not actor])
     lanes = []
     for (step, changed), actor in zip(steps, actors, strict=True):
         known = {lane for change in changed for lane in changers.get(change.path[0], ())}
@@ -193,9 +194,17 @@ def is_mail(change: Change) -> bool:
     return any(map(is_record, change.added + change.removed))
 
 
-def _other_lanes(steps: Sequence[tuple[SpecStep, Sequence[Change]]]) -> dict[str, str]:
+def _other_lanes(
+    instance: SpecInstance, steps: Sequence[tuple[SpecStep, Sequence[Change]]]
+) -> dict[str, str]:
     """The lane of each action that no member takes. Actions that change the same attribute share
-    one, which is named after its attributes, or after its action if that only moves messages."""
+    one. A docstring such as "By the server." names it. Otherwise it is named after its attributes,
+    or after its action if that only moves messages."""
+    said = {
+        action.name: found[1]
+        for action in instance.actions
+        if (found := re.match(r"By the ([\w -]+)\.", summary(action.function)))
+    }
     groups: list[tuple[set[str], set[str]]] = []
     for step, changed in steps:
         actions, names = {step.action}, {c.path[0] for c in changed if not is_mail(c)}
@@ -204,7 +213,8 @@ def _other_lanes(steps: Sequence[tuple[SpecStep, Sequence[Change]]]) -> dict[str
             actions, names = actions | group[0], names | group[1]
         groups.append((actions, names))
     return {
-        action: ("owner of " if names else "") + ", ".join(sorted(names or actions))
+        action: next((said[name] for name in (action, *sorted(actions)) if name in said), "")
+        or ("owner of " if names else "") + ", ".join(sorted(names or actions))
         for actions, names in groups
         for action in actions
     }

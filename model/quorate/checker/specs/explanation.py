@@ -200,7 +200,9 @@ class SpecExplanation:
             return self.ending.removesuffix(".")
         if violation.error:
             return next(self.conclusion()).removesuffix(".")
-        if said := summary(violation.method.function):
+        # A refinement wraps its mapping, and has a docstring that fits every refinement.
+        function = violation.method.function
+        if said := summary(inspect.unwrap(function)) or summary(function):
             return f"Violated: “{escaped(said.removesuffix('.'))}”"
         name = f"“{capital(violation.method.name.replace('_', ' '))}” is violated"
         if violation.method.role is Role.LEADS_TO:

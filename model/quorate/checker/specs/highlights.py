@@ -50,10 +50,10 @@ def departures(variant: SpecInstance, run: SpecRun) -> dict[int, str]:
             action = actions.get(step.action)
             after = python.step(action, state, step.arguments) if action else None
             if after is None:
-                found[number] = f"{spec.__name__} refuses this step"
+                found[number] = "only the broken spec allows this step"
                 break
             if not found and any(after[name] != step.state[name] for name in names):
-                found[number] = f"has another result in {spec.__name__}"
+                found[number] = "only the broken spec gives this result"
             state = after
     return found
 
