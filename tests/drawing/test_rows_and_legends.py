@@ -3,6 +3,7 @@
 import pytest
 
 from quorate.drawing.captions import legend
+from quorate.drawing.metrics import text_width, together, wrapped
 from quorate.drawing.rows import Bar, Rows, Sign, runs
 from quorate.drawing.shapes import Box, Line, Meaning, Words
 
@@ -77,3 +78,7 @@ def test_a_legend_goes_on_below_where_there_is_no_room() -> None:
     assert len({shape.y for shape in wide.shapes if isinstance(shape, Words)}) == 1
     assert len({shape.y for shape in narrow.shapes if isinstance(shape, Words)}) == 4
     assert narrow.height > wide.height
+
+
+def test_a_time_stays_with_its_unit() -> None:
+    assert wrapped("after 60 s,", text_width("after 60 ", 10), 10) == ("after", together("60 s,"))
