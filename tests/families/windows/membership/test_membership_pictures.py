@@ -12,6 +12,7 @@ from hypothesis import given
 
 from quorate.drawing.dot import dot_source, fits_a_page
 from quorate.drawing.layout import svg
+from quorate.drawing.looks import COLOURS, Look
 from quorate.drawing.metrics import wrapped
 from quorate.drawing.shapes import Block, Box, Line, Words
 from quorate.families.windows.membership.picture.diagram import cutouts, diagram
@@ -198,3 +199,10 @@ def test_a_run_in_rows_has_a_cutout_for_each_row():
 def test_the_last_row_is_framed_only_if_the_run_refutes_a_claim(outcome, framed):
     shapes = diagram(long_walk(), outcome).block.shapes
     assert any(isinstance(s, Words) and s.lines == ("refutes the claim",) for s in shapes) == framed
+
+
+@pytest.mark.parametrize(("step", "look"), [(0, Look.ACTIVE), (1, Look.WRONG)])
+def test_a_split_brain_has_the_colours_of_every_family(step, look):
+    boxes = (s for s in diagram(witness_counts_twice()).block.shapes if isinstance(s, Box))
+    fills = {box.fill for box in boxes if re.fullmatch(rf"step {step} node \d+", box.key)}
+    assert fills == {COLOURS[look][0]}

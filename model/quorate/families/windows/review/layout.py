@@ -53,7 +53,7 @@ def _of_membership(cluster: Cluster, seen: Situation) -> ClusterState:
         lost = [peer for peer in seen.up if not seen.reaches(node, peer)]
         cut = f", cut off from {names.listed(lost)}" if lost else ""
         if node not in seen.running:
-            return PartState(Look.IDLE, f"in no cluster{cut}", is_cut_off=bool(lost))
+            return PartState(Look.WAITING, f"in no cluster{cut}", is_cut_off=bool(lost))
         if len(seen.partitions) > 1:
             return PartState(Look.WRONG, f"in one of several clusters{cut}", (), bool(lost))
         return PartState(Look.ACTIVE, f"in the cluster{cut}", is_cut_off=bool(lost))

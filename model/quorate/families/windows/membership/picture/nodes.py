@@ -49,7 +49,7 @@ def frame(condition: Condition, look: styles.Look | None) -> Box:
     if condition is Condition.DOWN:
         return Box("", 0, 0, 0, 0, DOWN_FILL, FRAME, 0.8, "dashed")
     if look is None:
-        return Box("", 0, 0, 0, 0, pen=0.8)
+        return Box("", 0, 0, 0, 0, styles.OUTSIDE_FILL, pen=0.8, meaning=styles.OUTSIDE)
     return Box("", 0, 0, 0, 0, look.fill, pen=0.8, meaning=styles.CLUSTER)
 
 

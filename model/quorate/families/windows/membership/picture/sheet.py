@@ -184,7 +184,9 @@ class View:
         return cuts(self.sheet.cluster.node_names, network, self.situation)
 
     def look(self, partition: frozenset[str]) -> Look:
-        return self.sheet.looks[self.step][partition]
+        """A split brain looks wrong whatever the claim is, as it does on the map."""
+        look = self.sheet.looks[self.step][partition]
+        return look.as_wrong() if len(self.situation.partitions) > 1 else look
 
     def name_of(self, partition: frozenset[str]) -> str:
         """Clusters are numbered only while several run."""

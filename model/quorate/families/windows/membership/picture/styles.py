@@ -1,4 +1,4 @@
-"""How the pictures of membership look. A running cluster keeps its look from moment to moment."""
+"""How the pictures of membership look. A running cluster keeps its frame in every moment."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -6,7 +6,8 @@ from itertools import count
 from typing import TypeAlias
 
 from quorate.drawing.captions import box_meaning
-from quorate.drawing.looks import CUT
+from quorate.drawing.looks import COLOURS, CUT
+from quorate.drawing.looks import Look as NodeLook
 from quorate.drawing.shapes import ACTS, SHEET, Box, Line, Meaning
 from quorate.families.windows.membership.situation import Situation
 from quorate.families.windows.names import ClusterNames
@@ -15,7 +16,7 @@ from quorate.families.windows.names import ClusterNames
 @dataclass(frozen=True)
 class Look:
     """The colours of a cluster's nodes and of the ground around them. The style and number of the
-    frames say the same in black and white."""
+    frames tell clusters apart."""
 
     number: int
     fill: str
@@ -29,14 +30,19 @@ class Look:
         suffixes = {} if self.number % 100 in {11, 12, 13} else {1: "st", 2: "nd", 3: "rd"}
         return f"{self.number}{suffixes.get(self.number % 10, 'th')} cluster"
 
+    def as_wrong(self) -> "Look":
+        return replace(self, fill=WRONG_FILL, ground="#FDEFF2")
 
-LOOKS = (
-    Look(1, "#56B4E9", "#E1F1FB", "solid", 1),
-    Look(2, "#F0E442", "#FCFAD9", "solid", 2),
-    Look(3, "#CC79A7", "#F7E7F0", "dashed", 1),
-    Look(4, "#B3A2E0", "#EEEAF8", "dotted", 1),
+
+RUNNING_FILL, OUTSIDE_FILL, WRONG_FILL = (
+    COLOURS[look][0] for look in (NodeLook.ACTIVE, NodeLook.WAITING, NodeLook.WRONG)
 )
-"""Further clusters have the colours of the last."""
+
+LOOKS = tuple(
+    Look(number, RUNNING_FILL, "#EEF7FD", *frames)
+    for number, frames in enumerate((("solid", 1), ("solid", 2), ("dashed", 1), ("dotted", 1)), 1)
+)
+"""Further clusters have the frame of the last."""
 
 Looks: TypeAlias = Mapping[frozenset[str], Look]
 """The look of each partition at one moment."""
@@ -70,6 +76,7 @@ def _after(before: Looks, partitions: Sequence[frozenset[str]]) -> Looks:
 
 
 CLUSTER = Meaning("cluster", in_place=True)
+OUTSIDE = Meaning("member", in_place=True)
 NO_CONNECTION = "no connection"
 ACTING = box_meaning("takes part in this step", 20, "transparent", ACTS, 2.4)
 
