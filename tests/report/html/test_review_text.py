@@ -1,14 +1,13 @@
 """The review page does not contradict itself."""
 
 from dataclasses import replace
-from unittest.mock import Mock
 
 import pytest
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Outcome
 from quorate.errors import InputError, Place
-from quorate.report.html.answers import Answer, completed, what_to_change
+from quorate.report.html.answers import Answer, completed
 from quorate.report.html.pages import today
 from quorate.report.html.review import page
 from quorate.report.text.questions import Mark
@@ -75,11 +74,3 @@ def test_an_accepted_finding_is_shown_with_its_reason():
     assert '<li class="accepted">' in text
     assert "<p>Accepted: &lt;b&gt;the site closes</p>" in text
     assert "No requirement fails, with 1 accepted finding." in text
-
-
-def test_a_long_repair_is_not_counted_since_one_decision_may_have_several_parts():
-    repair = Mock(decisions=[", then ".join(["remove a constraint"] * 6)], changes_promise=False)
-    advice = Mock(failing=["claim"], not_helped=(), not_finished=(), repairs=[repair])
-    answer = what_to_change(advice, [])
-    assert answer.verdict == "Change the configuration"
-    assert answer.more[0].startswith("Remove a constraint, then")

@@ -61,3 +61,11 @@ def test_an_unfinished_search_names_the_command_that_finishes_it(changes):
     proposed = advice(("c", "d"), changes, not_finished=("d",))
     sentence = what_to_change(proposed, []).sentence
     assert sentence.endswith(f"The search ended early. To search to the end: {command}")
+
+
+def test_a_long_repair_is_not_counted_since_one_decision_may_have_several_parts():
+    decision = ", then ".join(["remove a constraint"] * 6)
+    repair = Repair(None, (decision,), frozenset("c"), {}, Commands(), "")
+    answer = what_to_change(advice(("c",), (repair,)), [])
+    assert answer.verdict == "Change the configuration"
+    assert answer.more[0].startswith("Remove a constraint, then")
