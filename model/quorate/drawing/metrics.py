@@ -11,7 +11,9 @@ from collections.abc import Mapping
 from functools import lru_cache
 
 _PRINTABLE = range(32, 127)
-_SUM = re.compile(r"\d+(?: \+ \d+)* of (?:at most )?\d+(?: votes?)?|quorum is \d+|\d+ (?:m?s|min|h)\b")
+_SUM = re.compile(
+    r"\d+(?: \+ \d+)* of (?:at most )?\d+(?: votes?)?|quorum is \d+|\d+ (?:m?s|min|h)\b"
+)
 """Sums and times stay on one line if possible, because they are hard to read across two."""
 
 

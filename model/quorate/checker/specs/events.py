@@ -143,7 +143,9 @@ def _network_lanes(
         for change in changed:
             if actor and not isinstance(change, Transfer):
                 changers.setdefault(change.path[0], set()).add(actor)
-    others = _other_lanes(instance, [p for p, actor in zip(steps, actors, strict=True) if not actor])
+    others = _other_lanes(
+        instance, [p for p, actor in zip(steps, actors, strict=True) if not actor]
+    )
     lanes = []
     for (step, changed), actor in zip(steps, actors, strict=True):
         known = {lane for change in changed for lane in changers.get(change.path[0], ())}
