@@ -25,7 +25,7 @@ repairs a claim."""
 MANY = 10
 """If several changes are equally small, this many are enough to choose from."""
 
-ALL_TRIED = "Every single change and every pair of changes was tried"
+ALL_TRIED = "Every single change and every pair of changes that quorate knows was tried"
 NO_TIME = "There was no time to try every change."
 NO_EDITS = "No changes are known for this kind of file, so none was tried."
 
@@ -159,12 +159,13 @@ def find_advice(
     advice = without_search(loaded, results)
     if not has_edits(loaded):
         return replace(advice, tried=NO_EDITS, not_finished=())
-    if not advice.failing:
-        return replace(advice, tried=f"{ALL_TRIED}.", not_finished=())
     shared = SharedAnswers(family)
     for result in results:
         shared.add(result)
     decide = partial(solve, limits=limits, progress=progress, shared=shared)
+    if not advice.failing:
+        forgotten = _precaution(loaded, results, decide, until)
+        return replace(advice, tried=f"{ALL_TRIED}.", not_finished=(), forgotten=forgotten)
     repairs, is_decided = list[Repair](), True
     in_turn = cache(partial(_one_by_one, loaded, results, decide, until))
     is_several = len(advice.failing) > 1
@@ -189,6 +190,24 @@ def find_advice(
         repairs += in_turn()
     tried = f"{ALL_TRIED}{'' if is_decided else ', but not all could be decided'}."
     return replace(advice, repairs=tuple(repairs), tried=tried, not_finished=())
+
+
+def _precaution(
+    loaded: Loaded[Any], results: Sequence[Result], decide: _Decide, until: float
+) -> Repair | None:
+    before = by_title(results)
+    for edit, reason in loaded.family.precautions(loaded.config):
+        if monotonic() > until:
+            break
+        after = decide(Selection(loaded.family, edit.config))
+        comparison = Comparison(before, by_title(after))
+        if _warnings(comparison.after) < _warnings(before) and _is_repaired(comparison, after):
+            return replace(_repair(loaded, [edit], comparison, ()), reason=reason)
+    return None
+
+
+def _warnings(results: Mapping[str, Result]) -> set[str]:
+    return {title for title, result in results.items() if result.outcome is Outcome.OPEN}
 
 
 def _is_long(advice: Advice, repair: Repair) -> bool:
@@ -289,10 +308,13 @@ def _is_repaired(
     A promise may come to share an assumption of another, as a file system does with the disk that
     it is made to follow."""
 
-    def promise(claim: Claim) -> object:
-        return claim.expectation, claim.sentence, claim.provided and claim.provided.sentence
+    def is_same(old: Claim, new: Claim) -> bool:
+        same_words = (old.expectation, old.sentence) == (new.expectation, new.sentence)
+        return same_words and new.provided in {None, old.provided}
 
     def assumptions(claim: Claim) -> set[str]:
+        if claim.is_assumption_checked:
+            return set()
         return set(claim.assumptions or [claim.assuming]) - {""}
 
     before, after = comparison.before, comparison.after
@@ -301,7 +323,7 @@ def _is_repaired(
     }
     undecided = {result.claim for result in results if result.outcome is Outcome.UNDECIDED}
     for title, old in before.items():
-        is_made = title in after and promise(after[title].claim) == promise(old.claim)
+        is_made = title in after and is_same(old.claim, after[title].claim)
         if old.is_promised and not (is_made and assumptions(after[title].claim) <= assumed):
             return False
         is_failing = old.as_expected is False and title not in left

@@ -76,6 +76,8 @@ class ClaimWording:
     """An unusual assumption."""
     assumptions: tuple[str, ...] = field(default=(), compare=False)
     """Each of them, if `assuming` joins several."""
+    is_assumption_checked: bool = field(default=False, compare=False)
+    """The numbers in the files support it, so `advise` may offer a change that brings it."""
     sources: tuple[str, ...] = ()
     """Where the rule comes from."""
     label: str = ""

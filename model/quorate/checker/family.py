@@ -213,6 +213,11 @@ class ClaimSource(Protocol[C]):
         """The configurations that are one decision away, which `advise` tries."""
         return ()
 
+    def precautions(self, config: C) -> Iterable[tuple[Edit[C], str]]:
+        """Edits against what is only a warning, each with its reason. If nothing fails, `advise`
+        offers the first that ends a warning and harms nothing."""
+        return ()
+
     def symmetry_class(self, claim: Claim) -> Hashable | None:
         """A key that is equal only for claims with the same answer, even about different
         configurations, so that `audit` decides one for all."""

@@ -1,16 +1,18 @@
 """The settings of corosync.conf, by their paths. The names are those of corosync.conf(5),
 votequorum(5), corosync-qdevice(8) and exec/coroparse.c, of corosync 2.4 and 3.1."""
 
-from collections.abc import Iterable
 from importlib import resources
-from typing import Any, Literal
+from typing import Literal
 
-from quorate.families.kit.settings import Entry, Harmless, Modelled, SettingsTable, Touches
-
-
-def _in(section: str, keys: str) -> str:
-    return " ".join(f"{section}.{key}" for key in keys.split())
-
+from quorate.families.kit.settings import (
+    Entry,
+    Harmless,
+    Modelled,
+    SettingsTable,
+    Touches,
+    exported_names,
+    within,
+)
 
 _OWN_NETWORK = Harmless("it tunes or secures a link, and any link may fail")
 _PACE = Harmless("it paces the protocol, and the model has no clock")
@@ -19,32 +21,32 @@ SETTINGS = SettingsTable[Literal["all"]](
     "setting of corosync.conf",
     "all",
     (
-        Entry(_in("quorum", "provider expected_votes votes"), Modelled("V1")),
+        Entry(within("quorum", "provider expected_votes votes"), Modelled("V1")),
         Entry("quorum.two_node", Modelled("V6")),
         Entry("quorum.wait_for_all", Modelled("V7")),
         Entry("quorum.last_man_standing", Modelled("V8")),
-        Entry(_in("quorum", "auto_tie_breaker auto_tie_breaker_node"), Modelled("V9")),
-        Entry(_in("quorum.device", "model votes net.host net.tls"), Modelled("D1")),
-        Entry(_in("quorum.device.net", "algorithm tie_breaker"), Modelled("D3")),
+        Entry(within("quorum", "auto_tie_breaker auto_tie_breaker_node"), Modelled("V9")),
+        Entry(within("quorum.device", "model votes net.host net.tls"), Modelled("D1")),
+        Entry(within("quorum.device.net", "algorithm tie_breaker"), Modelled("D3")),
         Entry("quorum.device.net.keep_active_partition_tie_breaker", Modelled("D3"), since=(3,)),
-        Entry(_in("nodelist.node", "name nodeid quorum_votes ring[0-7]_addr"), Modelled("V1")),
-        Entry(_in("totem", "cluster_name clear_node_high_bit"), Modelled("V9")),
-        Entry(_in("totem", "token token_coefficient consensus"), Modelled("T1")),
-        Entry(_in("quorum.device", "timeout sync_timeout"), Modelled("T1")),
+        Entry(within("nodelist.node", "name nodeid quorum_votes ring[0-7]_addr"), Modelled("V1")),
+        Entry(within("totem", "cluster_name clear_node_high_bit"), Modelled("V9")),
+        Entry(within("totem", "token token_coefficient consensus"), Modelled("T1")),
+        Entry(within("quorum.device", "timeout sync_timeout"), Modelled("T1")),
         Entry(
-            _in("quorum", "allow_downscale expected_votes_tracking device.master_wins"),
+            within("quorum", "allow_downscale expected_votes_tracking device.master_wins"),
             Touches("all", ("0",)),
         ),
         Entry("quorum.device.heuristics.mode", Touches("all", ("off", "no", "0"))),
         Entry(
-            _in("quorum.device.heuristics", "timeout sync_timeout interval exec_*"),
+            within("quorum.device.heuristics", "timeout sync_timeout interval exec_*"),
             Harmless("heuristics run only with a mode"),
         ),
-        Entry(_in("quorum", "last_man_standing_window leaving_timeout"), _PACE),
+        Entry(within("quorum", "last_man_standing_window leaving_timeout"), _PACE),
         Entry("quorum.device.net.connect_timeout", _PACE),
-        Entry(_in("quorum.device.net", "port force_ip_version"), _OWN_NETWORK),
+        Entry(within("quorum.device.net", "port force_ip_version"), _OWN_NETWORK),
         Entry(
-            _in(
+            within(
                 "totem",
                 "token_warning token_retransmit token_retransmits_before_loss_const hold join "
                 "send_join merge downcheck fail_recv_const seqno_unchanged_const window_size "
@@ -54,7 +56,7 @@ SETTINGS = SettingsTable[Literal["all"]](
             _PACE,
         ),
         Entry(
-            _in(
+            within(
                 "totem",
                 "secauth crypto_model crypto_hash crypto_cipher keyfile key link_mode netmtu "
                 "transport ip_version ip_dscp knet_compression_model knet_compression_threshold "
@@ -63,7 +65,7 @@ SETTINGS = SettingsTable[Literal["all"]](
             _OWN_NETWORK,
         ),
         Entry(
-            _in(
+            within(
                 "totem.interface",
                 "linknumber ringnumber bindnetaddr broadcast mcastaddr mcastport ttl "
                 "member.memberaddr knet_link_priority knet_ping_interval knet_ping_timeout "
@@ -72,7 +74,7 @@ SETTINGS = SettingsTable[Literal["all"]](
             _OWN_NETWORK,
         ),
         Entry(
-            _in(
+            within(
                 "totem",
                 "rrp_mode rrp_problem_count_timeout rrp_problem_count_threshold crypto_type "
                 "rrp_problem_count_mcast_threshold rrp_token_expired_timeout vsftype "
@@ -82,7 +84,7 @@ SETTINGS = SettingsTable[Literal["all"]](
             removed=(3,),
         ),
         Entry(
-            _in("totem", "version config_version cluster_uuid nodeid"),
+            within("totem", "version config_version cluster_uuid nodeid"),
             Harmless("it identifies the file or its node, and the nodelist has the ids that count"),
         ),
         Entry("logging.* uidgid.* nozzle.*", Harmless("logs, access and tunnels have no vote")),
@@ -95,19 +97,6 @@ SETTINGS = SettingsTable[Literal["all"]](
         ),
     ),
 )
-
-
-def awk_pattern(names: Iterable[str]) -> str:
-    """Matches just what these patterns of a table do."""
-    options = (name.replace(".", "[.]").replace("*", ".*") for name in names)
-    return f"/^({'|'.join(options)})$/"
-
-
-def exported_names(table: SettingsTable[Any], *, harmless: bool) -> str:
-    """The pattern of the settings that an export leaves out, or of those that it copies."""
-    return awk_pattern(
-        name for name, entry in table.names() if isinstance(entry.effect, Harmless) == harmless
-    )
 
 
 def export_program() -> str:

@@ -9,7 +9,8 @@ from itertools import combinations
 from typing import ClassVar, Literal, Self, TypeAlias, assert_never, get_args
 
 from quorate.errors import Place
-from quorate.families.kit.settings import Unmodelled
+from quorate.families.kit.settings import Condition, Unmodelled
+from quorate.families.kit.stored import optional
 
 MOST_NODES = 64
 MOST_FAULTS = 64
@@ -169,6 +170,7 @@ class Cluster:
     """Whether it is a fault to cut off a node that has lost all others already."""
     status_name: ClassVar[str] = "one"
     """What users have to give for `now`."""
+    survival_question: ClassVar[str] = "Does the cluster survive {}?"
 
     name: str
     nodes: tuple[Host, ...]
@@ -178,6 +180,7 @@ class Cluster:
     risks: tuple[Risk, ...] = ()
     promises: Promises = Promises()
     unmodelled: tuple[Unmodelled, ...] = ()
+    conditions: tuple[Condition, ...] = optional(())
     accepted: tuple[Accepted, ...] = field(default=(), compare=False)
     availabilities: tuple[Availability, ...] = field(default=(), compare=False)
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)

@@ -1,9 +1,11 @@
 """A cluster and its counterexamples, as the map of a review shows them."""
 
+from collections.abc import Sequence
+
 from quorate.checker.layout import ClusterState, Layout, PartState, PlacedNode, PlacedWitness
 from quorate.drawing.looks import Look
 from quorate.families.kit.cluster import Cluster
-from quorate.families.kit.runs import Cell, Counterexample, named
+from quorate.families.kit.runs import Cell, Counterexample, Row, named
 
 
 def layout_of(cluster: Cluster) -> Layout:
@@ -21,14 +23,14 @@ def layout_of(cluster: Cluster) -> Layout:
 def states_of(explanation: object) -> list[ClusterState]:
     if not isinstance(explanation, Counterexample):
         return []
-    table, states = explanation.table, []
-    for row in table.rows:
-        sides = {cell.partition for cell in row.cells if cell.look is not Look.DOWN} - {frozenset()}
-        cells = zip(table.columns, row.cells, strict=True)
-        nodes = {name: _state(cell, name, is_split=len(sides) > 1) for name, cell in cells}
-        witness = _state(row.witness, "", is_split=False) if row.witness else None
-        states.append(ClusterState(nodes, witness))
-    return states
+    return [state_of(explanation.table.columns, row) for row in explanation.table.rows]
+
+
+def state_of(columns: Sequence[str], row: Row) -> ClusterState:
+    sides = {cell.partition for cell in row.cells if cell.look is not Look.DOWN} - {frozenset()}
+    cells = zip(columns, row.cells, strict=True)
+    nodes = {name: _state(cell, name, is_split=len(sides) > 1) for name, cell in cells}
+    return ClusterState(nodes, _state(row.witness, "", is_split=False) if row.witness else None)
 
 
 def _state(cell: Cell, name: str, *, is_split: bool) -> PartState:
@@ -36,6 +38,4 @@ def _state(cell: Cell, name: str, *, is_split: bool) -> PartState:
     if is_cut_off:
         others = sorted(cell.partition - {name})
         lines.append(f"with {named(others)}" if others else "alone")
-    if cell.cause:
-        lines.append(f"cause: {cell.cause}")
-    return PartState(cell.look, ", ".join(dict.fromkeys(lines)), cell.roles, is_cut_off)
+    return PartState(cell.look, ", ".join(dict.fromkeys(lines)), cell.roles, is_cut_off, cell.cause)

@@ -1,6 +1,7 @@
 """Whether two names or addresses are one machine. Nothing is looked up on the network."""
 
 import re
+from functools import lru_cache
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
 _URL = re.compile(r"(?:[a-z+]++:)?//(?:.*@)?([^/?]*+)")
@@ -11,7 +12,7 @@ def same_machine(one: str, other: str) -> bool:
     """Each is a name or an address, perhaps with a port, a prefix length or in a URL. A name
     without a domain is taken for the same name in any domain. False means only that the texts do
     not show it: one machine can have several names and addresses."""
-    first, second = _host(one), _host(other)
+    first, second = host_of(one), host_of(other)
     if isinstance(first, str) and isinstance(second, str):
         shorter, longer = sorted((first, second), key=len)
         return bool(shorter) and f"{longer}.".startswith(f"{shorter}.")
@@ -21,14 +22,16 @@ def same_machine(one: str, other: str) -> bool:
 def is_named_after(text: str, machine: str) -> bool:
     """Whether a name such as oak-ipmi or vm_oak has that of the machine among its words. Domains do
     not count."""
-    own, name = _host(text), _host(machine)
+    own, name = host_of(text), host_of(machine)
     if not (isinstance(own, str) and isinstance(name, str)):
         return False
     words, wanted = (re.sub(r"[\W_]", "-", host.partition(".")[0]) for host in (own, name))
     return len(wanted) > 2 and f"-{wanted}-" in f"-{words}-"
 
 
-def _host(text: str) -> str | IPv4Address | IPv6Address:
+@lru_cache(maxsize=1024)
+def host_of(text: str) -> str | IPv4Address | IPv6Address:
+    """Without its scheme, user, password, port or path."""
     text = text.strip().lower()
     text = url[1] if (url := _URL.match(text)) else text.rpartition("@")[2].partition("/")[0]
     if with_port := _WITH_PORT.fullmatch(text):

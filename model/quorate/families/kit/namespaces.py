@@ -38,7 +38,7 @@ class DaemonError(QuorateError):
 
 
 def search_path() -> str:
-    # Debian keeps the programs of PostgreSQL off the PATH.
+    # Debian keeps the server of PostgreSQL off the PATH.
     postgresql = sorted(map(str, Path("/usr/lib/postgresql").glob("*/bin")), reverse=True)
     folders = (*os.get_exec_path(), "/usr/sbin", "/sbin", *postgresql)
     return os.pathsep.join(filter(os.path.isabs, folders))

@@ -92,12 +92,12 @@ def promised(cluster: Cluster) -> Iterator[Promise]:
     for faults in promises.in_order:
         what = ", then ".join(_in_words(cluster, fault) for fault in faults)
         kinds = tuple((fault,) for fault in faults)
-        yield _promise(f"survives-{'-then-'.join(faults)}", what, Faults(kinds))
+        yield _promise(cluster, f"survives-{'-then-'.join(faults)}", what, Faults(kinds))
     if promises.any_two:
         yield _any_two(cluster)
     others = promises.in_order or promises.any_two or promises.what_if
     if others or any(map(promises.times, DEFAULT_PROMISES)):
-        yield from (_about_risk(risk) for risk in cluster.risks if not risk.accepted)
+        yield from (_about_risk(cluster, risk) for risk in cluster.risks if not risk.accepted)
     for name, steps in promises.what_if:
         what, topic = (
             f"the steps {'; '.join(steps)}",
@@ -108,7 +108,7 @@ def promised(cluster: Cluster) -> Iterator[Promise]:
 
 def on_request(cluster: Cluster) -> Iterator[Promise]:
     """The risks that are accepted."""
-    return (_about_risk(risk) for risk in cluster.risks if risk.accepted)
+    return (_about_risk(cluster, risk) for risk in cluster.risks if risk.accepted)
 
 
 def can_happen(cluster: Cluster, fault: Fault) -> bool:
@@ -131,8 +131,8 @@ def _in_words(cluster: Cluster, fault: Fault, times: int = 1) -> str:
     return words.format(times=times, witness=cluster.witness_name)
 
 
-def _promise(name: str, what: str, faults: Faults) -> Promise:
-    return Promise(name, what, faults, f"Does the cluster survive {what}?")
+def _promise(cluster: Cluster, name: str, what: str, faults: Faults) -> Promise:
+    return Promise(name, what, faults, cluster.survival_question.format(what))
 
 
 def _repeated(cluster: Cluster, fault: Fault, times: int) -> Promise:
@@ -142,15 +142,17 @@ def _repeated(cluster: Cluster, fault: Fault, times: int) -> Promise:
     limits = {"crash": count, "isolation": isolations, "witness": 1, "site": sites}
     most = limits.get(fault, count - 1)
     faults = Faults(((fault,),) * max(1, min(times, most)))
-    promise = _promise(f"survives-{fault}({times})", _in_words(cluster, fault, times), faults)
+    promise = _promise(
+        cluster, f"survives-{fault}({times})", _in_words(cluster, fault, times), faults
+    )
     topic, rank = promise.topic, 2 + [*DEFAULT_PROMISES].index(fault)
     manual = [written(site.name) for site in cluster.sites if site.manual_failover]
     has_both = cluster.promises.times("crash") == cluster.promises.times("isolation") == 1
     if fault == "site" and manual:
         exception = f"failover to {enumerated(manual)} is manual"
-        topic = f"Does the cluster survive {promise.what} ({exception})?"
+        topic = cluster.survival_question.format(f"{promise.what} ({exception})")
     elif fault in {"crash", "isolation"} and has_both and count > 1:
-        topic, rank = "Does the cluster survive a node that crashes or is cut off?", 1
+        topic, rank = cluster.survival_question.format("a node that crashes or is cut off"), 1
     return replace(promise, topic=topic, topic_rank=rank)
 
 
@@ -160,12 +162,12 @@ def _any_two(cluster: Cluster) -> Promise:
     if cluster.witness:
         kinds.append("path")
     faults = Faults((tuple(kinds), tuple(kinds)), different=True)
-    return _promise("survives-any-two-faults", "any two faults", faults)
+    return _promise(cluster, "survives-any-two-faults", "any two faults", faults)
 
 
-def _about_risk(risk: Risk) -> Promise:
+def _about_risk(cluster: Cluster, risk: Risk) -> Promise:
     faults = Faults((("risk",),), risk=risk.name)
-    return _promise(f"survives-risk({risk.name})", f"the loss of {risk.name}", faults)
+    return _promise(cluster, f"survives-risk({risk.name})", f"the loss of {risk.name}", faults)
 
 
 def promising(cluster: _C, name: str) -> _C | None:

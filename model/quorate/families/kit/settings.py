@@ -4,12 +4,12 @@ A reader looks up every setting that it meets. `S` is the family's own type for 
 such as those about one resource.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass
 from fnmatch import fnmatchcase
 from functools import cached_property
 from pathlib import PurePath
-from typing import Generic, TypeAlias, TypeVar
+from typing import Any, Generic, TypeAlias, TypeVar
 
 from quorate.checker.claim import Claim
 from quorate.errors import Place
@@ -27,11 +27,13 @@ Version: TypeAlias = tuple[int, ...]
 class Unmodelled:
     """A setting of one cluster that the model does not read. `reason` is a sentence without its
     full stop. It makes the `claims` UNKNOWN, which are named without their arguments; all, if there
-    are none. A family with other ways to say what is affected derives a class."""
+    are none. A family with other ways to say what is affected derives a class. A setting that
+    `only_spoils` the claims leaves their refutations valid, and the answers of `what-if`."""
 
     reason: str
     _: KW_ONLY
     claims: tuple[str, ...] = optional(())
+    only_spoils: bool = optional(False)
     place: Place | None = unstored_place()
 
     def affects(self, claim: Claim) -> bool:
@@ -43,6 +45,15 @@ class Unmodelled:
             return self.reason
         file = escaped(PurePath(self.place.source).name)
         return f"{self.reason} ({file}, line {self.place.line})"
+
+
+@dataclass(frozen=True)
+class Condition:
+    """Something that the files leave open, and that proofs of the `claims` rest on. `what` follows
+    "if", and the claims are named as for `Unmodelled`."""
+
+    what: str
+    claims: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -81,6 +92,11 @@ class Entry(Generic[S]):
         """True for an unknown version."""
         is_removed = bool(self.removed) and version >= self.removed
         return not version or (version >= self.since and not is_removed)
+
+
+def within(section: str, keys: str) -> str:
+    """The `Entry.names` of these keys of a section."""
+    return " ".join(f"{section}.{key}" for key in keys.split())
 
 
 @dataclass(frozen=True)
@@ -129,3 +145,16 @@ def unmodelled(
     verb = "know" if table.entry(name) is None else "model"
     reason = f"quorate does not {verb} the {table.kind} {shortened(name)}"
     return Unmodelled(reason, claims=claims, place=place)
+
+
+def awk_pattern(names: Iterable[str]) -> str:
+    """Matches just what these patterns of a table do."""
+    options = (name.replace(".", "[.]").replace("*", ".*") for name in names)
+    return f"/^({'|'.join(options)})$/"
+
+
+def exported_names(table: SettingsTable[Any], *, harmless: bool) -> str:
+    """The pattern of the settings that an export leaves out, or of those that it copies."""
+    return awk_pattern(
+        name for name, entry in table.names() if isinstance(entry.effect, Harmless) == harmless
+    )

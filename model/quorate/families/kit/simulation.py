@@ -1,24 +1,35 @@
 """`what-if` for a `ClusterSpec`: after each step, its actions run in every order until none can."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from functools import partial
+from functools import lru_cache, partial
 from graphlib import CycleError, TopologicalSorter
 from typing import Any, TypeAlias
 
 from quorate.checker.family import Loaded
-from quorate.families.kit.runs import RunTable
+from quorate.families.kit.cluster import Cluster, Risk
+from quorate.families.kit.layout import state_of
+from quorate.families.kit.runs import RunTable, named
 from quorate.families.kit.scenario import ask, listed
 from quorate.families.kit.spec import ClusterSpec, Node
-from quorate.families.kit.steps import count_past, titles_of
-from quorate.families.kit.what_if import course_of, leaving_no_node
+from quorate.families.kit.steps import (
+    Situation,
+    UnknownStep,
+    after_risk,
+    count_past,
+    read_steps,
+    titles_of,
+)
+from quorate.families.kit.what_if import course_of, leaving_no_node, losses_of
 from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
-from quorate.spec.instance import Method, SpecInstance
-from quorate.spec.interpreter import Interpreter, SpecState, key
+from quorate.spec.instance import MISSING, Method, SpecInstance
+from quorate.spec.interpreter import Interpreter, SpecState
 from quorate.spec.language import Role
+from quorate.spec.types import frozen
 from quorate.text import capital, written
 
 MOST_STATES = 2000
+_MOST_REMEMBERED, _MOST_IN_A_LINE = 5000, 3
 START = "All nodes run."
 
 Run: TypeAlias = tuple[SpecState, ...]
@@ -29,23 +40,67 @@ class Undecided(Exception):
     """Its text says why the outcomes are not known."""
 
 
+class _Graph:
+    """The steps of a spec's actions. They are remembered, since the questions of a map or of
+    `availability` lead through the same states."""
+
+    def __init__(self, instance: SpecInstance) -> None:
+        self._python, self._actions = Interpreter(instance), instance.with_role(Role.ACTION)
+        self._varying = [
+            a.name for a in instance.attributes if not a.is_constant or a.start is MISSING
+        ]
+        self._following: dict[object, dict[object, SpecState]] = {}
+        self.initial = [*self._python.initial_states()]
+
+    def key(self, state: SpecState) -> object:
+        return tuple(frozen(state[name]) for name in self._varying)
+
+    def following(self, key: object, state: SpecState) -> dict[object, SpecState]:
+        """By their keys."""
+        if key not in self._following:
+            if len(self._following) == _MOST_REMEMBERED:
+                self._following.clear()
+            steps = (s for action in self._actions for s in self._python.steps_of(action, state))
+            self._following[key] = {self.key(step.state): step.state for step in steps}
+        return self._following[key]
+
+
+_graph = lru_cache(maxsize=1)(_Graph)
+
+
+def _change_to(situation: Situation, spec: ClusterSpec) -> None:
+    running = {node for node in Node if node.name in situation.running}
+    if stopping := spec.up - running:
+        spec.halt(stopping)
+    if starting := running - spec.up:
+        spec.resume(starting)
+    spec.isolated = {node for node in Node if node.name in situation.isolated}
+    for number, names in enumerate(sorted(situation.networks, key=sorted)):
+        spec.partition.update({node: number for node in Node if node.name in names})
+
+
 @dataclass(frozen=True)
 class Simulation:
-    """Of an `instance` with `GivenSteps`. `service` is as in `SpecFamily`, and `table` shows events
-    with the states after them. `try_losses` gives the `stops` of `leaving_no_node`."""
+    """Of an `instance` of a `ClusterSpec`. `service` is as in `SpecFamily`, and `table` shows
+    events with the states after them. `why_down` explains the spec in a state without service."""
 
     instance: SpecInstance
     service: str
     table: Callable[[Sequence[str], Sequence[SpecState]], RunTable]
-    try_losses: Callable[[], Mapping[str, bool | None]] = dict
+    why_down: Callable[[Any], str] = lambda _: ""
 
     def answer(self, loaded: Loaded[Any], texts: Sequence[str]) -> WhatIf:
         """Raises `Undecided`."""
         titles, past = titles_of(texts, START), count_past(texts)
-        stages, effects = self._runs(len(texts))[past:], []
+        steps = read_steps(texts, loaded.config)
+        situations = [Situation.healthy(loaded.config), *(step.after for step in steps)]
+        stages, effects = self._runs(situations[1:])[past:], []
         for runs in stages:
-            first, *others = {self._summary(run[-1]) for run in runs}
-            effects.append("The outcomes differ." if others else f"{capital(first)}.")
+            summaries = sorted({self._summary(run[-1]) for run in runs})
+            is_short = len(summaries) <= _MOST_IN_A_LINE
+            effects.append(
+                f"{capital('; or '.join(summaries))}." if is_short else "The outcomes differ."
+            )
         outcomes = {}
         for run in stages[-1]:
             outcome = self._outcome(loaded.config.name, self.table(titles, run[past:]), run[-1])
@@ -56,7 +111,9 @@ class Simulation:
             [*outcomes.values()],
             depends_on=["the order of events"] if len(outcomes) > 1 else [],
             course=course_of(texts, titles, effects),
-            find_next_failure=partial(self._next_failure, [run[-1] for run in stages[-1]]),
+            find_next_failure=partial(
+                self._next_failure, loaded.config, situations[-1], stages[-1]
+            ),
         )
 
     def _serving(self, state: SpecState) -> list[list[Node]]:
@@ -80,71 +137,74 @@ class Simulation:
         nodes = [node for side in sides for node in side]
         # Only the family's own claims say whether several sides may serve.
         runs = None if sides[1:] else self._are_available([last])
+        details = [(written(name), ", ".join(lines)) for name, lines in data["nodes"].items()]
+        if runs is False and (why := ask(self.instance, last, self.why_down)):
+            details.insert(0, ("Why", why))
         return WhatIfOutcome(
             sides,
             summary,
-            [(written(name), ", ".join(lines)) for name, lines in data["nodes"].items()],
+            details,
             data,
             partial(table.picture, f"{written(cluster)}: {summary}"),
             [Service(cluster, nodes, summary, runs)],
+            states=state_of(table.columns, table.rows[-1]).nodes,
         )
 
-    def _next_failure(self, states: Sequence[SpecState]) -> str:
-        """Empty if the service may be down already, or if that is not known."""
-        if not self._are_available(states):
+    def _next_failure(self, cluster: Cluster, now: Situation, runs: Sequence[Run]) -> str:
+        """Empty if the service may be down already."""
+
+        def can_stop(risk: Risk) -> bool | None:
+            try:
+                after = self._continued(runs, after_risk(cluster, risk, now))
+            except (Undecided, UnknownStep):
+                return None
+            return not self._are_available(run[-1] for run in after)
+
+        if not self._are_available(run[-1] for run in runs):
             return ""
-        try:
-            needed = {node for node in states[0]["up"] if self._is_needed(node, states)}
-        except Undecided:
+        crashes = {name: can_stop(Risk("", nodes=(name,))) for name in sorted(now.running)}
+        if None in crashes.values():
             return ""
-        crashes = listed(needed, "or") if needed else ""
-        return leaving_no_node(self.service, crashes, self.try_losses())
+        losses = {what: can_stop(risk) for what, risk in losses_of(cluster).items()}
+        return leaving_no_node(
+            self.service, named([n for n in crashes if crashes[n]], "or"), losses
+        )
 
     def _are_available(self, states: Iterable[SpecState]) -> bool:
         return all(ask(self.instance, state, ClusterSpec.is_available) for state in states)
 
-    def _is_needed(self, node: Node, states: Iterable[SpecState]) -> bool:
-        crashed = (((), self._after(state, lambda spec: spec.halt({node}))) for state in states)
-        return not self._are_available(run[-1] for run in self._settled(crashed))
-
-    def _runs(self, steps: int) -> list[list[Run]]:
+    def _runs(self, situations: Sequence[Situation]) -> list[list[Run]]:
         """For the start and for each step, one run to each state."""
-        python = Interpreter(self.instance)
-        stages = [self._settled(((), state) for state in python.initial_states())]
-        for _ in range(steps):
-            after = [
-                (run, self._after(run[-1], lambda spec: spec.take_step())) for run in stages[-1]
-            ]
-            stages.append(self._settled(after))
+        stages = [self._settled(((), state) for state in _graph(self.instance).initial)]
+        for situation in situations:
+            stages.append(self._continued(stages[-1], situation))
         return stages
 
-    def _after(self, state: SpecState, change: Callable[[Any], None]) -> SpecState:
-        method = Method("what_if", Role.FAULT, None, (), change)
-        after = Interpreter(self.instance).step(method, state, {})
-        if after is None:
-            raise Undecided("the model does not allow such a fault")
-        return after
-
-    def _following(self, state: SpecState) -> Iterator[SpecState]:
-        python = Interpreter(self.instance)
-        for action in self.instance.with_role(Role.ACTION):
-            yield from (step.state for step in python.steps_of(action, state))
+    def _continued(self, runs: Sequence[Run], situation: Situation) -> list[Run]:
+        method = Method("what_if", Role.FAULT, None, (), partial(_change_to, situation))
+        starts = []
+        for run in runs:
+            after = Interpreter(self.instance).step(method, run[-1], {})
+            if after is None:
+                raise Undecided("the model does not allow such a fault")
+            starts.append((run, after))
+        return self._settled(starts)
 
     def _settled(self, starts: Iterable[tuple[Run, SpecState]]) -> list[Run]:
         """Continues each run with the settled states that its state leads to."""
         successors: dict[object, list[object]] = {}
-        settled = []
+        graph, settled = _graph(self.instance), []
         for run, start in starts:
-            waiting = [start]
+            waiting = [(graph.key(start), start)]
             while waiting:
-                state = waiting.pop()
-                if key(state) in successors:
+                key, state = waiting.pop()
+                if key in successors:
                     continue
                 if len(successors) == MOST_STATES:
                     raise Undecided("the order of events leaves too many states open")
-                following = [*self._following(state)]
-                successors[key(state)] = [*map(key, following)]
-                waiting += reversed(following)
+                following = graph.following(key, state)
+                successors[key] = [*following]
+                waiting += reversed(following.items())
                 if not following:
                     settled.append((*run, state))
         try:

@@ -1,11 +1,11 @@
 """A family that writes only a reader, a spec, its claims, its words and its remedies."""
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar, NamedTuple, TypeVar
 
 from quorate.checker.claim import Claim, SideCondition
 from quorate.checker.family import Loaded
@@ -17,11 +17,9 @@ from quorate.errors import InputError, Place
 from quorate.families.kit import promises, stored
 from quorate.families.kit.cluster import MOST_FAULTS, MOST_NODES, Cluster
 from quorate.families.kit.family import ClusterFamily
-from quorate.families.kit.names import StepError
 from quorate.families.kit.promises import Faults, Promise
 from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style
-from quorate.families.kit.scenario import SpecProblem, SpecScenario, ask, listed
-from quorate.families.kit.settings import Unmodelled
+from quorate.families.kit.scenario import SpecProblem, SpecScenario, ask, built, listed
 from quorate.families.kit.simulation import START, Simulation, Undecided
 from quorate.families.kit.spec import ClusterSpec, NeedsEveryNode, Node
 from quorate.families.kit.spec_model import (
@@ -35,7 +33,7 @@ from quorate.families.kit.spec_model import (
 )
 from quorate.families.kit.steps import read_steps, titles_of
 from quorate.families.kit.supplement import KEYS, Table, supplemented
-from quorate.families.kit.what_if import loss_step, losses_of, starting
+from quorate.families.kit.what_if import starting
 from quorate.report.text.what_if import WhatIf
 from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
@@ -48,6 +46,24 @@ _LAST = 100
 """The rank of a question after all promises."""
 
 
+@dataclass(frozen=True)
+class Diagnosis:
+    """The end of a counterexample. The first of the `sentences` says what goes wrong, and the
+    others why. The picture marks the nodes at which it goes `wrong`, and has a few words for the
+    `causes` at theirs."""
+
+    sentences: Sequence[str]
+    wrong: Collection[Node] = ()
+    causes: Mapping[Node, str] = field(default_factory=dict)
+
+
+class Shown(NamedTuple):
+    """`Claim.shown`: the gallery has one picture for each property of a family."""
+
+    family: str
+    method: str
+
+
 class SpecFamily(ClusterFamily[_C]):
     """Set `name`, `config_type` and `spec`, and write `recognises`, `parse`, `constants`, `cell`,
     `describe` and `dump`. The family needs no arguments to be made, and keeps no state."""
@@ -56,6 +72,8 @@ class SpecFamily(ClusterFamily[_C]):
     spec: ClassVar[type[ClusterSpec]]
     service: ClassVar[str] = "in service"
     """What the nodes of `ClusterSpec.serving` are, after "some node is"."""
+    survival: ClassVar[str] = "some node is {service} after {faults}"
+    """The sentence of a promise."""
     style: ClassVar[Style] = Style()
 
     def parse(self, paths: Sequence[Path]) -> tuple[_C, Iterable[Note]]:
@@ -66,6 +84,11 @@ class SpecFamily(ClusterFamily[_C]):
     def constants(self, config: _C) -> Mapping[str, Any]:
         """Those of the spec. Nodes are given by their names."""
         raise NotImplementedError
+
+    def present(self, config: _C, *, now: bool) -> tuple[Mapping[str, Any], Sequence[str]]:
+        """Constants with which `what-if` starts from the roles in the files, where claims start
+        from any, and the assumptions that say so."""
+        return {}, ()
 
     def sizes(self, config: _C) -> Mapping[str, Sequence[str]]:
         """The members of the spec's other sorts than `Node`."""
@@ -82,6 +105,11 @@ class SpecFamily(ClusterFamily[_C]):
     def reasons(self, config: _C, rules: Any) -> Iterable[str]:
         """Sentences that say why a counterexample ends as it does."""
         return ()
+
+    def diagnosis(self, config: _C, rules: Any, method: str) -> Diagnosis | None:
+        """For a run that violates the property `method`, in place of the claim's own words and of
+        the `reasons`."""
+        return None
 
     def claims(self, config: _C) -> Iterator[Claim]:
         """Those of the promises, and that the cluster settles. Extend it with the results of
@@ -117,18 +145,31 @@ class SpecFamily(ClusterFamily[_C]):
         once_settled: bool = False,
         mutants: Sequence[type] = (),
         faults: Faults | None = None,
+        conditions: Sequence[str] = (),
         **parts: Any,
     ) -> Claim:
         """The claim of a property of the spec, under any faults unless `faults` are given. Its
         sentence is the docstring of the method, and those of the `mutants`, which are subclasses
-        of the spec, say what they break. `parts` are those of `Claim`."""
+        of the spec, say what they break. A proof rests on the `conditions`, besides those of the
+        configuration. `parts` are those of `Claim`."""
         scenario = ClusterScenario(type(self), config, faults or Faults())
         broken = tuple(
             scenario.mutant(_in_capitals(rule.__name__), _as_clause(summary(rule)), rule)
             for rule in mutants
         )
+        parts = {"shown": Shown(self.name, method), **parts}
         claim = spec_claim(scenario, method, cover, mutants=broken, **parts)
-        claim = replace(claim, sentence=_as_clause(claim.sentence))
+        doubts = (
+            s.reason for s in config.unmodelled if s.only_spoils and _is_among(claim, s.claims)
+        )
+        claim = replace(claim, sentence=_as_clause(claim.sentence), doubt=next(doubts, claim.doubt))
+        conditions = [
+            *conditions,
+            *(c.what for c in config.conditions if _is_among(claim, c.claims)),
+        ]
+        if conditions:
+            own = [claim.provided.what] if claim.provided else []
+            claim = replace(claim, provided=SideCondition(", and if ".join((*own, *conditions))))
         if not once_settled:
             return claim
         return replace(
@@ -149,7 +190,7 @@ class SpecFamily(ClusterFamily[_C]):
             once_settled=True,
             mutants=[NeedsEveryNode] if starts_with_crash else [],
             faults=faults,
-            sentence=f"some node is {self.service} after {promise.what}",
+            sentence=self.survival.format(service=self.service, faults=promise.what),
             why="otherwise the service is down until somebody steps in",
             violation=_outage(self),
             depth_bound=12 * len(faults.kinds or faults.steps),
@@ -161,7 +202,8 @@ class SpecFamily(ClusterFamily[_C]):
 
     def why_unknown(self, config: _C, claim: Claim) -> str | None:
         for setting in config.unmodelled:
-            if setting.affects(claim) or _has_touched_fault(claim, setting):
+            is_affected = setting.affects(claim) or _has_touched_fault(claim, setting.claims)
+            if is_affected and not setting.only_spoils:
                 return setting.reason
         if not isinstance(claim.scenario, ClusterScenario):
             return None
@@ -172,8 +214,13 @@ class SpecFamily(ClusterFamily[_C]):
         return promises.why_unmodelled(config, faults.risk)
 
     def read_files(self, paths: Sequence[Path], supplement: Path | None) -> tuple[_C, list[Note]]:
-        config, own = self.parse(paths)
-        source, notes = Place(shown(paths[0])), [*own]
+        return self.completed(*self.parse(paths), Place(shown(paths[0])), supplement)
+
+    def completed(
+        self, config: _C, own: Iterable[Note], source: Place, supplement: Path | None
+    ) -> tuple[_C, list[Note]]:
+        """What was parsed, with the supplement and the notes of the kit."""
+        notes = [*own]
         if reason := _why_unusable(config):
             raise InputError(reason, source)
         for setting in config.unmodelled:
@@ -199,34 +246,33 @@ class SpecFamily(ClusterFamily[_C]):
         return scenario
 
     def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> WhatIf:
-        return starting(loaded, loaded.config, steps, partial(self._from_healthy, loaded), now=now)
+        answer = partial(self._from_healthy, loaded, now=now)
+        return starting(loaded, loaded.config, steps, answer, now=now)
 
-    def _from_healthy(self, loaded: Loaded[_C], texts: Sequence[str]) -> WhatIf:
+    def _why_down(self, config: _C, rules: ClusterSpec) -> str:
+        diagnosis = self.diagnosis(config, rules, "survives")
+        return " ".join(diagnosis.sentences) if diagnosis else ""
+
+    def _from_healthy(self, loaded: Loaded[_C], texts: Sequence[str], *, now: bool) -> WhatIf:
         config = loaded.config
         read_steps(texts, config)
-        if config.unmodelled:
-            return WhatIf(loaded, texts, reason=config.unmodelled[0].reason)
+        if reasons := [s.told() for s in config.unmodelled if not s.only_spoils]:
+            return WhatIf(loaded, texts, reason=reasons[0])
         scenario = ClusterScenario(type(self), config, Faults(steps=tuple(texts)))
-        try_losses = partial(self._try_losses, loaded, texts)
-        simulation = Simulation(scenario.instance, self.service, scenario.table, try_losses)
+        present, roles = self.present(config, now=now)
+        constants = {**self.constants(config), **present}
+        instance = built(problem_of(self.spec, config, Faults(), self.sizes(config), constants))
+        simulation = Simulation(
+            instance,
+            self.service,
+            partial(scenario.table, instance),
+            partial(self._why_down, config),
+        )
+        assumptions = [*roles, *(c.what for c in config.conditions), *scenario.settling()]
         try:
-            return replace(simulation.answer(loaded, texts), assumptions=[*scenario.settling()])
+            return replace(simulation.answer(loaded, texts), assumptions=assumptions)
         except Undecided as error:
             return WhatIf(loaded, texts, reason=str(error))
-
-    def _try_losses(self, loaded: Loaded[_C], texts: Sequence[str]) -> dict[str, bool | None]:
-        def can_stop(step: str) -> bool | None:
-            try:
-                after = self._from_healthy(loaded, [*texts, step])
-            except StepError:
-                # There are too many steps, or no model follows the loss.
-                return None
-            fates = (service.runs for outcome in after.outcomes for service in outcome.services)
-            return None if after.reason else False in fates
-
-        # The steps of a spec know no witness.
-        losses = {what: risk for what, risk in losses_of(loaded.config).items() if not risk.witness}
-        return {what: can_stop(loss_step(what, risk)) for what, risk in losses.items()}
 
 
 @dataclass(frozen=True)
@@ -278,34 +324,46 @@ class ClusterScenario(SpecScenario):
     def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Counterexample:
         rows = [self._row(instance, START, run.initial)]
         for step in run.steps:
-            row = self._row(instance, self._event(instance, step), step.state)
+            row = self._row(instance, self.event(instance, step), step.state)
             rows.append(replace(row, action=step.action))
         last = run.steps[-1].state if run.steps else run.initial
-        reasons = ask(instance, last, lambda rules: [*self._family.reasons(self.subject, rules)])
-        conclusion = (f"{capital(context.violation)}.", *reasons)
-        table = RunTable(self.subject.names, rows, self._family.style, self.subject)
-        if context.violation == _outage(self._family):
-            table = table.marked({node.name for node in last["up"] - last["isolated"]})
-        return Counterexample(table, self.subject.name, conclusion, context)
+        diagnosis = ask(instance, last, partial(self._diagnosis, context))
+        table = RunTable(self.subject.names, rows, self._family.style, self.subject).marked(
+            {node.name for node in diagnosis.wrong},
+            {node.name: cause for node, cause in diagnosis.causes.items()},
+        )
+        return Counterexample(table, self.subject.name, tuple(diagnosis.sentences), context)
 
-    def table(self, events: Sequence[str], states: Sequence[SpecState]) -> RunTable:
-        rows = [self._row(self.instance, *pair) for pair in zip(events, states, strict=True)]
+    def _diagnosis(self, context: Context, rules: ClusterSpec) -> Diagnosis:
+        family, config, shown = self._family, self.subject, context.shown
+        # A family blames its settings, which are not at fault if a rule is broken.
+        method = shown.method if isinstance(shown, Shown) and not context.mutant else ""
+        if method and (own := family.diagnosis(config, rules, method)):
+            return own
+        sentences = (f"{capital(context.violation)}.", *family.reasons(config, rules))
+        is_outage = context.violation == _outage(family)
+        return Diagnosis(sentences, rules.up - rules.isolated if is_outage else ())
+
+    def table(
+        self, instance: SpecInstance, events: Sequence[str], states: Sequence[SpecState]
+    ) -> RunTable:
+        rows = [self._row(instance, *pair) for pair in zip(events, states, strict=True)]
         return RunTable(self.subject.names, rows, self._family.style, self.subject)
 
-    def _event(self, instance: SpecInstance, step: SpecStep) -> str:
-        """The docstring of the action, with its arguments in place of {name}."""
+    def event(self, instance: SpecInstance, step: SpecStep) -> str:
+        """The docstring of the action, with an argument or an attribute in place of {name}."""
         if step.action == "take_step":
             return titles_of(self.faults.steps, START)[step.state["turn"]]
-        words = {name: listed(value) for name, value in step.arguments.items()}
+        words = {name: listed(value) for name, value in {**step.state, **step.arguments}.items()}
         for base in instance.spec.__mro__:
             if step.action in vars(base) and (sentence := summary(vars(base)[step.action])):
                 return re.sub(r"\{(\w+)\}", lambda name: words.get(name[1], name[0]), sentence)
-        return f"{step.action}({', '.join(words.values())})."
+        return f"{step.action}({', '.join(words[name] for name in step.arguments)})."
 
     def _row(self, instance: SpecInstance, event: str, state: SpecState) -> Row:
         cells = ask(instance, state, lambda rules: [self._cell(rules, node) for node in Node])
         pairs = zip(self.subject.names, cells, strict=True)
-        nodes = {name: [*cell.lines, *cell.roles] for name, cell in pairs}
+        nodes = {name: [*cell.lines, *_side(name, cell), *cell.roles] for name, cell in pairs}
         return Row(event, cells, data={"nodes": nodes})
 
     def _cell(self, rules: ClusterSpec, node: Node) -> Cell:
@@ -314,17 +372,26 @@ class ClusterScenario(SpecScenario):
         cell, near = self._family.cell(rules, node), rules.reaches(node)
         if near == rules.up and node not in rules.isolated:
             return cell
-        side = f"with {listed(near - {node})}" if len(near) > 1 else "cut off"
-        return replace(cell, lines=(*cell.lines, side), partition=frozenset(n.name for n in near))
+        return replace(cell, partition=frozenset(n.name for n in near))
+
+
+def _side(name: str, cell: Cell) -> Iterator[str]:
+    if cell.partition:
+        yield f"with {listed(cell.partition - {name})}" if len(cell.partition) > 1 else "cut off"
 
 
 def _outage(family: SpecFamily[Any]) -> str:
     return f"no node that clients reach is {family.service}"
 
 
-def _has_touched_fault(claim: Claim, setting: Unmodelled) -> bool:
+def _is_among(claim: Claim, names: Sequence[str]) -> bool:
+    """As for `Unmodelled.claims`."""
+    return not names or claim.name.partition("(")[0] in names or _has_touched_fault(claim, names)
+
+
+def _has_touched_fault(claim: Claim, names: Sequence[str]) -> bool:
     """A setting that touches one claim of survival touches those that may contain its fault."""
-    touched = {kind for kind in MODELLED_FAULTS if f"survives-{kind}" in setting.claims}
+    touched = {kind for kind in MODELLED_FAULTS if f"survives-{kind}" in names}
     if not (touched and isinstance(claim.scenario, ClusterScenario)):
         return False
     faults = claim.scenario.faults

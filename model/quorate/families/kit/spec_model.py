@@ -3,8 +3,10 @@
 import inspect
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, reduce
 from typing import Any, get_args
+
+import z3
 
 from quorate.checker.portfolio import Engines
 from quorate.checker.specs.model import for_some
@@ -16,8 +18,9 @@ from quorate.families.kit.scenario import ScenarioModel, SpecProblem
 from quorate.families.kit.steps import Situation, read_steps
 from quorate.spec.instance import place_of
 from quorate.spec.language import Role
-from quorate.system import Always, Ceases, Formula, Property, Sometimes, System, Trace
+from quorate.system import Always, Ceases, Formula, Property, Sometimes, System, Term, Trace
 from quorate.system.connectives import And, Not, Or
+from quorate.system.first_order import terms as fo
 
 MODELLED_FAULTS: Sequence[str] = get_args(spec.Kind)
 
@@ -53,6 +56,8 @@ def problem_of(
     # A sort has at least one member.
     outages = outages or {"nothing": Outage(frozenset())}
     constants |= {
+        # Each fault divides the network at most once.
+        "most_splits": min(constants["most_splits"], len(faults.kinds)),
         "turns": len(faults.kinds),
         "allowed_faults": allowed,
         "faults_differ": faults.different,
@@ -100,16 +105,29 @@ class ClusterModel(ScenarioModel):
     their guards, since a condition that is written by hand could miss a cluster that is stuck."""
 
     @cached_property
+    def guards(self) -> list[list[Formula]]:
+        """For each of the spec's actions, in their order, whether it is possible: with each member
+        for its first parameter if that is one, and with any other arguments."""
+        actions = {action.name: action for action in self.compiled.system.actions}
+        sizes, guards = self.grounding.sizes, []
+        for method in self.instance.with_role(Role.ACTION):
+            guard, parameters = actions[method.name].guard, actions[method.name].parameters
+            members = [
+                p for p in parameters[:1] if isinstance(p.result, fo.Members) and not p.arguments
+            ]
+            for parameter in parameters[len(members) :]:
+                guard = for_some(parameter, guard, sizes)
+            cases = [
+                fo.substituted(guard, {}, {member: fo.literal(value, member.result)})
+                for member in members
+                for value in fo.values(member.result, sizes)
+            ]
+            guards.append([self.grounding.formula(case) for case in cases or [guard]])
+        return guards
+
+    @cached_property
     def is_busy(self) -> Formula:
-        own = {method.name for method in self.instance.with_role(Role.ACTION)}
-        possible = []
-        for action in self.compiled.system.actions:
-            if action.name in own:
-                guard = action.guard
-                for parameter in action.parameters:
-                    guard = for_some(parameter, guard, self.grounding.sizes)
-                possible.append(self.grounding.formula(guard))
-        return Or(*possible)
+        return Or(*(case for cases in self.guards for case in cases))
 
     @property
     def has_any_faults(self) -> bool:
@@ -142,9 +160,17 @@ SETTLES = "settles"
 
 
 def settles(model: ClusterModel) -> Ceases:
-    """`Claim.make_property`: without further faults, the spec's actions come to an end."""
+    """`Claim.make_property`: without further faults, the spec's actions come to an end.
+
+    The proposed ranking function is what is possible. It shrinks if a step makes itself impossible,
+    and nothing possible but later actions. Otherwise the engines search for a proof."""
     own = tuple(method.name for method in model.instance.with_role(Role.ACTION))
-    return Ceases(SETTLES, allowed=own, counted=own, ranking=())
+    return Ceases(SETTLES, allowed=own, counted=own, ranking=tuple(map(_as_set, model.guards)))
+
+
+def _as_set(cases: Sequence[Formula]) -> Term:
+    bits = [z3.If(case, z3.BitVecVal(1, 1), z3.BitVecVal(0, 1)) for case in cases]
+    return reduce(z3.Concat, bits)
 
 
 @dataclass(frozen=True)

@@ -3,8 +3,8 @@
 import re
 from importlib import resources
 
-from quorate.families.corosync.known import awk_pattern, export_program
-from quorate.families.kit.settings import Harmless, Modelled, Touches
+from quorate.families.corosync.known import export_program
+from quorate.families.kit.settings import Harmless, Modelled, Touches, awk_pattern
 from quorate.families.proxmox.readers import known
 
 

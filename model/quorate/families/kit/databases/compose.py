@@ -1,0 +1,281 @@
+"""Reads the services of a Compose file: their commands, variables and mounted files."""
+
+import re
+import shlex
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import groupby
+from pathlib import Path, PurePosixPath
+
+from quorate.checker.notes import NoteKind
+from quorate.errors import InputError, Place
+from quorate.families.kit.cluster import MOST_NODES
+from quorate.families.kit.databases.hosts import Process, remote
+from quorate.families.kit.databases.reading import ALL, DATA, SURVIVAL, Claims, Reading, Text
+from quorate.families.kit.databases.recognition import COMPOSE
+from quorate.families.kit.databases.values import Value, from_environment, from_yaml, words_of
+from quorate.families.kit.runs import named
+from quorate.families.kit.settings import Entry, Harmless, Modelled, SettingsTable, Touches
+
+SETTINGS = SettingsTable[Claims](
+    "key of a Compose service",
+    ALL,
+    (
+        Entry(
+            "image build command entrypoint environment env_file volumes configs networks "
+            "hostname container_name scale deploy",
+            Modelled("files"),
+        ),
+        Entry("network_mode profiles", Touches(SURVIVAL)),
+        Entry("extends volumes_from", Touches(ALL)),
+        Entry("tmpfs", Touches(DATA)),
+        Entry(
+            "restart depends_on healthcheck stop_signal stop_grace_period init pull_policy",
+            Harmless("a host may stop and start at any time"),
+        ),
+        Entry(
+            "ports expose links dns* extra_hosts domainname labels annotations logging user tty "
+            "stdin_open working_dir secrets platform privileged cap_* security_opt sysctls ulimits "
+            "devices group_add shm_size mem* cpu* oom_* pids_limit x-*",
+            Harmless("it sets up the container"),
+        ),
+    ),
+)
+
+_VARIABLE = re.compile(r"\$(?:(\$)|(\w+)|\{(\w+)(?:(:?)([-?])([^{}]*))?\})")
+_HERE_DOCUMENT = re.compile(r"""cat ([^\n<]*)<<-? ?['"]?(\w+)['"]?(.*)\n((?s:.*?))\n\s*\2$""", re.M)
+_WRAPPERS = {"exec", "docker-entrypoint.sh", "tini", "dumb-init", "--", "python3", "python"}
+_HARMLESS_COMMANDS = {"sleep", "mkdir", "chmod", "chown", "set", "echo", "touch"}
+_RESOLVED = "give the output of docker compose config instead"
+
+
+class Service:
+    """One container. `words` are its program with its arguments, and empty if the image decides."""
+
+    def __init__(
+        self, name: str, settings: Value, folder: Path, document: Value, reading: Reading
+    ) -> None:
+        self.name, self.settings, self.place = name, settings, settings.place
+        self.image = settings["image"].text.partition("@")[0]
+        self.is_read = False
+        self._folder, self._document, self._reading = folder, document, reading
+        self._written: dict[str, Text | None] = {}
+        self._is_understood = True
+        self.variables = dict(self._variables())
+        parts = (settings["entrypoint"], settings["command"])
+        words = [w for p in parts for w in (words_of(p) if isinstance(p.data, str) else p.items)]
+        if (
+            len(words) > 2
+            and words[0].text.endswith("sh")
+            and re.fullmatch("-[a-z]*c", words[1].text)
+        ):
+            words = self._last_of_script(words[2])
+        while words and PurePosixPath(words[0].text).name in _WRAPPERS:
+            words = words[1:]
+        self.words = words
+
+    @property
+    def program(self) -> str:
+        """Without a command, or with only arguments, the name of the image."""
+        first = self.words[0].text if self.words else "-"
+        is_argument = first.startswith("-") or first.endswith((".conf", ".yml", ".yaml"))
+        return PurePosixPath(self.image if is_argument else first).name.partition(":")[0]
+
+    def process(self, kind: str, name: str = "", addresses: Sequence[str] = ()) -> Process:
+        """Takes the service for a part of the cluster."""
+        self.is_read, settings = True, self.settings
+        self._reading.look_up(SETTINGS, settings.entries.items())
+        if not self._is_understood:
+            reason = f"quorate cannot follow the script or env_file of {named([self.name])}"
+            self._reading.unknown(ALL, self.place, f"{reason}; give the files of the containers")
+        aliases = [settings["hostname"], settings["container_name"]]
+        if isinstance(settings["networks"].data, dict):
+            for network in settings["networks"].entries.values():
+                aliases += (
+                    network["ipv4_address"],
+                    network["ipv6_address"],
+                    *network["aliases"].items,
+                )
+        every = remote([self.name, *(alias.text for alias in aliases), *addresses])
+        return self._reading.add(Process(kind, every, name or self.name, self.name))
+
+    @property
+    def networks(self) -> set[str]:
+        own = self.settings["networks"]
+        return (set(own.data) if isinstance(own.data, dict) else {n.text for n in own.items}) or {
+            "default"
+        }
+
+    def file(self, path: str) -> Text | None:
+        """The file at this path in the container, if the Compose file shows it."""
+        if path in self._written:
+            return self._written[path]
+        for target, local, _ in self._mounts():
+            if PurePosixPath(path).is_relative_to(target):
+                file = local / PurePosixPath(path).relative_to(target)
+                return self._reading.take_file(file) if file.is_file() else None
+        for config in self.settings["configs"].items:
+            is_long = isinstance(config.data, dict)
+            name = config["source"].text if is_long else config.text
+            declared = self._document["configs"].entries.get(name)
+            if declared and path == ((is_long and config["target"].text) or f"/{name}"):
+                if declared["file"]:
+                    return self._reading.take_file(self._folder / declared["file"].text)
+                return self._inline(declared["content"]) if declared["content"] else None
+        return None
+
+    def mounted(self, *suffixes: str) -> list[str]:
+        """The paths of such files in the container."""
+        paths: list[str] = []
+        for target, local, _ in self._mounts():
+            inner = sorted(local.glob("*")) if local.is_dir() else []
+            paths += (target, *(f"{target}/{path.name}" for path in inner))
+        return [path for path in paths if path.endswith(suffixes)]
+
+    def keeps(self, path: str) -> bool:
+        """Whether the program can rewrite this file for good. It renames a new one into place,
+        which fails if the file is mounted by itself."""
+        mounts = (m for m in self._mounts() if PurePosixPath(path).is_relative_to(m[0]))
+        target, _, is_writable = next(mounts, (path, None, False))
+        return is_writable and target != path and path not in self._written
+
+    def _mounts(self) -> list[tuple[str, Path, bool]]:
+        """The target, the source and whether it is writable; the innermost first."""
+        mounts = []
+        for volume in self.settings["volumes"].items:
+            if isinstance(volume.data, dict):
+                source, target = volume["source"].text, volume["target"].text
+                is_writable = not volume["read_only"].data
+            else:
+                source, target, options, *_ = [*volume.text.split(":"), "", ""]
+                is_writable = "ro" not in options.split(",")
+            if target and source.startswith((".", "/")):
+                mounts.append((target.rstrip("/"), self._folder / source, is_writable))
+        return sorted(mounts, reverse=True)
+
+    def _inline(self, value: Value) -> Text:
+        return Text(
+            "", "\n" * ((value.place.line or 1) - 1) + value.text, Path(value.place.source), ""
+        )
+
+    def _variables(self) -> Iterator[tuple[str, Value]]:
+        for entry in self.settings["env_file"].items:
+            path = self._folder / (entry["path"] if isinstance(entry.data, dict) else entry).text
+            self._is_understood &= path.is_file()
+            yield from _variables_in(path, self._reading).items()
+        environment = self.settings["environment"]
+        if isinstance(environment.data, dict):
+            pairs = [*environment.entries.items()]
+        else:
+            parts = ((item, *item.text.partition("=")) for item in environment.items)
+            pairs = [
+                (name, replace(item, data=rest if sign else None))
+                for item, name, sign, rest in parts
+            ]
+        # One without a value comes from the shell that runs Compose.
+        yield from ((name, value or replace(value, data=f"${name}")) for name, value in pairs)
+
+    def _last_of_script(self, script: Value) -> list[Value]:
+        """Follows the commands that write files before it."""
+        text = _HERE_DOCUMENT.sub(
+            lambda m: f"echo {shlex.quote(m[4])} {m[1]} {m[3]}", script.text[:20_000]
+        )
+        text = _filled(re.sub(r"(?m)^\s*#.*|\\\n", "", text), self.variables)
+        lexer = shlex.shlex(text, posix=True, punctuation_chars=";&|>\n")
+        lexer.whitespace, lexer.whitespace_split, lexer.commenters = " \t", True, ""
+        try:
+            parts = groupby(
+                [*lexer], lambda word: word != "" and word.strip("\n") in {"", ";", "&&"}
+            )
+            *earlier, last = ([*words] for is_end, words in parts if not is_end)
+        except ValueError:
+            self._is_understood = False
+            return []
+        for command in earlier:
+            match command:
+                case ["echo", *words, ">" | ">>" as sign, path]:
+                    line = " ".join(words)
+                    if words[:1] == ["-e"]:
+                        line = " ".join(words[1:]).replace("\\n", "\n")
+                    before = self.file(path) if sign == ">>" else None
+                    added = before and replace(before, text=f"{before.text}\n{line}")
+                    self._written[path] = added or self._inline(replace(script, data=line))
+                case ["cp", source, target]:
+                    self._written[target] = self.file(source)
+                case _:
+                    self._is_understood &= command[0] in _HARMLESS_COMMANDS and "|" not in command
+        self._is_understood &= not {"&", "|", "||"} & {*last} and len(script.text) <= 20_000
+        return [replace(script, data=word) for word in last]
+
+
+def _variables_in(path: Path, reading: Reading) -> dict[str, Value]:
+    if not path.is_file():
+        return {}
+    file = reading.take_file(path)
+    return from_environment(file.text, file.source)
+
+
+def _filled(text: str, variables: Mapping[str, Value]) -> str:
+    """A variable without a value stays as it is. quorate's own environment is not Compose's."""
+
+    def value(match: re.Match[str]) -> str:
+        dollar, bare, name, colon, operator, default = match.groups()
+        given = variables.get(bare or name)
+        if given and (given.text or not colon):
+            return given.text
+        return dollar or (default if operator == "-" else match[0])
+
+    return _VARIABLE.sub(value, text)
+
+
+def _with_texts(value: Value, change: Callable[[str], str]) -> Value:
+    match value.data:
+        case dict():
+            return replace(value, data={k: _with_texts(v, change) for k, v in value.data.items()})
+        case list():
+            return replace(value, data=[_with_texts(item, change) for item in value.data])
+        case str():
+            return replace(value, data=change(value.data))
+    return value
+
+
+def services_of(reading: Reading) -> list[Service]:
+    """Those of the cluster's Compose file, if it has one."""
+    files = reading.take(COMPOSE)
+    if not files:
+        return []
+    file, folder = files[0], files[0].path.parent
+    others = [*(other.path for other in files[1:]), *folder.glob(f"{file.path.stem}.override.y*ml")]
+    if others:
+        raise InputError(
+            f"this is a second Compose file; name one, or {_RESOLVED}", Place.of(others[0])
+        )
+    variables = _variables_in(folder / ".env", reading)
+    document = _with_texts(from_yaml(file.text, file.source), lambda text: _filled(text, variables))
+    if document["include"]:
+        raise InputError(f"quorate does not follow include; {_RESOLVED}", document["include"].place)
+    services: list[Service] = []
+    for name, settings in document["services"].entries.items():
+        count = (settings["scale"] or settings["deploy.replicas"]).number(1)
+        if count > MOST_NODES or len(services) > 4 * MOST_NODES:
+            raise InputError("there are too many containers; leave some out", settings.place)
+        names = [name] if count == 1 else [f"{name}-{number + 1}" for number in range(count)]
+        services += (Service(own, settings, folder, document, reading) for own in names)
+    return services
+
+
+def note_services(services: Sequence[Service], reading: Reading) -> None:
+    """Once the family has taken its own."""
+    own = [service for service in services if service.is_read]
+    if own:
+        text = (
+            "each service counts as a host, although they probably share one machine, "
+            "whose loss nothing survives"
+        )
+        reading.note(NoteKind.WARNING, own[0].place, text, id="compose-hosts")
+        if not set.intersection(*(service.networks for service in own)):
+            reason = "the services have no network in common, and quorate does not model that"
+            reading.unknown(ALL, own[0].place, reason)
+    if others := [service for service in services if not service.is_read]:
+        text = f"these services are no part of what is checked: {named([s.name for s in others])}"
+        reading.note(NoteKind.ASSUMED, others[0].place, text, id="other-services")

@@ -1,0 +1,107 @@
+"""A family whose service is to accept writes, and the claims that all such families word alike."""
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from importlib import resources
+from typing import Any, ClassVar, Self, TypeVar
+
+from quorate.checker.claim import Claim, Expectation
+from quorate.checker.family import Chapter
+from quorate.checker.trace_lines import Replayed
+from quorate.families.kit.cluster import Cluster, Host, Site
+from quorate.families.kit.databases.reproduction import play
+from quorate.families.kit.databases.servers import Servers
+from quorate.families.kit.promises import Faults
+from quorate.families.kit.runs import Look, Style
+from quorate.families.kit.spec_family import Shown, SpecFamily
+from quorate.report.text.reproduction import Reproduction
+from quorate.text import written
+
+_WORDS: Mapping[str, Mapping[str, Any]] = {
+    "no_split_brain": {"why": "two leaders would each act as the only one"},
+    "no_dual_activity": {
+        "sentence": "two servers never accept writes at once",
+        "topic": "Does only one server accept writes at a time?",
+        "why": "the writes to one of them are dropped later",
+        "violation": "two servers accept writes",
+    },
+    "no_lost_write": {
+        "topic": "Is every acknowledged write kept?",
+        "why": "a client was told that its write is safe",
+        "violation": "an acknowledged write is lost",
+        "cover": "has_write_and_fault",
+    },
+    "comes_back_after_crash": {
+        "why": "otherwise nothing can be written until somebody steps in",
+        "violation": "no other server takes over",
+        "cover": "has_lost_first",
+        "faults": Faults((("crash",),)),
+        "once_settled": True,
+    },
+}
+
+
+@dataclass(frozen=True)
+class Database(Cluster):
+    survival_question: ClassVar[str] = "Do writes come back after {}?"
+
+    def with_new_host(self, site: str | None) -> tuple[Self, str]:
+        """And its name. The site may be new too."""
+        name = _unused("new-host", self.names)
+        sites = self.sites
+        if site and site not in [known.name for known in sites]:
+            sites += (Site(site),)
+        return replace(self, nodes=(*self.nodes, Host(name, site=site)), sites=sites), name
+
+    def new_hosts(self) -> list[tuple[Self, str, str]]:
+        """With one more host in each site, or in a new one; its name, and where it is in words."""
+        names = [site.name for site in self.sites]
+        places: dict[str | None, str] = {None: "a new host"}
+        if names:
+            places = {name: f"a new host in {written(name)}" for name in names}
+            places[_unused("new-site", names)] = "a new host in a further site"
+        return [(*self.with_new_host(site), words) for site, words in places.items()]
+
+
+def _unused(name: str, names: Sequence[str]) -> str:
+    numbered = (f"{name}-{number}" for number in range(2, len(names) + 3))
+    return next(new for new in (name, *numbered) if new not in names)
+
+
+_D = TypeVar("_D", bound=Database)
+
+
+class DatabaseFamily(SpecFamily[_D]):
+    """Its spec has the fault `write`, and `lacking()` for the nodes on which a loss shows."""
+
+    servers: ClassVar[type[Servers[Any]]]
+    """What runs the real programs."""
+
+    service = "accepting writes"
+    survival = "writes come back after {faults}"
+    style = Style(
+        {Look.ACTIVE: "accepts writes", Look.WAITING: "cannot write", Look.IDLE: "stands by"}
+    )
+
+    def usual(self, config: _D, method: str, *, is_promised: bool = True, **parts: Any) -> Claim:
+        """As `claim`, with the words that databases share. A claim that is not promised gives a
+        warning if it is refuted."""
+        expectation = Expectation.HOLDS if is_promised else Expectation.OPEN
+        words = _WORDS.get(parts.get("name", method).replace("-", "_"), {})
+        return self.claim(config, method, **{**words, "expectation": expectation, **parts})
+
+    def reproduce(self, run: Replayed, progress: Callable[[str], None]) -> Reproduction:
+        return play(run, self.servers, progress)
+
+
+def chapter(family: str, title: str, opening: str, *more: str) -> Chapter:
+    """With a picture for each of the usual properties, and for `more`."""
+    return Chapter(title, opening, tuple(Shown(family, m) for m in ("survives", *_WORDS, *more)))
+
+
+def script(package: str, name: str, **parts: str) -> str:
+    """A file of the package, with each of the `parts` in place of @NAME@."""
+    text = (resources.files(package) / name).read_text(encoding="utf-8")
+    for key, part in parts.items():
+        text = text.replace(f"@{key.upper()}@", part)
+    return text

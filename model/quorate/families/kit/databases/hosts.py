@@ -1,0 +1,82 @@
+"""Works out which processes share a host, and what the hosts are called."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from ipaddress import IPv4Address, IPv6Address
+
+from quorate.families.kit.machines import host_of, same_machine
+
+TOP = "."
+"""The home of files at the top of a folder, which may be of any hosts."""
+
+
+def remote(addresses: Iterable[str]) -> tuple[str, ...]:
+    """Those that tell one host from another, without ports and passwords."""
+    found = []
+    for host in map(host_of, addresses):
+        if isinstance(host, str):
+            is_own = host in {"", "localhost"} or any(mark in host for mark in "*${")
+        else:
+            is_own = host.is_loopback or host.is_unspecified
+        if not is_own:
+            found.append(str(host))
+    return tuple(dict.fromkeys(found))
+
+
+def is_number(address: str) -> bool:
+    return isinstance(host_of(address), IPv4Address | IPv6Address)
+
+
+@dataclass(frozen=True, eq=False)
+class Process:
+    """One that a file sets up, or only mentions. `addresses` are `remote`, and `home` is the folder
+    or service of its file."""
+
+    kind: str
+    addresses: tuple[str, ...]
+    name: str = ""
+    home: str = ""
+
+    def is_at(self, address: str) -> bool:
+        return any(same_machine(address, own) for own in self.addresses)
+
+
+def by_host(processes: Sequence[Process]) -> list[list[Process]]:
+    """Those with the same address share one, and so do those of one home, unless it plainly has
+    the files of several hosts."""
+    groups: list[list[Process]] = []
+
+    def join(parts: list[list[Process]], *more: Process) -> None:
+        groups[:] = [group for group in groups if group not in parts]
+        groups.append(sorted((*more, *(p for part in parts for p in part)), key=processes.index))
+
+    for new in processes:
+        join([group for group in groups if any(_share_host(new, old) for old in group)], new)
+    for home in dict.fromkeys(process.home for process in processes if process.home):
+        there = [group for group in groups if any(p.home == home for p in group)]
+        placed = [group for group in there if any(p.addresses for p in group)]
+        kinds = [kind for group in placed for kind in {p.kind for p in group if p.home == home}]
+        if len(placed) <= 1 or (home != TOP and len(kinds) == len(set(kinds))):
+            join(there)
+    return groups
+
+
+def _share_host(one: Process, other: Process) -> bool:
+    are_local = not any((one.addresses, one.home, other.addresses, other.home))
+    return are_local or any(map(one.is_at, other.addresses))
+
+
+def host_names(processes: Sequence[Process]) -> dict[Process, str]:
+    """A host has the name of its first process that has one, or else its address or home."""
+    names: dict[Process, str] = {}
+    for group in sorted(by_host(processes), key=lambda group: processes.index(group[0])):
+        options = (
+            *(process.name for process in group),
+            *(address for process in group for address in process.addresses),
+            *(process.home for process in group if process.home != TOP),
+            "localhost",
+            f"host-{len(names)}",
+        )
+        taken = {"", *map(str.casefold, names.values())}
+        names |= dict.fromkeys(group, next(o for o in options if o.casefold() not in taken))
+    return names

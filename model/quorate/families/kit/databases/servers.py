@@ -1,0 +1,148 @@
+"""Real servers in namespaces, each with a client that writes numbered entries.
+
+They are judged by the writes that they acknowledge, and not by the roles that they report.
+"""
+
+import time
+from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import ExitStack, contextmanager
+from typing import ClassVar, Generic, Self, TypeVar
+
+from quorate.families.kit.cluster import Cluster, Nodes
+from quorate.families.kit.namespaces import NETWORK, DaemonError, Network
+from quorate.families.kit.steps import Situation
+from quorate.spec.interpreter import SpecRun, SpecStep
+from quorate.text import escaped
+
+_C = TypeVar("_C", bound=Cluster)
+
+_LONGEST_START = 180.0
+_WINDOW = 1.5
+"""Seconds within which a server that accepts writes acknowledges two."""
+_CLIENT = """(
+    entry=$(cat /run/entry 2>/dev/null || echo {first})
+    while entry=$((entry + 1)); do
+        echo $entry >/run/entry
+        if {write}; then echo $entry >>/run/acknowledged; fi
+        sleep 0.3
+    done
+) >/dev/null 2>&1 &"""
+"""It cancels no write that waits."""
+
+
+class Servers(Generic[_C]):
+    """The hosts of a cluster, which go by their names there. A `run` of the spec says who leads at
+    first, and steers what the programs are free to choose."""
+
+    title: ClassVar[str]
+    programs: ClassVar[Mapping[str, str]]
+    """With their packages."""
+    write: ClassVar[str]
+    """A command that writes $entry to the host's server, and fails unless that is acknowledged."""
+    read: ClassVar[str]
+    """A command that prints all entries."""
+    settling_seconds: ClassVar[float]
+    limits: ClassVar[str]
+    """A sentence about what a run may need, and these servers cannot be made to do."""
+
+    def __init__(self, config: _C, network: Network, run: SpecRun) -> None:
+        self.config, self._network, self.model_run = config, network, run
+        self.numbers = {name: number for number, name in enumerate(config.names, 1)}
+        self.situation = Situation.healthy(config)
+
+    @property
+    def hosts_with_data(self) -> Collection[str]:
+        raise NotImplementedError
+
+    def boot(self) -> None:
+        """Starts everything, and waits until the cluster is whole."""
+        raise NotImplementedError
+
+    def start(self, host: str) -> None:
+        """Starts all of a host again."""
+        raise NotImplementedError
+
+    def take(self, step: SpecStep) -> None:
+        """Any step of the spec that is no fault of the kit. Most need nothing to be done."""
+
+    @classmethod
+    @contextmanager
+    def running(cls, config: _C, run: SpecRun) -> Iterator[Self]:
+        with ExitStack() as stack:
+            network = Network(stack, "chmod 1777 /run && : >/run/acknowledged")
+            servers = cls(config, network, run)
+            for number in servers.numbers.values():
+                network.add(number)
+            servers.change(servers.situation)
+            servers.boot()
+            for host in servers.hosts_with_data:
+                servers._start_client(host)
+            yield servers
+
+    def address(self, host: str) -> str:
+        return f"{NETWORK}{self.numbers[host]}"
+
+    def run(self, host: str, command: str) -> str:
+        return self._network.machines[self.numbers[host]].run(command, check=False)
+
+    def put(self, host: str, name: str, text: str) -> None:
+        """Writes a file into the host's /run."""
+        path = self._network.machines[self.numbers[host]].folder / name
+        path.write_text(text, encoding="utf-8")
+        path.chmod(0o644)
+
+    def until(self, host: str, command: str, wanted: str) -> None:
+        """Waits until the command prints this as a line."""
+        deadline = time.monotonic() + _LONGEST_START
+        while wanted not in map(str.strip, self.run(host, command).splitlines()):
+            if time.monotonic() > deadline:
+                last = escaped(self.run(host, "tail -n 1 /run/log").strip()[-200:])
+                raise DaemonError(f"{self.title} did not start ({last}); try again with less load")
+            time.sleep(0.5)
+
+    def change(self, after: Situation) -> None:
+        """A host that crashes loses its link first, so that nobody hears its connections close."""
+        before, self.situation = self.situation, after
+        sides = [[self.numbers[name] for name in side] for side in after.partitions]
+        self._network.connect((side, side) for side in sides)
+        for host in before.running - after.running:
+            # For the first process of a PID namespace, -1 is all others in that namespace.
+            self.run(host, "[ $$ = 1 ] && kill -KILL -1; wait; sleep 0.1")
+        for host in after.running - before.running:
+            self.start(host)
+            if host in self.hosts_with_data:
+                self._start_client(host)
+
+    def writers(self) -> Nodes:
+        """The hosts whose servers acknowledge writes at the same time."""
+        before = {host: self.acknowledged(host) for host in self.hosts_with_data}
+        time.sleep(_WINDOW)
+        return frozenset(host for host in before if len(self.acknowledged(host) - before[host]) > 1)
+
+    def await_writers(self, is_expected: Callable[[Nodes], bool], *, settled: bool) -> Nodes:
+        """The first that are expected, or the last. If they should be `settled`, only after the
+        time that the programs need for that."""
+        started = time.monotonic()
+        while True:
+            writers, share = self.writers(), (time.monotonic() - started) / self.settling_seconds
+            if share > 3 or (is_expected(writers) and (share > 1 or not settled)):
+                return writers
+
+    def acknowledged(self, *hosts: str) -> set[str]:
+        # Each command also makes the shell reap orphans, which Patroni waits for.
+        return {
+            entry for host in hosts for entry in self.run(host, "cat /run/acknowledged").split()
+        }
+
+    def lost(self, host: str, entries: set[str]) -> int:
+        """How many of them the host's server lacks; none, if it does not answer."""
+        *own, last = self.run(host, f"{self.read} && echo end || echo failed").split()
+        return len(entries - set(own)) if last == "end" else 0
+
+    def _start_client(self, host: str) -> None:
+        self.run(host, _CLIENT.format(first=self.numbers[host] * 1_000_000, write=self.write))
+
+    def preference(self, host: str, action: str) -> int:
+        """Higher for the hosts that the run names earlier in this action, and 0 for others."""
+        chosen = [s.arguments["node"].name for s in self.model_run.steps if s.action == action]
+        return len(chosen) - chosen.index(host) if host in chosen else 0

@@ -1,0 +1,206 @@
+"""Values with their places, from YAML, JSON, environment files, command lines and tables.
+
+No message repeats a value, since it may be a password.
+"""
+
+import re
+import shlex
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Any
+
+import yaml
+
+from quorate.errors import InputError, Place
+
+MOST_DEPTH, MOST_VALUES = 40, 50_000
+"""Of YAML, with every alias written out."""
+_BARS, _BORDERS = "|│", "+┌├└"
+
+
+@dataclass(frozen=True)
+class Value:
+    """`data` is a scalar, or a dict or list of values. It is None for what is not there."""
+
+    data: Any
+    place: Place
+
+    def __bool__(self) -> bool:
+        return self.data is not None
+
+    def __getitem__(self, path: str) -> "Value":
+        """By keys with dots between them."""
+        key, _, rest = path.partition(".")
+        value = self.entries.get(key, Value(None, self.place))
+        return value[rest] if rest else value
+
+    @property
+    def entries(self) -> Mapping[str, "Value"]:
+        if self and not isinstance(self.data, dict):
+            raise InputError("this should be a mapping; write its keys as key: value", self.place)
+        return self.data or {}
+
+    @property
+    def items(self) -> list["Value"]:
+        """A single value is a list of one."""
+        return self.data if isinstance(self.data, list) else [self] if self else []
+
+    @property
+    def text(self) -> str:
+        if isinstance(self.data, dict | list):
+            raise InputError("this should be a single value; fill in any template", self.place)
+        return (
+            str(self.data).lower()
+            if isinstance(self.data, bool)
+            else str(self.data)
+            if self
+            else ""
+        )
+
+    def number(self, default: int, least: int = 0) -> int:
+        if not self:
+            return default
+        # Some programs take a leading zero for octal.
+        if not re.fullmatch(r"-?(0|[1-9][0-9]{0,17})", self.text) or int(self.text) < least:
+            reason = (
+                f"this should be a whole number from {least}; correct it, or fill in its variable"
+            )
+            raise InputError(reason, self.place)
+        return int(self.text)
+
+    def leaves(self, path: str = "") -> Iterator[tuple[str, "Value"]]:
+        """By their keys with dots between them. A list is one."""
+        if isinstance(self.data, dict):
+            for key, value in self.data.items():
+                yield from value.leaves(f"{path}.{key}" if path else key)
+        elif self:
+            yield path, self
+
+    def with_value(self, path: str, value: "Value") -> "Value":
+        key, _, rest = path.partition(".")
+        inner = self[key].with_value(rest, value) if rest else value
+        return replace(self, data={**self.entries, key: inner})
+
+
+class _Loader(yaml.SafeLoader):
+    """It measures the nodes while it reads them, before any alias is written out."""
+
+    def __init__(self, text: str, source: str) -> None:
+        super().__init__(text)
+        self._source, self._depth, self._count = source, 0, 0
+        self._sizes: dict[yaml.Node, int] = {}
+
+    def compose_node(self, parent: yaml.Node | None, index: Any) -> yaml.Node:
+        place, before = Place(self._source, self.line + 1), self._count
+        is_alias = self.check_event(yaml.AliasEvent)
+        _refuse_deep(self._depth, place)
+        self._depth += 1
+        node = super().compose_node(parent, index)
+        self._depth -= 1
+        # An alias within its own anchor has no size yet, and no end.
+        self._count += self._sizes.get(node, MOST_VALUES + 1) if is_alias else 1
+        self._sizes[node] = self._count - before
+        if self._count > MOST_VALUES:
+            reason = f"with its aliases, this has over {MOST_VALUES:,} values; give a smaller file"
+            raise InputError(reason, place)
+        return node
+
+    def value(self, node: yaml.Node, line: int, depth: int = 0) -> Value:
+        """Of a key that is given twice, the last counts, as for Patroni."""
+        place = Place(self._source, line + 1)
+        _refuse_deep(depth, place)
+        if node.tag not in {*self.yaml_constructors, "tag:yaml.org,2002:value"}:
+            raise InputError("quorate reads no tags of YAML; write a plain value", place)
+        if isinstance(node, yaml.SequenceNode):
+            return Value([self.value(n, n.start_mark.line, depth + 1) for n in node.value], place)
+        if isinstance(node, yaml.MappingNode):
+            self.flatten_mapping(node)
+            entries = {}
+            for key, inner in node.value:
+                name = self.value(key, key.start_mark.line, depth + 1).text
+                entries[name] = self.value(inner, key.start_mark.line, depth + 1)
+            return Value(entries, place)
+        if node.tag.endswith((":bool", ":int", ":null")) and len(node.value) < 30:
+            try:
+                return Value(self.construct_object(node), place)
+            except (ValueError, LookupError):
+                raise InputError("this is no value of its type; put it in quotes", place) from None
+        return Value(node.value, place)
+
+
+def _refuse_deep(depth: int, place: Place) -> None:
+    if depth > MOST_DEPTH:
+        raise InputError(f"this is nested more than {MOST_DEPTH} deep; flatten it", place)
+
+
+def from_yaml(text: str, source: str) -> Value:
+    """One document of YAML 1.1, or JSON."""
+    try:
+        loader = _Loader(text, source)
+        node = loader.get_single_node()
+        return loader.value(node, node.start_mark.line) if node else Value(None, Place(source))
+    except yaml.MarkedYAMLError as error:
+        line = error.problem_mark.line if error.problem_mark else 0
+    except yaml.reader.ReaderError as error:
+        line = text.count("\n", 0, error.position)
+    except (ValueError, OverflowError):
+        line = loader.line
+    reason = "this is not one valid YAML document; check the indentation and the quotes here"
+    raise InputError(reason, Place(source, line + 1))
+
+
+def lines_of(text: str, source: str, *, joined: bool = False) -> Iterator[Value]:
+    """Without empty lines and comments. If they are `joined`, a backslash continues one."""
+    begun, first = "", 0
+    for number, line in enumerate([*map(str.strip, text.split("\n")), ""], 1):
+        if line.startswith("#"):
+            continue
+        first = first if begun else number
+        if joined and line.endswith("\\"):
+            begun += line[:-1]
+        elif begun or line:
+            yield Value(begun + line, Place(source, first))
+            begun = ""
+
+
+def words_of(line: Value) -> list[Value]:
+    """As a shell divides them."""
+    if len(line.text) > 20_000:
+        raise InputError("this line has over 20,000 characters; shorten it", line.place)
+    try:
+        return [Value(word, line.place) for word in shlex.split(line.text)]
+    except ValueError:
+        raise InputError("a quotation mark is not closed here; add it", line.place) from None
+
+
+def from_environment(text: str, source: str) -> dict[str, Value]:
+    """The lines NAME=VALUE of an environment file, a script or a unit of systemd."""
+    variables: dict[str, Value] = {}
+    for line in lines_of(text, source, joined=True):
+        if found := re.fullmatch(r"(?:export +)?(\w+) *= *(.*)", line.text):
+            name, rest = found.groups()
+            if name == "Environment":
+                pairs = (word.text.partition("=") for word in words_of(replace(line, data=rest)))
+                variables |= {key: replace(line, data=value) for key, _, value in pairs}
+            else:
+                quoted = re.fullmatch(r"""(["'])(.*?)\1(?:\s+#.*)?""", rest)
+                plain = quoted[2] if quoted else rest.partition(" #")[0].strip()
+                variables[name] = replace(line, data=plain)
+    return variables
+
+
+def table_rows(text: str, source: str) -> list[tuple[list[str], Place]]:
+    """The cells of a table with borders, its header first; none if there is no such table."""
+    lines = [*lines_of(text, source)]
+    drawn = [index for index, line in enumerate(lines) if line.text[0] in _BARS + _BORDERS]
+    if not drawn:
+        return []
+    if (last := lines[drawn[-1]]).text[0] in _BARS:
+        raise InputError("this table has no last border; save all of it", last.place)
+    rows: list[tuple[list[str], Place]] = []
+    for line in (line for line in lines[drawn[0] : drawn[-1]] if line.text[0] not in _BORDERS):
+        cells = [cell.strip() for cell in re.split(f"[{_BARS}]", line.text)[1:-1]]
+        if line.text[0] not in _BARS or (rows and len(cells) != len(rows[0][0])):
+            raise InputError("this row is cut or wrapped; save the output to a file", line.place)
+        rows.append((cells, line.place))
+    return rows
