@@ -34,7 +34,8 @@ SUFFIXES = {".toml", ".json"}
 
 _CLUSTER = re.compile(
     rb"(?i)corosync|pacemaker|totem|quorum|nodelist|<cib|primitive |stonith|pcs |pve|cib\.xml|"
-    rb"(?:storage|resources)\.cfg|get-cluster|nodeweight"
+    rb"(?:storage|resources)\.cfg|get-cluster|nodeweight|etcd|peerURLs|started[, |]|patroni|"
+    rb"restapi:|loop_wait|Member +\||sentinel"
 )
 _LOOKED_AT = 256 * 1024
 _MOST_LEVELS = 4
@@ -156,14 +157,17 @@ class _Finder:
         return clusters
 
     def _is_in_asked_folder(self, path: Path) -> bool:
-        folder = path.parent
-        is_named = folder in self._named and folder not in self._named_clusters
-        return (is_named or self._matches(folder)) and _looks_like_cluster(path)
+        is_named = any(p in self._named and p not in self._named_clusters for p in path.parents)
+        is_matched = any(map(self._matches, path.parents[:2]))
+        return (is_named or is_matched) and _looks_like_cluster(path)
 
     def _around(self, path: Path) -> _Found | None:
-        """A file of Proxmox VE may be some levels below the folder of its cluster."""
-        levels = _MOST_LEVELS if path.suffix in {".cfg", ".conf"} else 1
-        for folder in path.parents[:levels]:
+        """A file may be some levels below the folder of its cluster. The outermost counts, since
+        the folder of one host looks like a cluster too."""
+        levels = _MOST_LEVELS if path.suffix in {".cfg", ".conf"} else 2
+        roots = (self.config.rootpath, *self._named)
+        above = [p for p in path.parents[1:levels] if any(map(p.is_relative_to, roots))]
+        for folder in (*reversed(above), path.parent):
             key = folder, folder == path.parent
             if key not in self.by_folder:
                 self.by_folder[key] = self._clusters_in(*key)
