@@ -30,6 +30,7 @@ from benchmarks.clusters import (
     share_file,
     two_sites_file,
 )
+from benchmarks.databases import patroni_files, sentinel_files, written
 from benchmarks.fleet import write_fleet
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -103,6 +104,14 @@ def benchmarks(folder: Path) -> Iterator[Benchmark]:
         output = ["-o", out] if command == "review" else []
         yield Benchmark(command, f"{about}, {windows}", [command, file, *output])
     yield Benchmark("advise", "5 nodes in two sites, 2022", ["advise", two_sites_file(folder)])
+    for hosts in (3, 5, 7):
+        kinds = {
+            "Patroni, synchronous": patroni_files(hosts, "synchronous_mode: true"),
+            "Sentinel": sentinel_files(hosts, f"min-replicas-to-write {hosts // 2}"),
+        }
+        for kind, files in kinds.items():
+            about = f"{kind}, {hosts} hosts"
+            yield Benchmark("check", about, ["check", written(folder / about, files)])
     write_fleet(folder / "fleet", 100)
     yield Benchmark(
         "audit",

@@ -20,8 +20,9 @@ def reproduce(trace: AnyPath, *, progress: Callable[[str], None] = lambda _: Non
     name = data.get("family") if isinstance(data, dict) and "own" not in data else None
     if not isinstance(family := families().get(str(name)), Reproducer):
         raise InputError(
-            "only a run about corosync's quorum or Pacemaker's fencing can be played on real "
-            "programs; use quorate show for this one"
+            "only a run about corosync's quorum, "
+            "Pacemaker's fencing or a database can be played on "
+            "real programs; use quorate show for this one"
         )
     run = Replayed(line, Families())
     if run.why_outdated:

@@ -88,7 +88,8 @@ def main() -> None:
     """Proves that a distributed system cannot go wrong, or draws a run in which it does.
 
     Checks protocols written in Python (specs), and the configurations of Windows, corosync, Proxmox
-    VE and Pacemaker clusters. Start with quorate check FILE; quorate init lists example clusters.
+    VE, Pacemaker, etcd, Patroni and Redis Sentinel clusters. Start with quorate check FILE; quorate
+    init lists example clusters.
 
     \b
     Exit codes: 0 everything is as expected, 1 something is not, 2 the input cannot

@@ -79,6 +79,7 @@ def check(
     corosync     corosync.conf
     Proxmox VE   /etc/pve, or a copy of it
     Pacemaker    the CIB, together with corosync.conf
+    databases    a folder with the files of Patroni, etcd or Sentinel
 
     Prints a line for each question or property, then each failure step by step. The last line
     begins with PASS, FAIL or UNDECIDED. Failures are drawn if you name a folder with -o.

@@ -56,9 +56,9 @@ def init(name: str | None, output: Path | None) -> None:
 def export_script(kind: str | None) -> None:
     """Print a script that exports the configuration of a cluster.
 
-    KIND is windows (the default), corosync, proxmox, pacemaker, or another installed family. Save
-    the script, and run it on a node of the cluster, as its first lines say. It writes the export
-    and changes nothing.
+    KIND is windows (the default), corosync, proxmox, pacemaker, etcd, patroni, sentinel, or another
+    installed family. Save the script, and run it on the cluster, as its first lines say. It writes
+    the export and changes nothing.
     """
     if kind is not None and kind not in families():
         raise InputError(f"there is no script for {kind!r}; use one of {', '.join(families())}")

@@ -100,8 +100,9 @@ def other_folder(folder: Path) -> InputError | None:
 def _not_recognised(what: str, source: str) -> InputError:
     return InputError(
         f"{what}; it reads the configurations of Pacemaker, Proxmox VE, corosync and Windows "
-        "clusters, and specs in Python, and quorate export-script FAMILY (pacemaker, proxmox, "
-        "corosync or windows) prints a script that collects the right files",
+        "clusters, of Patroni, etcd and Sentinel, and specs in Python, and quorate export-script "
+        "FAMILY (pacemaker, proxmox, corosync, windows, patroni, etcd or sentinel) prints a script "
+        "that collects the right files",
         source,
     )
 

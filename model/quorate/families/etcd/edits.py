@@ -1,0 +1,103 @@
+"""Changes of etcd's member list, with their commands."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from shlex import quote
+from typing import TypeVar
+
+from quorate.checker.family import ByHand, Command, Commands, Edit
+from quorate.families.etcd.config import EtcdCluster, EtcdMember
+from quorate.text import written
+
+_C = TypeVar("_C", bound=EtcdCluster)
+
+
+def member_edits(config: _C) -> Iterator[Edit[_C]]:
+    """Those that need no further host come first."""
+    for member in config.etcd:
+        yield from _corrections(config, member)
+    if any(member.is_learner or not member.host for member in config.etcd):
+        # etcd takes no further learner then.
+        return
+    for host in config.names:
+        if all(member.host != host for member in config.etcd):
+            yield _added(config, host, written(host))
+    for larger, host, where in config.new_hosts():
+        yield _added(larger, host, where)
+    if len(config.sites) == 2:
+        yield from _moves(config)
+
+
+def _changed(config: _C, old: EtcdMember, *new: EtcdMember) -> _C:
+    at = config.etcd.index(old)
+    return replace(config, etcd=(*config.etcd[:at], *new, *config.etcd[at + 1 :]))
+
+
+def _corrections(config: _C, member: EtcdMember) -> Iterator[Edit[_C]]:
+    name = written(member.name)
+    if member.forces_new_cluster:
+        yield Edit(
+            _changed(config, member, replace(member, forces_new_cluster=False)),
+            f"take force-new-cluster out of the settings of {name}",
+            Commands(
+                make=(ByHand(f"remove force-new-cluster on {name}, before etcd starts again"),),
+                undo=(ByHand(f"set force-new-cluster on {name}"),),
+            ),
+        )
+    if member.is_learner and member.host:
+        yield Edit(
+            _changed(config, member, replace(member, is_learner=False)),
+            f"promote the learner {name}",
+            Commands(
+                make=(_on("promote", member),), undo=(_on("remove", member), *_joining(member))
+            ),
+        )
+    elif not member.host:
+        yield Edit(
+            _changed(config, member),
+            f"remove the member {name}, which never started",
+            Commands(make=(_on("remove", member),), undo=(Command(_add(member)),)),
+        )
+
+
+def _added(config: _C, host: str, where: str) -> Edit[_C]:
+    member = EtcdMember(host, host)
+    return Edit(
+        replace(config, etcd=tuple(sorted((*config.etcd, member), key=lambda own: own.name))),
+        f"add a member of etcd on {where}",
+        Commands(make=tuple(_joining(member)), undo=(_on("remove", member),)),
+    )
+
+
+def _moves(config: _C) -> Iterator[Edit[_C]]:
+    """No placement in two sites survives the loss of either (E7)."""
+    larger, host, where = config.new_hosts()[-1]
+    for site in config.sites:
+        voters = [voter for voter in config.voters if voter.host in config.nodes_in(site.name)]
+        if len(voters) >= config.majority:
+            old, new = voters[-1], EtcdMember(host, host)
+            yield Edit(
+                _changed(larger, old, new),
+                f"move etcd from {written(old.host)} to {where}",
+                Commands(
+                    make=(*_joining(new), _on("remove", old)),
+                    undo=(*_joining(replace(old, id="")), _on("remove", new)),
+                ),
+            )
+
+
+def _on(verb: str, member: EtcdMember) -> Command:
+    return Command(f"etcdctl member {verb} {member.id or '<id of that member>'}")
+
+
+def _add(member: EtcdMember) -> str:
+    url = quote(member.url) if member.url else "<peer url>"
+    return f"etcdctl member add {quote(member.name)} --peer-urls={url}"
+
+
+def _joining(member: EtcdMember) -> Iterator[Command | ByHand]:
+    """As a learner first, which cannot cost the majority (E2)."""
+    yield Command(f"{_add(member)} --learner")
+    yield ByHand(f"start etcd on {written(member.host)} without data, with the settings printed")
+    if not member.is_learner:
+        yield _on("promote", member)

@@ -1,0 +1,74 @@
+"""etcd as a family."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from quorate.checker.claim import Claim
+from quorate.checker.family import Edit
+from quorate.checker.notes import Note
+from quorate.families.etcd import spec, words
+from quorate.families.etcd.config import EtcdCluster
+from quorate.families.etcd.edits import member_edits
+from quorate.families.etcd.known import export_function
+from quorate.families.etcd.reading import read_cluster
+from quorate.families.etcd.recognition import EtcdFiles
+from quorate.families.etcd.servers import EtcdServers
+from quorate.families.kit.databases.family import DatabaseFamily, chapter, script
+from quorate.families.kit.databases.reading import Reading
+from quorate.families.kit.runs import Cell
+from quorate.families.kit.spec import Node
+from quorate.families.kit.spec_family import Diagnosis
+from quorate.text import number_of
+
+
+class Etcd(EtcdFiles, DatabaseFamily[EtcdCluster]):
+    name = "etcd"
+    config_type = EtcdCluster
+    spec = spec.Etcd
+    servers = EtcdServers
+    chapters = (chapter(name, "etcd", "A commit needs a majority of the member list."),)
+
+    def parse(self, paths: Sequence[Path]) -> tuple[EtcdCluster, Iterable[Note]]:
+        reading = Reading(self, paths)
+        return reading.finished(read_cluster(reading))
+
+    def constants(self, config: EtcdCluster) -> Mapping[str, Any]:
+        forcing = {voter.host for voter in config.voters if voter.forces_new_cluster}
+        return {**config.vote_constants(), "forcing": forcing}
+
+    def claims(self, config: EtcdCluster) -> Iterator[Claim]:
+        yield self.usual(
+            config,
+            "no_split_brain",
+            topic="Does only one side commit at a time?",
+            violation="two sides commit",
+            mutants=[spec.MinorityCommits],
+        )
+        yield self.usual(config, "no_lost_write", mutants=[spec.MinorityCommits])
+        yield from super().claims(config)
+
+    def assumptions(self, config: EtcdCluster) -> Iterable[str]:
+        yield "a host keeps its disk, and nobody changes the member list"
+        yield "clients, and any load balancer before them, find a member that commits"
+
+    def describe(self, config: EtcdCluster) -> str:
+        if not all(member.is_known for member in config.etcd):
+            return f"{config.name}: {config.votes_in_words()}"
+        members, hosts = number_of(len(config.etcd), "member"), number_of(len(config.nodes), "host")
+        return f"{config.name}: {members} on {hosts}; {config.votes_in_words()}"
+
+    def dump(self, config: EtcdCluster) -> str:
+        return "".join(f"{line}\n" for line in config.etcd_lines())
+
+    def cell(self, rules: Any, node: Node) -> Cell:
+        return words.cell(rules, node)
+
+    def diagnosis(self, config: EtcdCluster, rules: Any, method: str) -> Diagnosis:
+        return words.diagnosis(config, rules, method)
+
+    def edits(self, config: EtcdCluster) -> Iterable[Edit[EtcdCluster]]:
+        return member_edits(config)
+
+    def export_script(self) -> str:
+        return script(__package__, "export.sh", etcd=export_function())

@@ -1,0 +1,88 @@
+"""Reads what `etcdctl member list` and `kubectl get nodes` print."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import pairwise
+
+from quorate.errors import InputError, Place
+from quorate.families.kit.databases.reading import Text
+from quorate.families.kit.databases.values import from_yaml, lines_of, table_rows
+
+_OLD_LINE = re.compile(
+    r"(\w+)(\[unstarted\])?:(?: name=(\S*))? peerURLs=(\S+)(?: clientURLs=(\S*))?(?: isLeader=\w+)?"
+)
+
+
+@dataclass(frozen=True)
+class Listed:
+    """A member that never started has no name. The first of its `urls` is for its peers.
+    `is_learner` is None if the list has no such column."""
+
+    id: str
+    name: str
+    urls: tuple[str, ...]
+    is_learner: bool | None
+
+
+def member_list(file: Text) -> list[Listed]:
+    members = {}
+    for cells, place in _rows(file):
+        is_row = len(cells) in {5, 6} and re.fullmatch("[0-9a-f]{1,16}", cells[0])
+        if not is_row or cells[5:] not in ([], ["true"], ["false"]) or not cells[3]:
+            raise InputError("this is no whole line of etcdctl member list; save it again", place)
+        urls = tuple(url.strip() for cell in cells[3:5] for url in cell.split(",") if url)
+        members[cells[0]] = Listed(
+            cells[0], cells[2], urls, cells[5] == "true" if cells[5:] else None
+        )
+    if not members:
+        raise InputError("this lists no member; save etcdctl member list again", file.source)
+    return sorted(members.values(), key=lambda member: (member.name, member.id))
+
+
+def _rows(file: Text) -> Iterator[tuple[list[str], Place]]:
+    """With the columns of the simple format."""
+    if file.text.lstrip().startswith("{"):
+        for row in from_yaml(file.text, file.source)["members"].items:
+            id_ = f"{row['ID'].data:x}" if isinstance(row["ID"].data, int) else row["ID"].text
+            urls = (",".join(u.text for u in row[key].items) for key in ("peerURLs", "clientURLs"))
+            yield [id_, "", row["name"].text, *urls, row["isLearner"].text or "false"], row.place
+    elif rows := table_rows(file.text, file.source):
+        if rows[0][0][:1] != ["ID"]:
+            raise InputError("this table has no header; save all of it", rows[0][1])
+        yield from rows[1:]
+    else:
+        for line in lines_of(file.text, file.source):
+            old = _OLD_LINE.fullmatch(line.text)
+            yield [*old.groups("")] if old else re.split(", |,$", line.text), line.place
+
+
+@dataclass(frozen=True)
+class KubernetesNode:
+    name: str
+    address: str
+    zone: str
+    is_ready: bool
+    is_control_plane: bool
+
+
+def kubernetes_nodes(file: Text) -> Iterator[KubernetesNode]:
+    """A cell may be empty or have blanks, so the header says where each column begins."""
+    header, *lines = lines_of(file.text, file.source)
+    starts = [title.start() for title in re.finditer(r"\S+", header.text)]
+    titles = header.text.split()
+    for line in lines:
+        cells = line.text.split()
+        if all(not line.text[start - 1 : start].strip() for start in starts[1:]):
+            cells = [line.text[start:end].strip() for start, end in pairwise([*starts, None])]
+        if len(cells) != len(titles) or titles[:3] != ["NAME", "STATUS", "ROLES"] or not cells[2]:
+            raise InputError("this is no row of kubectl get nodes; save it again", line.place)
+        row = dict(zip(titles, cells, strict=True))
+        label = re.search(r"kubernetes\.io/zone=([^,]*)", row.get("LABELS", ""))
+        yield KubernetesNode(
+            row["NAME"],
+            row.get("INTERNAL-IP", ""),
+            label[1] if label else row.get("ZONE", ""),
+            row["STATUS"].startswith("Ready"),
+            bool(re.search("control-plane|master", row["ROLES"])),
+        )

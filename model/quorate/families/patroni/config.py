@@ -1,0 +1,114 @@
+"""A cluster of Patroni: the settings that run, and its members."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field, fields
+from typing import Any, ClassVar, Literal
+
+from quorate.families.etcd.config import EtcdCluster
+
+
+@dataclass(frozen=True)
+class Dynamic:
+    """The configuration in etcd, with Patroni's names and defaults."""
+
+    synchronous_mode: Literal["off", "on", "quorum"] = "off"
+    synchronous_mode_strict: bool = False
+    synchronous_node_count: int = 1
+    failsafe_mode: bool = False
+    pause: bool = False
+    ttl: int = 30
+    loop_wait: int = 10
+    retry_timeout: int = 10
+
+    def texts(self) -> dict[str, str]:
+        return {own.name: str(getattr(self, own.name)).lower() for own in fields(self)}
+
+    @property
+    def demotion_seconds(self) -> int:
+        """P3."""
+        return self.loop_wait + 2 * self.retry_timeout
+
+
+@dataclass(frozen=True)
+class Member:
+    """`contacts` are the hosts of etcd that its file lists; all, if there are none.
+    `safety_margin` is None unless a watchdog is required."""
+
+    host: str
+    nofailover: bool = False
+    nosync: bool = False
+    sync_priority: int = 1
+    synchronous_commit: str = "on"
+    rewinds: bool = True
+    safety_margin: int | None = None
+    contacts: tuple[str, ...] = ()
+    has_own_commit: bool = field(default=False, compare=False)
+
+    @property
+    def waits(self) -> bool:
+        return self.synchronous_commit not in {"off", "local"}
+
+
+@dataclass(frozen=True)
+class PatroniCluster(EtcdCluster):
+    """`primary` and `standbys` are the present ones, if a list shows them. The cluster
+    `promises_writes` if any of its files asks for synchronous replication."""
+
+    status_name: ClassVar[str] = "the output of patronictl list"
+
+    members: tuple[Member, ...]
+    dynamic: Dynamic = Dynamic()
+    promises_writes: bool = False
+    primary: str = ""
+    standbys: tuple[str, ...] = field(default=(), compare=False)
+    scope: str = field(default="", compare=False)
+
+    @property
+    def is_synchronous(self) -> bool:
+        """Every commit waits for all members that may be promoted."""
+        return self.dynamic.synchronous_mode == "on" and all(m.waits for m in self.members)
+
+    def watchdog_seconds(self, member: Member) -> int | None:
+        """W2."""
+        ttl, margin = self.dynamic.ttl, member.safety_margin
+        return None if margin is None else ttl // 2 if margin == -1 else ttl - margin
+
+    @property
+    def unguarded(self) -> list[str]:
+        """The members that no watchdog is sure to reset before their key expires."""
+        seconds = {member.host: self.watchdog_seconds(member) for member in self.members}
+        return [host for host, own in seconds.items() if own is None or own >= self.dynamic.ttl]
+
+    def constants(self) -> dict[str, Any]:
+        """Those of the spec."""
+        dynamic, members = self.dynamic, self.members
+        candidates = {member.host for member in members if not member.nofailover}
+        preferences = {m.host: (not m.nofailover, m.sync_priority) for m in members if not m.nosync}
+        ranks = [None, *sorted(set(preferences.values()))]
+        contacts = {member.host: member.contacts for member in members}
+        return self.vote_constants() | {
+            "mode": dynamic.synchronous_mode,
+            "is_strict": dynamic.synchronous_mode_strict,
+            "standby_count": min(dynamic.synchronous_node_count, len(members)),
+            "has_failsafe": dynamic.failsafe_mode,
+            "is_paused": dynamic.pause,
+            "members": {member.host for member in members},
+            "candidates": candidates,
+            "best_rank": len(ranks) - 1,
+            "rank": {name: ranks.index(preferences.get(name)) for name in self.names},
+            "impatient": {member.host for member in members if not member.waits},
+            "rewinding": {member.host for member in members if member.rewinds},
+            "unguarded": set(self.unguarded),
+            "contacts": {name: set(contacts.get(name) or self.names) for name in self.names},
+            "possible_firsts": {*candidates, self.primary} - {""} or set(contacts),
+            "first_standbys": set(),
+        }
+
+    def lines(self) -> Iterator[str]:
+        yield from self.etcd_lines()
+        yield from (f"{key}: {text}" for key, text in self.dynamic.texts().items())
+        for member in self.members:
+            usual, names = Member(member.host), (own.name for own in fields(member) if own.compare)
+            values = {name: getattr(member, name) for name in names}
+            unusual = (f", {k} {v}".lower() for k, v in values.items() if v != getattr(usual, k))
+            yield f"member {member.host}{''.join(unusual)}"

@@ -1,0 +1,302 @@
+"""Makes one cluster of the members' files, the outputs of patronictl, and etcd."""
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from quorate.checker.notes import NoteKind
+from quorate.errors import InputError
+from quorate.families.etcd.config import EtcdMember
+from quorate.families.etcd.reading import ADD_THE_LIST, placed, read_members
+from quorate.families.kit.cluster import Host, Now
+from quorate.families.kit.databases.compose import note_services, services_of
+from quorate.families.kit.databases.hosts import Process, remote
+from quorate.families.kit.databases.reading import ALL, DATA, SURVIVAL, WRITES, Reading
+from quorate.families.kit.databases.values import Value, from_environment
+from quorate.families.kit.runs import named
+from quorate.families.patroni.config import Dynamic, Member, PatroniCluster
+from quorate.families.patroni.dynamic import asks_for_synchronous, read_dynamic
+from quorate.families.patroni.known import LOCAL, OFF, ON, PARAMETERS
+from quorate.families.patroni.setups import Setup, leaves, read_setups
+from quorate.families.patroni.status import Status, read_status
+
+_MIB = 1024 * 1024
+_ANY = -(2**31)
+
+
+def read_cluster(reading: Reading) -> PatroniCluster:
+    services = services_of(reading)
+    setups, status = read_setups(reading, services), _status(reading)
+    files = [setup.settings for setup in setups.values()]
+    running, dynamic = read_dynamic(reading, files, status)
+    scopes = {status.scope if status else "", *(file["scope"].text for file in files)} - {""}
+    if len(scopes) > 1:
+        raise InputError("the list and the files differ in scope; give one cluster", reading.place)
+    if status:
+        setups = _as_listed(reading, setups, status)
+    elif not setups:
+        raise InputError(
+            "no member of Patroni was found here; add patronictl list and each patroni.yml",
+            reading.place,
+        )
+    elif not services:
+        _note_no_list(reading, setups)
+    etcd = read_members(reading, services) or _etcd_from_contacts(reading, files)
+    note_services(services, reading)
+    processes = [
+        *(s.process for s in setups.values()),
+        *(process for _, process in etcd if process),
+    ]
+    hosts = reading.hosts(processes)
+    voters = {hosts[process] for member, process in etcd if process and not member.is_learner}
+    members = {}
+    for setup in setups.values():
+        host = hosts[setup.process]
+        if host in members:
+            reason = (
+                f"several databases are on the host {named([host])}, which quorate does not model"
+            )
+            reading.unknown(ALL, setup.settings.place, reason)
+        member = _member(reading, host, setup.settings, running, dynamic)
+        members[host] = replace(member, contacts=_contacts(reading, setup, hosts, voters))
+    cluster = PatroniCluster(
+        min(scopes, default=reading.name),
+        tuple(map(Host, sorted({hosts[process] for process in processes}))),
+        placed(etcd, hosts),
+        tuple(members[host] for host in sorted(members)),
+        dynamic,
+        dynamic.synchronous_mode != "off" or asks_for_synchronous([running, *files]),
+        scope=min(scopes, default=""),
+    )
+    _check_assumptions(reading, cluster, running, status)
+    _note_unseen(reading, cluster, [name for name in setups if not setups[name].is_whole])
+    _check_postgresql_files(reading, cluster)
+    if status is None:
+        return cluster
+    return _with_roles(reading, cluster, status, {n: hosts[s.process] for n, s in setups.items()})
+
+
+def _status(reading: Reading) -> Status | None:
+    def essence(status: Status) -> object:
+        tags = [_tags(r.tags) for r in status.rows]
+        return [(row.name, row.role, row.runs) for row in status.rows], tags, status.is_paused
+
+    lists = [*map(read_status, reading.take("patroni list"))]
+    for other in lists[1:]:
+        if essence(other) != essence(lists[0]):
+            reason = f"this list differs from {lists[0].place.source}; keep the latest"
+            raise InputError(reason, other.place)
+    return lists[0] if lists else None
+
+
+def _as_listed(reading: Reading, setups: Mapping[str, Setup], status: Status) -> dict[str, Setup]:
+    """The list says who is a member, and with which tags it runs."""
+    listed = {}
+    for row in status.rows:
+        addresses = remote([row.address])
+        if own := setups.get(row.name):
+            reading.add(replace(own.process, addresses=(*own.process.addresses, *addresses)))
+            if _tags(own.settings["tags"]) != _tags(row.tags) and own.is_whole:
+                text = (
+                    f"{named([row.name])} runs with other tags than its file has, "
+                    "until it is reloaded"
+                )
+                reading.unknown(SURVIVAL, own.settings["tags"].place, text)
+        else:
+            process = Process("patroni", addresses and remote([*addresses, row.name]), row.name)
+            own = Setup(Value(None, row.place), reading.add(process), is_whole=False)
+        reading.look_up(LOCAL, row.tags.leaves("tags"))
+        listed[row.name] = replace(own, settings=own.settings.with_value("tags", row.tags))
+        if row.role == "Standby Leader":
+            reason = "a standby cluster takes no writes, and is promoted only by hand"
+            reading.unknown(WRITES, row.place, f"{reason}; check the cluster that it follows")
+    if missing := sorted(setups.keys() - listed.keys()):
+        text = f"patronictl list lacks {named(missing)}, so the cluster is checked without"
+        reading.note(NoteKind.WARNING, status.place, text, id="no-member")
+    return listed
+
+
+def _note_no_list(reading: Reading, setups: Mapping[str, Setup]) -> None:
+    remedy = "add the output of patronictl list"
+    if len(setups) == 1:
+        reading.unknown(
+            WRITES, reading.place, f"one patroni.yml does not show the other members; {remedy}"
+        )
+    else:
+        text = f"the members are just {named([*setups])}; to be sure, {remedy}"
+        reading.note(NoteKind.ASSUMED, reading.place, text, id="members-from-files")
+
+
+def _tags(tags: Value) -> tuple[bool, bool, int]:
+    """nofailover, nosync and sync_priority. Patroni takes any text for true, even "false"."""
+
+    def is_set(tag: str, priority: str) -> bool:
+        return bool(tags[tag].data) if tags[tag] else tags[priority].number(1, _ANY) <= 0
+
+    nosync = is_set("nosync", "sync_priority")
+    priority = 1 if nosync else tags["sync_priority"].number(1, _ANY)
+    return is_set("nofailover", "failover_priority"), nosync, priority
+
+
+def _member(reading: Reading, host: str, own: Value, running: Value, dynamic: Dynamic) -> Member:
+    """C3."""
+    local, absent = dict(leaves(own)), Value(None, own.place)
+    settings = dict(leaves(running)) | local
+
+    def postgresql(key: str) -> Value:
+        return settings.get(f"postgresql.{key}", absent)
+
+    commit = postgresql("parameters.synchronous_commit")
+    level = (
+        "off" if commit.text.lower() in OFF else "local" if commit.text.lower() == "local" else "on"
+    )
+    if commit.text.lower() not in {"", *ON, "remote_apply", "local"}:
+        is_valid = commit.text.lower() in {*OFF, "remote_write"}
+        reason = "with this synchronous_commit, a commit need not be on disk when a host crashes"
+        reading.unknown(DATA if is_valid else WRITES, commit.place, reason)
+    if dynamic.synchronous_mode == "off":
+        if (names := postgresql("parameters.synchronous_standby_names")).text:
+            reason = "quorate does not model synchronous_standby_names that are set by hand"
+            reading.unknown(SURVIVAL, names.place, reason)
+    elif own["tags.replicatefrom"].data:
+        reason = "quorate does not model cascading replicas in synchronous mode"
+        reading.unknown(SURVIVAL, own["tags.replicatefrom"].place, reason)
+    _check_addresses(reading, own)
+    has_watchdog = own["watchdog.mode"].text.lower() in {"require", "required"}
+    repairs = ("use_pg_rewind", "remove_data_directory_on_diverged_timelines")
+    return Member(
+        host,
+        *_tags(own["tags"]),
+        synchronous_commit=level,
+        rewinds=any(postgresql(key).data for key in repairs),
+        safety_margin=own["watchdog.safety_margin"].number(5, _ANY) if has_watchdog else None,
+        has_own_commit="postgresql.parameters.synchronous_commit" in local,
+    )
+
+
+def _check_addresses(reading: Reading, own: Value) -> None:
+    for key in (
+        "restapi.listen",
+        "restapi.connect_address",
+        "postgresql.listen",
+        "postgresql.connect_address",
+    ):
+        wrong = r"localhost|127\." if key.endswith("listen") else r"localhost|127\.|0\.0\.0\.0"
+        if all(re.match(wrong, address.strip()) for address in own[key].text.split(",")):
+            reason = f"with this {key}, members on other hosts cannot reach this one"
+            reading.unknown(SURVIVAL, own[key].place, reason)
+
+
+def _listed_etcd(own: Value) -> list[str]:
+    """The addresses with which it starts, in Patroni's order of the keys."""
+    section = own["etcd"] or own["etcd3"]
+    value = section["url"] or section["hosts"] or section["host"]
+    parts = (part.strip("'\"[] ") for item in value.items for part in item.text.split(","))
+    return [f"[{part}" if "]" in part and "[" not in part else part for part in parts if part]
+
+
+def _etcd_from_contacts(
+    reading: Reading, files: Sequence[Value]
+) -> list[tuple[EtcdMember, Process | None]]:
+    addresses = remote(address for file in files for address in _listed_etcd(file))
+    if len(addresses) > 1:
+        reading.condition(
+            SURVIVAL, f"the voters of etcd are the hosts in patroni.yml ({ADD_THE_LIST})"
+        )
+    else:
+        reading.unknown(
+            ALL, reading.place, f"the files do not name the members of etcd; {ADD_THE_LIST}"
+        )
+        return []
+    return [(EtcdMember(a, ""), reading.add(Process("etcd", (a,)))) for a in addresses]
+
+
+def _contacts(
+    reading: Reading, setup: Setup, hosts: Mapping[Process, str], voters: set[str]
+) -> tuple[str, ...]:
+    """P8."""
+    listed, found = _listed_etcd(setup.settings), set[str]()
+    for address in listed:
+        if not remote([address]) and "$" not in address:
+            found.add(hosts[setup.process])
+        found.update(hosts[p] for p in hosts if any(map(p.is_at, remote([address]))))
+    place = (setup.settings["etcd"] or setup.settings["etcd3"]).place
+    if voters and listed and not found & voters:
+        reason = (
+            f"{named([setup.process.name])} lists no voter of this etcd, "
+            "so it may use a proxy or another one"
+        )
+        reading.unknown(ALL, place, reason)
+    elif len(found & voters) == 1 < len(voters) and hosts[setup.process] not in found:
+        text = (
+            f"a Patroni that lists only {named([*found & voters])} of etcd cannot start while that "
+            "is down"
+        )
+        reading.note(NoteKind.DOUBTFUL, place, text, id="one-etcd-host")
+    return () if voters <= found else tuple(sorted(found & voters))
+
+
+def _check_assumptions(
+    reading: Reading, cluster: PatroniCluster, running: Value, status: Status | None
+) -> None:
+    if forcing := [member.name for member in cluster.etcd if member.forces_new_cluster]:
+        reason = (
+            f"with force-new-cluster, {named(forcing)} splits etcd at its next start; remove it"
+        )
+        reading.unknown(ALL, reading.place, reason)
+    watchdogs = {member.host: cluster.watchdog_seconds(member) for member in cluster.members}
+    if late := [h for h, s in watchdogs.items() if s is not None and s < cluster.dynamic.loop_wait]:
+        reason = f"the required watchdog would fire within loop_wait, so {named(late)} cannot lead"
+        reading.unknown(WRITES, reading.place, reason)
+    elif required := [host for host, seconds in watchdogs.items() if seconds is not None]:
+        text = f"the watchdog can be opened on {named(required)}; a member without it never leads"
+        reading.note(NoteKind.ASSUMED, reading.place, text, id="watchdog-device")
+    most = running["maximum_lag_on_failover"].number(_MIB, _ANY)
+    if most < _MIB:
+        reading.condition(
+            SURVIVAL, f"replicas lag by at most {most} bytes (maximum_lag_on_failover)"
+        )
+    if status and (behind := [row.name for row in status.rows if row.lag * _MIB > max(most, 0)]):
+        reason = (
+            "replicas lag by more than maximum_lag_on_failover, "
+            f"and cannot take over: {named(behind)}"
+        )
+        reading.unknown(SURVIVAL, status.place, reason)
+    if running and not all(member.rewinds for member in cluster.members):
+        text = "without use_pg_rewind, a former primary may not rejoin until it is copied anew"
+        reading.note(NoteKind.DOUBTFUL, running.place, text, id="no-rewind")
+
+
+def _note_unseen(reading: Reading, cluster: PatroniCluster, names: Sequence[str]) -> None:
+    if names:
+        text = f"the patroni.yml of {named(names)} is not given, and changes no default"
+        reading.note(NoteKind.ASSUMED, reading.place, text, id="unseen-file")
+        if cluster.is_synchronous:
+            what = f"the patroni.yml of {named(names)} does not lower synchronous_commit"
+            reading.condition((*DATA, "no-dual-activity"), what)
+
+
+def _check_postgresql_files(reading: Reading, cluster: PatroniCluster) -> None:
+    """ALTER SYSTEM wins over Patroni. The rest of such files is mostly written by Patroni."""
+    for file in reading.take("postgresql.conf"):
+        settings = {k.lower(): v for k, v in from_environment(file.text, file.source).items()}
+        reading.look_up(PARAMETERS, ((k, v) for k, v in settings.items() if PARAMETERS.entry(k)))
+        commit = settings.get("synchronous_commit")
+        if commit and commit.text.lower() not in {*ON, "remote_apply"} and cluster.is_synchronous:
+            reason = "this synchronous_commit may win over that of Patroni"
+            reading.unknown((*DATA, "no-dual-activity"), commit.place, reason)
+
+
+def _with_roles(
+    reading: Reading, cluster: PatroniCluster, status: Status, hosts: Mapping[str, str]
+) -> PatroniCluster:
+    primary = next((hosts[row.name] for row in status.rows if row.role == "Leader"), "")
+    doubt = "" if primary else "the list shows no leader"
+    if down := [hosts[row.name] for row in status.rows if not row.runs]:
+        reading.note(NoteKind.NOW, status.place, f"not streaming: {named(down)}", id="members-down")
+        reading.condition(SURVIVAL, f"{named(down)} will stream again")
+    if doubt:
+        reading.note(NoteKind.NOW, status.place, doubt, id="members-down")
+        reading.condition(SURVIVAL, "the cluster gets a leader again")
+    standbys = tuple(hosts[row.name] for row in status.rows if row.is_standby)
+    return replace(cluster, primary=primary, standbys=standbys, now=Now(tuple(down), doubt=doubt))

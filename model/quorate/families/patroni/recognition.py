@@ -1,0 +1,22 @@
+"""Tells the files of Patroni, and of its etcd, from others."""
+
+from quorate.families.etcd.recognition import EtcdFiles
+from quorate.families.kit.databases.recognition import DatabaseFiles
+
+_DYNAMIC = (
+    "loop_wait|retry_timeout|maximum_lag_on_failover|synchronous_mode|failsafe_mode|use_pg_rewind"
+)
+
+
+class PatroniFiles(DatabaseFiles):
+    signs = {
+        "patroni list": r'(?:[|│].*)?Member +[|│] +Host |Cluster\tMember\t|.{0,200}"Member": "',
+        "patroni.yml": r"restapi:|^bootstrap:\s++(?:#.*\s++)*+(?:dcs|initdb|method):",
+        "patroni environment": r"""(?:export |Environment=["']?)?PATRONI_[A-Z0-9_]++=""",
+        "show-config": rf'(?:{_DYNAMIC}):|.{{0,500}}"(?:{_DYNAMIC})":',
+        "postgresql.conf": r"(?i:synchronous_commit|fsync|max_connections|listen_addresses) *=",
+        **EtcdFiles.signs,
+    }
+    telling = ("patroni list", "patroni.yml", "show-config")
+    in_compose = "patroni|spilo"
+    identity = r"""(?:^scope: +["']?|\+ Cluster: )([\w.-]+)"""

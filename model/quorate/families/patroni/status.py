@@ -1,0 +1,86 @@
+"""Reads what `patronictl list` prints: a table, JSON or TSV."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+from quorate.errors import InputError, Place
+from quorate.families.kit.databases.reading import Text
+from quorate.families.kit.databases.values import Value, from_yaml, lines_of, table_rows
+
+_ROLES = {"Leader", "Standby Leader", "Sync Standby", "Quorum Standby", "Replica", ""}
+_LAGS = ("Lag in MB", "Lag", "Receive Lag")
+
+
+@dataclass(frozen=True)
+class Row:
+    """`lag` is in MiB."""
+
+    name: str
+    address: str
+    role: str
+    runs: bool
+    lag: int
+    tags: Value
+    place: Place
+
+    @property
+    def is_standby(self) -> bool:
+        return self.role in {"Sync Standby", "Quorum Standby"}
+
+
+@dataclass(frozen=True)
+class Status:
+    scope: str
+    rows: tuple[Row, ...]
+    is_paused: bool
+    place: Place
+
+
+def read_status(file: Text) -> Status:
+    rows, scopes = [], set(re.findall(r"[Cc]luster: (\S+)", file.text))
+    for row in _entries(file):
+        if not (row["Member"].text and row["State"] and row["Role"].text in _ROLES):
+            raise InputError("this is no whole row of patronictl list; save it again", row.place)
+        scopes |= {row["Cluster"].text} - {""}
+        lags = [int(row[key].text) for key in _LAGS if re.fullmatch("[0-9]{1,12}", row[key].text)]
+        runs = row["State"].text in {"running", "streaming"}
+        name, address, role = (row[key].text for key in ("Member", "Host", "Role"))
+        rows.append(
+            Row(name, address, role, runs, min(lags, default=0), _tags(row["Tags"]), row.place)
+        )
+    leaders = [row for row in rows if row.role == "Leader"]
+    if not rows or leaders[1:] or len(scopes) > 1 or len({row.name for row in rows}) < len(rows):
+        raise InputError(
+            "this is not one list of one cluster; save patronictl list again", file.source
+        )
+    is_paused = "Maintenance mode: on" in file.text
+    return Status(min(scopes, default=""), tuple(rows), is_paused, Place(file.source))
+
+
+def _tags(cell: Value) -> Value:
+    if not isinstance(cell.data, str):
+        return cell
+    return from_yaml("\n" * ((cell.place.line or 1) - 1) + cell.text, cell.place.source)
+
+
+def _entries(file: Text) -> Iterator[Value]:
+    if file.text.lstrip().startswith("["):
+        yield from from_yaml(file.text, file.source).items
+        return
+    lines = lines_of(file.text, file.source)
+    (header, _), *rows = table_rows(file.text, file.source) or [
+        (x.text.split("\t"), x.place) for x in lines
+    ]
+    entries: list[dict[str, Value]] = []
+    for cells, place in rows:
+        # Of two columns called Lag, the first is what was received, which counts in a race.
+        pairs = reversed([*zip(header, cells, strict=False)])
+        entry = {title: Value(cell, place) for title, cell in pairs}
+        if cells[:1] != [""] or not entries:
+            entries.append(entry)
+        elif "Tags" in entry:
+            tags = entries[-1]["Tags"]
+            entries[-1]["Tags"] = replace(tags, data=f"{tags.text}\n{entry['Tags'].text}")
+    for entry in filter(None, entries):
+        yield Value(entry, next(iter(entry.values())).place)

@@ -1,0 +1,132 @@
+"""One master with its replicas, and the sentinels that monitor it."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from typing import Any, ClassVar, Literal, TypeAlias
+
+from quorate.families.kit.databases.family import Database
+
+Persistence: TypeAlias = Literal["none", "snapshots", "log", "flushed log"]
+
+MARGIN = 3
+"""Seconds by which down-after must exceed min-replicas-max-lag. A master measures the lag in whole
+seconds and once a second, and a sentinel counts from its last answered ping, a second earlier."""
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    """Where redis-cli finds a process. The `address` is empty if the files do not say."""
+
+    address: str = ""
+    port: int = 0
+
+
+@dataclass(frozen=True)
+class Server:
+    """`first_source` is the host that it follows after each start, or its own as a master. It is
+    empty if the server keeps its role in a file."""
+
+    host: str
+    priority: int = 100
+    min_replicas: int = 0
+    max_lag: int = 10
+    persistence: Persistence = "snapshots"
+    first_source: str = ""
+    endpoint: Endpoint = field(default=Endpoint(), compare=False)
+
+    @property
+    def needed_replicas(self) -> int:
+        """R1."""
+        return self.min_replicas if self.max_lag else 0
+
+    @property
+    def has_log(self) -> bool:
+        return self.persistence in {"log", "flushed log"}
+
+
+@dataclass(frozen=True)
+class Monitor:
+    """A sentinel's settings for this master. `gone` are the sentinels that it knows, and that do
+    not run."""
+
+    host: str
+    quorum: int
+    down_after: int = 30_000
+    gone: tuple[str, ...] = ()
+    endpoint: Endpoint = field(default=Endpoint(), compare=False)
+
+
+@dataclass(frozen=True)
+class SentinelCluster(Database):
+    """`group` is the name that the sentinels have for the `master`."""
+
+    status_name: ClassVar[str] = "crashes of them as the first steps"
+
+    servers: tuple[Server, ...]
+    sentinels: tuple[Monitor, ...]
+    master: str
+    group: str = field(default="", compare=False)
+
+    def known_to(self, sentinel: Monitor) -> int:
+        return len(self.sentinels) + len(sentinel.gone)
+
+    def votes_needed(self, sentinel: Monitor) -> int:
+        """V2."""
+        return max(sentinel.quorum, self.known_to(sentinel) // 2 + 1)
+
+    @property
+    def can_outvote_master(self) -> bool:
+        """The sentinels on other hosts than the master's are enough for a failover."""
+        others = [sentinel for sentinel in self.sentinels if sentinel.host != self.master]
+        return any(self.votes_needed(sentinel) <= len(others) for sentinel in others)
+
+    @property
+    def max_lag(self) -> int:
+        """0 if no server counts its replicas."""
+        return max((s.max_lag for s in self.servers if s.needed_replicas), default=0)
+
+    @property
+    def down_after(self) -> float:
+        """In seconds."""
+        return min(sentinel.down_after for sentinel in self.sentinels) / 1000
+
+    @property
+    def stops_first(self) -> bool:
+        """R2."""
+        return 0 < self.max_lag <= self.down_after - MARGIN
+
+    def constants(self) -> dict[str, Any]:
+        """Those of the spec. A number that can never be reached is cut down to `largest`."""
+        servers, zeros = self.servers, dict.fromkeys(self.names, 0)
+        largest = max(len(servers), len(self.sentinels) + 1)
+        priorities = sorted({0, *(server.priority for server in servers)})
+        on_host = {name: [s for s in self.sentinels if s.host == name] for name in self.names}
+        sources = {server.host: server.first_source for server in servers if server.first_source}
+        return {
+            "largest": largest,
+            "sentinels": {name: len(own) for name, own in on_host.items()},
+            "needed": {
+                n: min([largest, *map(self.votes_needed, own)]) for n, own in on_host.items()
+            },
+            "servers": {server.host for server in servers},
+            "priority": zeros | {s.host: priorities.index(s.priority) for s in servers},
+            "min_replicas": zeros | {s.host: min(s.needed_replicas, largest) for s in servers},
+            "stops_first": self.stops_first,
+            "logging": {server.host for server in servers if server.has_log},
+            "flushing": {server.host for server in servers if server.persistence == "flushed log"},
+            "forgetful": set(sources),
+            "first_source": dict.fromkeys(self.names, self.master) | sources,
+            "possible_firsts": {self.master, *(s.host for s in servers if s.priority)},
+        }
+
+    def lines(self) -> Iterator[str]:
+        for host in self.nodes:
+            yield f"host {host.name}" + (f" in {host.site}" if host.site else "")
+        for s in self.servers:
+            yield (
+                f"server on {s.host}: replica-priority {s.priority}, min-replicas-to-write "
+                f"{s.min_replicas}, min-replicas-max-lag {s.max_lag}, persistence: {s.persistence}"
+            )
+        for m in self.sentinels:
+            gone = f", remembers {' '.join(m.gone)}" if m.gone else ""
+            yield f"sentinel on {m.host}: quorum {m.quorum}, down-after {m.down_after} ms{gone}"

@@ -1,0 +1,148 @@
+"""Changes of servers and sentinels, with their commands."""
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from shlex import quote
+from typing import Any, TypeAlias
+
+from quorate.checker.family import ByHand, Command, Commands, Edit
+from quorate.families.kit.runs import named
+from quorate.families.sentinel.config import MARGIN, Endpoint, Monitor, SentinelCluster, Server
+from quorate.text import written
+
+_Edit: TypeAlias = Edit[SentinelCluster]
+
+_SERVER_KEYS: dict[str, Callable[[Server], object]] = {
+    "replica-priority": lambda server: server.priority,
+    "min-replicas-to-write": lambda server: server.min_replicas,
+    "min-replicas-max-lag": lambda server: server.max_lag,
+    "appendonly": lambda server: "yes" if server.has_log else "no",
+}
+_SHORTEST_LAG = 2
+"""Replicas answer once a second."""
+_WAIT = ByHand("wait 30 seconds, until this sentinel has found the others again")
+
+
+def edits(config: SentinelCluster) -> Iterator[_Edit]:
+    """Settings come before further hosts."""
+    if any(sentinel.gone for sentinel in config.sentinels):
+        yield _reset(config)
+    majority = len(config.sentinels) // 2 + 1
+    if any(sentinel.quorum > majority for sentinel in config.sentinels):
+        yield _on_sentinels(config, "quorum", "quorum", majority)
+    if not all(server.has_log for server in config.servers):
+        yield logging(config)
+    for server in config.servers:
+        if not server.priority:
+            decision = f"set replica-priority to 100 on {written(server.host)}"
+            yield _on_servers(config, decision, [server], priority=100)
+    if config.max_lag:
+        yield one_master(config)
+        if not config.stops_first:
+            longer = (config.max_lag + MARGIN) * 1000
+            yield _on_sentinels(config, "down-after-milliseconds", "down_after", longer)
+    present = [(config, host, written(host)) for host in config.names]
+    for larger, host, where in (*present, *config.new_hosts()):
+        if all(sentinel.host != host for sentinel in config.sentinels):
+            yield _with_sentinel(larger, host, where)
+        if all(server.host != host for server in config.servers):
+            yield _with_replica(larger, host, where)
+
+
+def logging(config: SentinelCluster) -> _Edit:
+    without = [server for server in config.servers if not server.has_log]
+    return _on_servers(config, "set appendonly to yes", without, persistence="log")
+
+
+def one_master(config: SentinelCluster) -> _Edit:
+    """A master needs a majority of the servers, and notices its loss before the sentinels act."""
+    count = len(config.servers) // 2
+    lag = max(_SHORTEST_LAG, min(config.max_lag or 10, int(config.down_after) - MARGIN))
+    decision = f"set min-replicas-to-write to {count}, with a min-replicas-max-lag of {lag}"
+    return _on_servers(config, decision, [*config.servers], min_replicas=count, max_lag=lag)
+
+
+def _cli(process: Server | Monitor, *words: object) -> Command:
+    endpoint = process.endpoint
+    address = quote(endpoint.address) if endpoint.address else "<address>"
+    typed = " ".join(quote(str(word)) for word in words)
+    return Command(f"redis-cli -h {address} -p {endpoint.port} {typed}")
+
+
+def _on_servers(
+    config: SentinelCluster, decision: str, chosen: list[Server], **changes: Any
+) -> _Edit:
+    def steps(old: tuple[Server, ...], new: tuple[Server, ...]) -> Iterator[Command | ByHand]:
+        changed = [pair for pair in zip(old, new, strict=True) if pair[0] != pair[1]]
+        for before, after in changed:
+            for key, value in _SERVER_KEYS.items():
+                if value(before) != value(after):
+                    yield _cli(after, "CONFIG", "SET", key, value(after))
+            if not after.first_source:
+                yield _cli(after, "CONFIG", "REWRITE")
+        if hosts := [server.host for server, _ in changed if server.first_source]:
+            yield ByHand(f"make the same change where {named(hosts)} get their settings at a start")
+
+    old = config.servers
+    new = tuple(replace(server, **changes) if server in chosen else server for server in old)
+    commands = Commands(make=tuple(steps(old, new)), undo=tuple(steps(new, old)))
+    return Edit(replace(config, servers=new), decision, commands)
+
+
+def _on_sentinels(config: SentinelCluster, key: str, field: str, value: Any) -> _Edit:
+    new = tuple(replace(sentinel, **{field: value}) for sentinel in config.sentinels)
+    make, undo = (
+        tuple(_cli(s, "SENTINEL", "SET", config.group, key, getattr(s, field)) for s in sentinels)
+        for sentinels in (new, config.sentinels)
+    )
+    commands = Commands(make=make, undo=undo)
+    return Edit(replace(config, sentinels=new), f"set {key} to {value}", commands)
+
+
+def _resets(config: SentinelCluster) -> Iterator[Command | ByHand]:
+    for sentinel in config.sentinels:
+        yield from (_cli(sentinel, "SENTINEL", "RESET", config.group), _WAIT)
+
+
+def _reset(config: SentinelCluster) -> _Edit:
+    gone = named(sorted({name for sentinel in config.sentinels for name in sentinel.gone}))
+    return Edit(
+        replace(config, sentinels=tuple(replace(s, gone=()) for s in config.sentinels)),
+        f"make the sentinels forget {gone}",
+        Commands(
+            make=tuple(_resets(config)),
+            undo=(ByHand("start those sentinels; the others find them by themselves"),),
+        ),
+    )
+
+
+def _master(config: SentinelCluster) -> Server:
+    return next(server for server in config.servers if server.host == config.master)
+
+
+def _with_sentinel(config: SentinelCluster, host: str, where: str) -> _Edit:
+    new = replace(config.sentinels[0], host=host, gone=(), endpoint=Endpoint(port=26379))
+    master, group = _master(config).endpoint, config.group
+    make = (
+        ByHand(f"start a sentinel on {where}, with the passwords of the others"),
+        _cli(new, "SENTINEL", "MONITOR", group, master.address, master.port, new.quorum),
+        _cli(new, "SENTINEL", "SET", group, "down-after-milliseconds", new.down_after),
+    )
+    undo = (_cli(new, "SENTINEL", "REMOVE", group), *_resets(config))
+    sentinels = tuple(sorted((*config.sentinels, new), key=lambda sentinel: sentinel.host))
+    commands = Commands(make=make, undo=undo)
+    return Edit(replace(config, sentinels=sentinels), f"add a sentinel on {where}", commands)
+
+
+def _with_replica(config: SentinelCluster, host: str, where: str) -> _Edit:
+    master = _master(config)
+    new = replace(master, host=host, first_source="", endpoint=Endpoint(port=master.endpoint.port))
+    make = (
+        ByHand(f"start a server on {where}, with the settings of {written(master.host)} in a file"),
+        _cli(new, "REPLICAOF", master.endpoint.address, master.endpoint.port),
+        _cli(new, "CONFIG", "REWRITE"),
+    )
+    undo = (ByHand("stop that server while it is a replica"), *_resets(config))
+    servers = tuple(sorted((*config.servers, new), key=lambda server: server.host))
+    commands = Commands(make=make, undo=undo)
+    return Edit(replace(config, servers=servers), f"add a replica on {where}", commands)

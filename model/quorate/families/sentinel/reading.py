@@ -1,0 +1,324 @@
+"""Makes one cluster of the servers and sentinels that have files, and of those that these know."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from quorate.checker.notes import NoteKind
+from quorate.errors import InputError, Place
+from quorate.families.kit.cluster import Host
+from quorate.families.kit.databases.compose import note_services, services_of
+from quorate.families.kit.databases.hosts import TOP, Process, host_names, remote
+from quorate.families.kit.databases.reading import ALL, SURVIVAL, WRITES, Reading
+from quorate.families.kit.databases.values import Value
+from quorate.families.kit.machines import host_of
+from quorate.families.kit.runs import named
+from quorate.families.sentinel.access import check_access
+from quorate.families.sentinel.config import Endpoint, Monitor, Persistence, SentinelCluster, Server
+from quorate.families.sentinel.setups import Directive, Setup, entries_in, read_setups
+
+_SUBFOLDERS = "give the files of each host in a subfolder of its own"
+
+
+@dataclass(frozen=True, order=True)
+class _Id:
+    """What tells one process from another."""
+
+    host: str
+    port: int
+
+
+def read_cluster(reading: Reading, wanted: str | None) -> SentinelCluster:
+    """Of several masters, the one that is `wanted`."""
+    services = services_of(reading)
+    setups = read_setups(reading, services)
+    groups = sorted({d[0].text for setup in setups for d in setup.every("sentinel.monitor")})
+    if not groups:
+        raise InputError(
+            "no sentinel monitors a master here; add each sentinel.conf", reading.place
+        )
+    if groups[1:] and wanted not in groups:
+        remedy = 'choose one with name = "..." in a file for --with'
+        raise InputError(f"the sentinels monitor {named(groups)}; {remedy}", reading.place)
+    cluster = _Group(reading, setups, wanted if wanted and groups[1:] else groups[0]).cluster()
+    note_services(services, reading)
+    return cluster
+
+
+class _Group:
+    """The processes around the master of this `name`."""
+
+    def __init__(self, reading: Reading, setups: Sequence[Setup], name: str) -> None:
+        self.reading, self.name = reading, name
+        self.sentinels = [setup for setup in setups if setup.every("sentinel.monitor", name)]
+        self.servers = [setup for setup in setups if not setup.is_sentinel]
+        self.processes = {setup: self._process(setup) for setup in (*self.servers, *self.sentinels)}
+        self.mentioned: dict[tuple[str, ...], Process] = {}
+        self.flags = dict(self._outputs())
+        sources = (server.source for server in self.servers if server.source)
+        for directive in (*self._known("monitor"), *self._known("known-replica"), *sources):
+            self._mention("server", directive)
+        for directive in self._known("known-sentinel"):
+            self._mention("sentinel", directive)
+        self._place_the_rest()
+        self.hosts = host_names(reading.processes)
+
+    def _known(self, key: str, *sentinels: Setup) -> list[Directive]:
+        """By these sentinels, or by any. What a saved output shows, all are taken to know."""
+        own = [
+            d for s in sentinels or self.sentinels for d in s.every(f"sentinel.{key}", self.name)
+        ]
+        return own + [directive for directive in self.flags if directive.name == key]
+
+    def _outputs(self) -> Iterator[tuple[Directive, Mapping[str, str]]]:
+        for file in self.reading.take("sentinel output"):
+            for entry in entries_in(file):
+                flags = entry["flags"].split(",")
+                key = "known-sentinel" if "sentinel" in flags else "known-replica"
+                if "quorum" in entry:
+                    key = "monitor" if entry["name"] == self.name else ""
+                yield Directive(key, (entry["ip"], entry["port"]), Place(file.source)), entry
+
+    # Where the processes are
+
+    def _process(self, setup: Setup) -> Process:
+        """A sentinel's file lacks its own address, which the others have beside its id."""
+        kind, addresses = "sentinel" if setup.is_sentinel else "server", setup.addresses
+        known = (d for s in self.sentinels for d in s.every("sentinel.known-sentinel", self.name))
+        addresses += (
+            d[0].text for d in known if d[2] and d[2].text == setup.value("sentinel.myid").text
+        )
+        if setup.service:
+            return setup.service.process(kind, addresses=addresses)
+        return self.reading.add(Process(kind, remote(addresses), home=setup.home))
+
+    def _mention(self, kind: str, directive: Directive) -> None:
+        addresses = remote([directive[0].text])
+        if not addresses:
+            reason = "this address is a variable or the loopback, so it names no other host"
+            self.reading.unknown(ALL, directive.place, reason)
+        if directive.arguments[:2] not in self.mentioned:
+            self.mentioned[directive.arguments[:2]] = self.reading.add(Process(kind, addresses))
+
+    def _place_the_rest(self) -> None:
+        """A server without an address is the only one of its role that has no file yet. A single
+        sentinel is taken to be beside the only server that has none."""
+        masters = [server for server in self.servers if not server.source]
+        replicas = [server for server in self.servers if server.source]
+        servers = [*self._known("monitor"), *self._known("known-replica")]
+        others = [self.mentioned[d.arguments[:2]] for d in self._known("known-sentinel")]
+        self._place(masters, self._known("monitor"), [self.processes[s] for s in self.servers])
+        self._place(
+            replicas, self._known("known-replica"), [self.processes[s] for s in self.servers]
+        )
+        if (
+            others
+            and not self.sentinels[1:]
+            and (host := self._place(self.sentinels, servers, others))
+        ):
+            self.reading.condition(SURVIVAL, f"this sentinel.conf is that of {named([host])}")
+
+    def _place(
+        self, setups: Sequence[Setup], among: Sequence[Directive], taken: Sequence[Process]
+    ) -> str:
+        hosts = host_names(self.reading.processes)
+        addressed = {hosts[process] for process in hosts if process.addresses}
+        unplaced = [s for s in setups if hosts[self.processes[s]] not in addressed]
+        free = {hosts[self.mentioned[d.arguments[:2]]] for d in among} - {hosts[p] for p in taken}
+        if len(unplaced) != 1 or len(free) != 1:
+            return ""
+        old, [host] = self.processes[unplaced[0]], free
+        new = self.processes[unplaced[0]] = replace(old, addresses=remote([host]))
+        self.reading.processes[self.reading.processes.index(old)] = new
+        return host
+
+    def _id(self, of: Setup | Directive) -> _Id:
+        if isinstance(of, Setup):
+            return _Id(self.hosts[self.processes[of]], of.port)
+        return _Id(self.hosts[self.mentioned[of.arguments[:2]]], of[1].number(0))
+
+    def _endpoint(self, own: _Id) -> Endpoint:
+        addresses = (a for p, host in self.hosts.items() if host == own.host for a in p.addresses)
+        return Endpoint(next(addresses, ""), own.port)
+
+    def _by_id(self, setups: Sequence[Setup]) -> dict[_Id, Setup]:
+        found: dict[_Id, Setup] = {}
+        for setup in setups:
+            own = self._id(setup)
+            is_loose = setup.home == TOP and setups[1:] and not self._endpoint(own).address
+            if found.setdefault(own, setup) is not setup or is_loose:
+                reason = f"the files do not show on which host each process runs; {_SUBFOLDERS}"
+                self.reading.unknown(ALL, setup.place, reason)
+        return found
+
+    # Which of them run
+
+    def _running(self, key: str, given: Mapping[_Id, Setup], *certain: _Id) -> list[_Id]:
+        """V3. If several have files, one without is taken to be gone."""
+        known = {self._id(d): d for d in self._known(key)}
+        flags = [(self._id(d), entry["flags"]) for d, entry in self.flags.items() if d.name == key]
+        down = {own for own, words in flags if "s_down" in words or "disconnected" in words}
+        unseen = known.keys() - {*given, *certain, *dict(flags)}
+        kind = key.removeprefix("known-")
+        if len(given) > 1:
+            if any(not self._endpoint(own).address for own in given) and unseen:
+                reason = (
+                    f"the files do not show which {kind} has which address; add bind to the copies"
+                )
+                self.reading.unknown(ALL, self.reading.place, reason)
+            down |= unseen
+        elif unseen:
+            self.reading.condition(
+                SURVIVAL, f"a {kind} runs on each of {named(sorted(o.host for o in unseen))}"
+            )
+        if down:
+            hosts = named(sorted(own.host for own in down))
+            text = f"known {kind}s that are down or have no file here are taken to be gone: {hosts}"
+            self.reading.note(NoteKind.WARNING, known[min(down)].place, text, id="remembered")
+            self.reading.condition(
+                ("no-dual-activity", "no-lost-write"), f"no {kind} runs on {hosts} again"
+            )
+        return sorted({*known, *given} - down | {*certain})
+
+    def _monitors(self) -> Iterator[Monitor]:
+        given, reading = self._by_id(self.sentinels), self.reading
+        running = self._running("known-sentinel", given)
+        first = self.sentinels[0]
+        ids = [
+            setup.value("sentinel.myid") for setup in self.sentinels if setup.value("sentinel.myid")
+        ]
+        if len({value.text for value in ids}) < len(ids):
+            reading.unknown(
+                ALL, ids[-1].place, "two sentinels have the same myid, so they ignore each other"
+            )
+        if len(running) == 1 and not (ids or first.service):
+            reason = "a sentinel.conf that has never run does not show the other sentinels"
+            reading.unknown(ALL, first.place, f"{reason}; {_SUBFOLDERS}")
+        if not all(setup.is_kept for setup in self.sentinels):
+            text = (
+                "a sentinel keeps its id and its master over a restart, "
+                "although its file may not be rewritten for good"
+            )
+            reading.note(NoteKind.ASSUMED, first.place, text, id="file-not-kept")
+        for own in running:
+            setup = given.get(own, first)
+            known = {self._id(d) for d in self._known("known-sentinel", setup)}
+            has_run = setup.value("sentinel.myid") or setup.every(
+                "sentinel.known-sentinel", self.name
+            )
+            if has_run and {*running} - {*known, self._id(setup)}:
+                reason = (
+                    "this sentinel has run, and does not know all others, so the majorities differ"
+                )
+                reading.unknown(ALL, setup.place, reason)
+            yield Monitor(
+                own.host,
+                setup.last("sentinel.monitor", self.name)[2].number(1, least=1),
+                setup.value("sentinel.down-after-milliseconds", self.name).number(30_000, least=1),
+                tuple(gone.host for gone in sorted(known - {*running})),
+                self._endpoint(own),
+            )
+
+    def _members(self, master: _Id) -> dict[_Id, Setup]:
+        """The servers with files that are of this master. Sentinels do not find a replica of a
+        replica, or one that follows another master."""
+        known, members = {master, *map(self._id, self._known("known-replica"))}, {}
+        for own, setup in self._by_id(self.servers).items():
+            source = self._id(setup.source) if setup.source else own
+            if own not in known and source != master:
+                text = (
+                    f"the server on {named([own.host])} does not follow the monitored master, "
+                    "and is left out"
+                )
+                self.reading.note(NoteKind.WARNING, setup.place, text, id="no-member")
+                continue
+            if source != master and setup.is_kept:
+                reason = (
+                    "this file and the sentinels differ on who the master is; copy all again, "
+                    "or let the server rewrite it"
+                )
+                self.reading.unknown(WRITES, setup.last("replicaof").place, reason)
+            members[own] = setup
+        return members
+
+    def _servers(self, master: _Id, given: Mapping[_Id, Setup]) -> Iterator[Server]:
+        running, reading = self._running("known-replica", given, master), self.reading
+        has_run = any(setup.value("sentinel.myid") or setup.service for setup in self.sentinels)
+        if len(running) == 1 and not has_run:
+            reading.unknown(WRITES, reading.place, f"the files show no replica; {_SUBFOLDERS}")
+        if master not in given and self.sentinels[0].service:
+            reading.unknown(
+                ALL, self._known("monitor")[0].place, "no service has this address and port"
+            )
+        if len({own.host for own in running}) < len(running):
+            reading.unknown(
+                ALL, reading.place, "several servers are on one host, which quorate does not model"
+            )
+        if unseen := [own.host for own in running if own not in given]:
+            like = f"the settings of {named([min(given).host])}" if given else "the defaults"
+            reading.condition(WRITES, f"the redis.conf of {named(unseen)} has {like}")
+        model = given[min(given)] if given else Setup([], reading.place, "")
+        shown = {
+            self._id(d): Value(e.get("slave-priority"), d.place)
+            for d, e in self.flags.items()
+            if d.name
+        }
+        for own in {own.host: own for own in (*running, master)}.values():
+            setup = given.get(own, model)
+            source = self._id(setup.source) if setup.source else own
+            if not setup.is_kept and source not in running:
+                reading.unknown(
+                    WRITES, setup.place, "after a restart, this server follows one that is gone"
+                )
+            yield Server(
+                own.host,
+                (shown.get(own) or setup.value("replica-priority")).number(100),
+                setup.value("min-replicas-to-write").number(0),
+                setup.value("min-replicas-max-lag").number(10),
+                _persistence(setup),
+                "" if setup.is_kept or source not in running else source.host,
+                self._endpoint(own),
+            )
+
+    def cluster(self) -> SentinelCluster:
+        first, *others = self._known("monitor")
+        master = self._id(first)
+        for other in (other for other in others if self._id(other) != master):
+            reason = (
+                "the sentinels differ on who the master is "
+                f"({named([master.host, str(host_of(other[0].text))], 'or')})"
+            )
+            self.reading.unknown(
+                ALL, other.place, f"{reason}; copy the files of one cluster at one time"
+            )
+        members = self._members(master)
+        servers, monitors = tuple(self._servers(master, members)), tuple(self._monitors())
+        if not monitors:
+            raise InputError(
+                "all sentinels are shown as down; save the output again", self.reading.place
+            )
+        check_access(self.reading, [*members.values()], self.sentinels, self.name)
+        names = sorted({server.host for server in servers} | {monitor.host for monitor in monitors})
+        self.reading.hosts(process for process, host in self.hosts.items() if host in names)
+        cluster = SentinelCluster(
+            self.name, tuple(map(Host, names)), servers, monitors, master.host, self.name
+        )
+        for directive, entry in self.flags.items():
+            counts = entry.get("quorum"), entry.get("num-other-sentinels")
+            own = {(str(m.quorum), str(cluster.known_to(m) - 1)) for m in monitors}
+            if directive.name == "monitor" and counts not in own:
+                reason = (
+                    "the quorum or the number of sentinels here is not that of the files; "
+                    "copy them again"
+                )
+                self.reading.unknown(ALL, directive.place, reason)
+        return cluster
+
+
+def _persistence(setup: Setup) -> Persistence:
+    """R4."""
+    if setup.is_yes("appendonly"):
+        is_flushed = setup.value("appendfsync").text.lower() == "always"
+        return (
+            "flushed log" if is_flushed and not setup.is_yes("no-appendfsync-on-rewrite") else "log"
+        )
+    return "none" if setup.every("save") and not setup.value("save").text else "snapshots"

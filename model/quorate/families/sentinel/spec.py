@@ -1,0 +1,257 @@
+"""Redis or Valkey under Sentinel. The rules are those of docs/sources/sentinel.md.
+
+There is no clock: `stops_first` stands for the order of two timers (R2). One write stands for all,
+and one epoch for all. An election, its promotion and the news of it on that side are one step.
+"""
+
+from typing import Annotated
+
+import quorate as q
+from quorate.families.kit.spec import ClusterSpec, Node
+
+Count = Annotated[int, q.Range(0, "largest")]
+
+
+class Sentinel(ClusterSpec):
+    largest: q.Const[int] = 1
+
+    sentinels: q.Const[dict[Node, Count]]
+    needed: q.Const[dict[Node, Count]]
+    """V1 to V3: the quorum of a sentinel there, or the majority of those that it knows."""
+    servers: q.Const[set[Node]]
+    priority: q.Const[dict[Node, Count]]
+    min_replicas: q.Const[dict[Node, Count]]
+    stops_first: q.Const[bool] = False
+    """A master gives up on a silent replica before the sentinels give up on the master."""
+    logging: q.Const[set[Node]]
+    """They have an append-only file."""
+    flushing: q.Const[set[Node]]
+    """They write it to disk before they answer."""
+    forgetful: q.Const[set[Node]]
+    """R6: they start with their `first_source`, whatever the sentinels have told them."""
+    first_source: q.Const[dict[Node, Node]]
+    possible_firsts: q.Const[set[Node]]
+    first: q.Const[Node]
+
+    source: dict[Node, Node] = {n: n for n in Node}
+    """A master is its own."""
+    master: Node
+    """That of the latest failover."""
+    outdated: set[Node] = set()
+    """Their sentinels have missed it."""
+    remembered: dict[Node, Node] = {n: n for n in Node}
+    """The master in the eyes of those."""
+    backed: set[Node] = set()
+    """R1: the masters that had enough replicas when they last counted."""
+    is_acknowledged: bool = False
+    has_write: set[Node] = set()
+    emptied: set[Node] = set()
+    overwritten: set[Node] = set()
+    voted: set[Node] = set()
+    elected: set[Node] = set()
+
+    @q.init
+    def boot(self) -> None:
+        q.require(self.first in self.possible_firsts and self.master == self.first)
+        for n in Node:
+            self.source[n] = self.first
+        self.backed = self.with_replicas()
+
+    def halt(self, nodes: set[Node]) -> None:
+        super().halt(nodes)
+        self.backed -= nodes
+
+    def resume(self, nodes: set[Node]) -> None:
+        super().resume(nodes)
+        self.has_write -= nodes - self.flushing  # R4
+        self.emptied |= (nodes & self.servers) - self.logging
+        if nodes & self.forgetful:
+            for n in nodes & self.forgetful:
+                self.source[n] = self.first_source[n]
+            self.roles_changed()
+
+    # Servers
+
+    def masters(self) -> set[Node]:
+        return {n for n in self.servers & self.up if self.source[n] == n}
+
+    def replicas(self, master: Node) -> set[Node]:
+        return {n for n in self.reaches(master) & self.servers if self.source[n] == master} - {
+            master
+        }
+
+    def with_replicas(self) -> set[Node]:
+        """The masters that need some, and have enough."""
+        return {n for n in self.masters() if 0 < self.min_replicas[n] <= len(self.replicas(n))}
+
+    def serving(self) -> set[Node]:
+        """V7: a master asks no sentinel."""
+        return {n for n in self.masters() if self.min_replicas[n] == 0 or n in self.backed}
+
+    def roles_changed(self) -> None:
+        self.backed &= self.with_replicas() if self.stops_first else self.masters()
+
+    # Sentinels
+
+    def watching(self, node: Node) -> set[Node]:
+        return {n for n in self.reaches(node) if self.sentinels[n] > 0}
+
+    def wins(self, sentinel: Node, voters: set[Node]) -> bool:
+        return sum(self.sentinels[n] for n in voters) >= self.needed[sentinel]
+
+    def candidates(self, node: Node) -> set[Node]:
+        near = self.reaches(node) & self.servers
+        return {n for n in near if self.priority[n] > 0 and n != self.master}
+
+    def monitors(self, sentinel: Node, node: Node) -> bool:
+        return (
+            self.remembered[sentinel] == node if sentinel in self.outdated else self.master == node
+        )
+
+    def is_better(self, one: Node, other: Node) -> bool:
+        """V4."""
+        if self.priority[one] != self.priority[other]:
+            return self.priority[one] < self.priority[other]
+        return one in self.has_write and other not in self.has_write
+
+    @q.action
+    def announce(self, node: Node) -> None:
+        """The sentinel on {node} tells the others of the new master."""
+        watching = self.watching(node)
+        q.require(node in watching - self.outdated and watching & self.outdated)  # V5
+        self.outdated -= watching
+
+    @q.action
+    def promote(self, node: Node) -> None:
+        """The sentinels elect a leader, which promotes {node}."""
+        q.require(self.master not in self.masters() & self.reaches(node))
+        watching = self.watching(node)
+        q.require(not watching & self.outdated)
+        q.require(any(self.wins(n, watching) for n in watching))
+        candidates = self.candidates(node)
+        q.require(node in candidates and not any(self.is_better(n, node) for n in candidates))
+        absent = {n for n in Node if self.sentinels[n] > 0} - watching
+        for n in absent - self.outdated:
+            self.remembered[n] = self.master
+        self.source[node], self.master, self.outdated = node, node, absent
+        self.roles_changed()
+
+    @q.action
+    def redirect(self, node: Node) -> None:
+        """The sentinels make the servers that they reach follow {node}."""
+        q.require(node in self.masters())  # V6
+        watching, near = self.watching(node), self.reaches(node) & self.servers
+        q.require(watching and all(self.monitors(n, node) for n in watching))
+        q.require(any(self.source[n] != node for n in near))
+        for n in near:
+            self.source[n] = node
+        self.has_write = self.has_write | near if node in self.has_write else self.has_write - near
+        self.roles_changed()
+
+    @q.action
+    def count_replicas(self, node: Node) -> None:
+        """{node} counts the replicas that answer it."""
+        q.require(self.min_replicas[node] > 0 and node in self.backed ^ self.with_replicas())
+        self.backed ^= {node}
+
+    # What only the properties ask about
+
+    @q.fault
+    def write(self, node: Node) -> None:
+        """{node} acknowledges a write."""
+        q.require(node in self.serving() and not self.is_acknowledged)
+        self.has_write, self.is_acknowledged = {node} | self.replicas(node), True
+
+    @q.fault
+    def resynchronise(self, node: Node) -> None:
+        """{node} is the master, so its replicas copy its data."""
+        q.require(node in self.masters() & self.emptied and self.replicas(node) - self.emptied)
+        self.overwritten |= self.replicas(node)
+
+    @q.fault
+    def win_epoch(self, node: Node) -> None:
+        """The sentinel on {node} is elected in a certain epoch."""
+        voters = self.watching(node) - self.voted
+        q.require(node in voters and self.wins(node, voters))  # V2
+        self.voted |= voters
+        self.elected.add(node)
+
+    def lacking(self) -> set[Node]:
+        """The servers on which a loss shows."""
+        return self.overwritten if self.no_lost_write() else self.serving() - self.has_write
+
+    @q.always
+    def no_split_brain(self) -> bool:
+        """Two sentinels are never elected in one epoch."""
+        return len(self.elected) <= 1
+
+    @q.always
+    def no_dual_activity(self) -> bool:
+        return len(self.serving()) <= 1
+
+    @q.always
+    def no_lost_write(self) -> bool:
+        """No server accepts writes while it lacks one that was acknowledged."""
+        return not self.is_acknowledged or self.serving() <= self.has_write
+
+    @q.always
+    def no_loss_on_restart(self) -> bool:
+        """No replica copies from a master that has restarted without its data."""
+        return not self.overwritten
+
+    @q.always
+    def comes_back_after_crash(self) -> bool:
+        """Another server accepts writes after the master's host crashes."""
+        return self.first in self.up or self.is_available()
+
+    @q.sometimes
+    def has_lost_first(self) -> bool:
+        """The master's host has crashed."""
+        return self.first not in self.up
+
+    @q.sometimes
+    def has_write_and_fault(self) -> bool:
+        """A host is down after a write, or while none can be made."""
+        return self.up != set(Node) and (self.is_acknowledged or not self.serving())
+
+    @q.lemma
+    def the_elected_had_a_majority(self) -> bool:
+        return (
+            len(self.elected) <= 1
+            and all(self.wins(n, self.voted) for n in self.elected)
+            and all(self.sentinels[n] > 0 for n in self.elected)
+        )
+
+    @q.lemma
+    def the_backed_are_followed(self, node: Node) -> bool:
+        followers = {n for n in self.servers if self.source[n] == node}
+        is_followed = len(followers) > self.min_replicas[node]
+        return not self.stops_first or node not in self.backed or is_followed
+
+    @q.lemma
+    def a_log_restores_the_data(self) -> bool:
+        can_be_emptied = self.servers - self.logging
+        return self.emptied <= can_be_emptied and (bool(can_be_emptied) or not self.overwritten)
+
+
+class AnyVoteWins(Sentinel):
+    """A sentinel is elected by its own vote."""
+
+    def wins(self, sentinel: Node, voters: set[Node]) -> bool:
+        return sentinel in voters
+
+
+class NeverCounts(Sentinel):
+    """A master accepts writes without any replica."""
+
+    def serving(self) -> set[Node]:
+        return self.masters()
+
+
+class IgnoresLog(Sentinel):
+    """A server starts empty, although it has an append-only file."""
+
+    def resume(self, nodes: set[Node]) -> None:
+        super().resume(nodes)
+        self.has_write -= nodes
+        self.emptied |= nodes & self.servers

@@ -1,0 +1,5 @@
+loop_wait: 10
+postgresql:
+  use_pg_rewind: true
+retry_timeout: 10
+ttl: 30
