@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from benchmarks.databases import member_list, patroni_files, sentinel_files
 from quorate.cli import COMMANDS
 from tests.cli.running import quorate, refused
 from tests.cli.test_pytest_plugin import COROSYNC
@@ -48,8 +49,18 @@ class Lamp(q.Spec):
 (define-fun .works () Bool (! on :invar-property 0))
 """,
 }
+DATABASES = {
+    "pair": {"members.txt": member_list(3)},
+    "patroni": patroni_files(running="synchronous_mode: true"),
+    "sentinel": sentinel_files(server="min-replicas-to-write 1"),
+}
+FILES |= {
+    f"{folder}/{name}": re.sub(r"h1|192\.0\.2\.1", "oak", text).replace("shop", "pair")
+    for folder, files in DATABASES.items()
+    for name, text in files.items()
+}
 WINDOWS = ("windows.toml", "export.json")
-LINUX = ("corosync.conf", "pve", "pair.crm")
+LINUX = ("corosync.conf", "pve", "pair.crm", *DATABASES)
 INPUTS = (*WINDOWS, *LINUX, "lamp.py", "lamp.vmt")
 
 ARGUMENTS = {
@@ -70,7 +81,7 @@ ARGUMENTS = {
 }
 RESULTS = {
     "advise": r"(?m)^\w+: (no claim fails|these claims fail)",
-    "audit": r"(PASS|FAIL) +pair +(windows|corosync|proxmox|pacemaker) ",
+    "audit": r"(PASS|FAIL) +pair +(windows|corosync|proxmox|pacemaker|etcd|patroni|sentinel) ",
     "availability": "The share of the time in which it runs",
     "check": r"(?m)^(PASS|FAIL): ",
     "compare": r"The same verdict before and after: (\d+) of \1 claim",
@@ -82,7 +93,7 @@ RESULTS = {
     "review": r"\.html",
     "simulate": "switch",
     "verify": "PROVED",
-    "what-if": "(?m)^Certain: ",
+    "what-if": "(?m)^(Certain|Outcome 1): ",
 }
 CLUSTERS = (*WINDOWS, *LINUX)
 REFUSALS = {

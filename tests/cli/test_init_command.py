@@ -16,19 +16,25 @@ DESIGNS = (
     "campus-cluster",
     "corosync-qdevice",
     "corosync-three-nodes",
+    "etcd-three-zones",
     "failover-cluster-instance",
     "hyper-v",
     "pacemaker-drbd",
     "pacemaker-sap-hana",
+    "patroni-synchronous",
     "proxmox-ceph",
     "proxmox-pair",
+    "sentinel-three-hosts",
     "stretched-cluster",
 )
 ONE_OF_EACH_FAMILY = (
     "availability-group",
     "corosync-three-nodes",
+    "etcd-three-zones",
     "pacemaker-drbd",
+    "patroni-synchronous",
     "proxmox-pair",
+    "sentinel-three-hosts",
 )
 SPECS = tuple(file.stem.replace("_", "-") for file in sorted(FOLDER.glob("*.py")))
 

@@ -87,8 +87,16 @@ class Case:
 
 
 def case_of(name, seed):
-    draw, family = random.Random(seed), family_named(name)
-    config = {"patroni": patroni, "sentinel": sentinel}[name](draw)
+    """Most random clusters just stop, so three seeds of four draw until a failover is possible."""
+    draw = random.Random(seed)
+    while True:
+        case = drawn_case(name, draw)
+        if seed % 4 == 0 or any(writers - {FIRST} for step in case.allowed for writers in step):
+            return case
+
+
+def drawn_case(name, draw):
+    family, config = family_named(name), {"patroni": patroni, "sentinel": sentinel}[name](draw)
     steps, allowed = steps_for(config, draw), []
     for count in range(len(steps) + 1):
         answer = family.what_if(Loaded(family, config, "random"), steps[:count], now=False)

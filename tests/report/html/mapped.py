@@ -10,7 +10,15 @@ import quorate
 from quorate.report.html.review import page
 from tests.cli.running import quorate as command
 
-EXAMPLES = ("availability-group", "corosync-qdevice", "pacemaker-drbd", "proxmox-pair")
+EXAMPLES = (
+    "availability-group",
+    "corosync-qdevice",
+    "pacemaker-drbd",
+    "proxmox-pair",
+    "etcd-three-zones",
+    "patroni-synchronous",
+    "sentinel-three-hosts",
+)
 
 ROOMS = """\
 totem {

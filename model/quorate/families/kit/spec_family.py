@@ -322,7 +322,9 @@ class ClusterScenario(SpecScenario):
         return ClusterModel(self.instance, adders=self.adders, scenario=self)
 
     def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Counterexample:
-        rows = [self._row(instance, START, run.initial)]
+        serving = listed(ask(instance, run.initial, lambda rules: rules.serving()))
+        first = f"{capital(self._family.service)}: {serving}."
+        rows = [replace(self._row(instance, START, run.initial), detail=first)]
         for step in run.steps:
             row = self._row(instance, self.event(instance, step), step.state)
             rows.append(replace(row, action=step.action))
@@ -332,6 +334,9 @@ class ClusterScenario(SpecScenario):
             {node.name for node in diagnosis.wrong},
             {node.name: cause for node, cause in diagnosis.causes.items()},
         )
+        if context.assuming == _IT_SETTLES.sentence:
+            # Only a proof needs that: this run has settled.
+            context = replace(context, assuming="")
         return Counterexample(table, self.subject.name, tuple(diagnosis.sentences), context)
 
     def _diagnosis(self, context: Context, rules: ClusterSpec) -> Diagnosis:

@@ -60,7 +60,8 @@ SETTINGS = SettingsTable[Claims](
             Harmless("it is about the files, and disks are taken to work"),
         ),
         Entry(
-            "maxmemory* lazyfree-* active* lfu-* *-max-* list-compress-depth hz dynamic-hz "
+            "maxmemory* lazyfree-* activerehashing activedefrag active-defrag-* "
+            "active-expire-effort lfu-* *-max-* list-compress-depth hz dynamic-hz "
             "io-threads* jemalloc-bg-thread oom-score-adj* disable-thp *cpulist databases "
             "lua-* busy-reply-threshold notify-keyspace-events loadmodule cluster-*",
             Harmless("it is about memory and data types; a key that is evicted is no lost write"),

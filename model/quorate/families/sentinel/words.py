@@ -80,7 +80,7 @@ def _lost_write(config: SentinelCluster, rules: Sentinel) -> Diagnosis:
         how_long = f"for {config.max_lag} s{longer}"
     sentences = (
         f"Writes are lost: a master that is cut off accepts them {how_long}.",
-        f"{listed(lacking)} takes over without them.",
+        f"A master waits for no replica, so {listed(lacking)} takes over without them.",
     )
     return Diagnosis(sentences, lacking, {rules.first: "waits for no replica"})
 

@@ -63,7 +63,8 @@ def by_host(processes: Sequence[Process]) -> list[list[Process]]:
 
 def _share_host(one: Process, other: Process) -> bool:
     are_local = not any((one.addresses, one.home, other.addresses, other.home))
-    return are_local or any(map(one.is_at, other.addresses))
+    is_same = (one.kind, one.name) == (other.kind, other.name) and one.name not in {"", "default"}
+    return are_local or is_same or any(map(one.is_at, other.addresses))
 
 
 def host_names(processes: Sequence[Process]) -> dict[Process, str]:

@@ -1,0 +1,163 @@
+"""Bad input, passwords, exports, and how files are found."""
+
+import os
+import subprocess
+import sys
+from contextlib import suppress
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+import quorate
+from benchmarks.databases import member_list, written
+from quorate.analysis.audit import find_configs
+from tests.cli import running
+from tests.families.databases import test_compose, test_etcd, test_sentinel
+from tests.families.databases.inputs import PATRONI, SENTINEL, added, listing, notes, swapped
+from tests.sweeping import examples
+
+SECRET = "hunter2"
+LISTED = PATRONI | listing("Leader", "Replica", "Replica")
+BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n" for n in range(30))
+WITH_SECRETS = {
+    "patroni": added(
+        swapped(LISTED, "hosts: ", f"hosts: http://root:{SECRET}@"),
+        f"  password: {SECRET}\npostgresql: "
+        f"{{authentication: {{superuser: {{password: {SECRET}}}}}}}",
+        "patroni.yml",
+    ),
+    "sentinel": added(
+        added(
+            SENTINEL,
+            f"requirepass {SECRET}\nuser default on >{SECRET} ~* +@all\nmasterauth {SECRET}",
+            "redis.conf",
+        ),
+        f"sentinel auth-pass shop {SECRET}",
+        "sentinel.conf",
+    ),
+}
+
+
+@pytest.mark.parametrize(
+    ("lines", "reason"),
+    [
+        (BOMB, "50,000 values"),
+        ("a: &a [*a]", "50,000 values"),
+        ("a: " + "[" * 5000, "40 deep"),
+        (f"password: *{SECRET}", "valid YAML"),
+        (f"password: '{SECRET}", "valid YAML"),
+        ("a: \x01", "valid YAML"),
+        ("a: !!python/object/apply:os.getcwd []", "no tags"),
+        ("name: {{ host }}", "template"),
+        ("tags: [nofailover]", "mapping"),
+        (f"tags: {{sync_priority: {SECRET}}}", "whole number"),
+    ],
+    ids=lambda text: text[:20],
+)
+def test_bad_yaml_gets_one_sentence_with_its_line_and_without_its_values(load, lines, reason):
+    with pytest.raises(quorate.InputError, match=rf"patroni\.yml:\d+: .*{reason}") as error:
+        load(added(PATRONI, lines, "h2/patroni.yml"))
+    assert SECRET not in str(error.value)
+
+
+@pytest.mark.parametrize(
+    ("files", "reason"),
+    [
+        (added(PATRONI, "#" * 2**20, "h2/patroni.yml"), "1 MiB"),
+        (swapped(LISTED, "+--+\n", ""), "no last border"),
+        ({"a.txt": f"$ etcdctl member list | head -2\n{member_list(2)}"}, "filtered"),
+        ({"a.txt": member_list(3)[:-50]}, "no whole line"),
+        ({"a.txt": member_list(3), "b.txt": member_list(2)}, "differs"),
+        (swapped(PATRONI, "shop", "other", "h2/patroni.yml"), "several clusters"),
+        (swapped(SENTINEL, "6379 2", "6379"), "lacks an argument"),
+    ],
+)
+def test_what_is_cut_or_mixed_is_refused(folder, files, reason):
+    assert reason in running.refused(running.quorate("check", folder(files)))
+
+
+SAMPLES = [
+    LISTED,
+    test_compose.PATRONI_FILES,
+    test_compose.redis("command: sh -c 'cp /c/s.conf /s; redis-sentinel /s'\nvolumes: [./conf:/c]"),
+    test_sentinel.rewritten(1, 2, 3, 9),
+    test_etcd.zones("a", "b", "c"),
+    test_etcd.FORMS,
+]
+
+
+@examples(300)
+@given(st.sampled_from(SAMPLES), st.randoms(use_true_random=False))
+def test_a_damaged_file_is_refused_or_gives_a_cluster_that_can_be_stored(files, draw):
+    name = draw.choice(sorted(files))
+    start = draw.randrange(len(files[name]))
+    piece = draw.choice(["", "\n", " ", "[]", "{}", "0", "-1", "'", ": ", "$X", "|", ",", "~"])
+    text = files[name][:start] + piece + files[name][start + draw.choice([0, 1, 4, 20, 999]) :]
+    with TemporaryDirectory() as scratch, suppress(quorate.InputError):
+        loaded = quorate.load(written(Path(scratch), files | {name: text}))
+        family, scenario = loaded.family, next(loaded.family.claims(loaded.config)).scenario
+        assert family.describe(loaded.config).startswith(loaded.config.name)
+        assert family.decode(family.encode(scenario)) == scenario
+
+
+@pytest.mark.parametrize("family", WITH_SECRETS)
+def test_no_password_gets_past_the_reader(load, family):
+    loaded = load(WITH_SECRETS[family])
+    assert not loaded.config.unmodelled
+    assert SECRET not in repr(loaded)
+
+
+@running.posix_only
+@pytest.mark.parametrize("family", WITH_SECRETS)
+def test_an_export_has_the_same_cluster_and_no_password(folder, tmp_path, family):
+    source = folder(
+        WITH_SECRETS[family] | {"h1/etcd.env": f"ETCD_NAME=h1\nETCD_ROOT_PASSWORD={SECRET}"}
+    )
+    mocks = {
+        "uname": 'echo "$HOST"',
+        "etcdctl": "cat member-list.txt",
+        "patronictl": 'if [ "$3" = list ]; then cat list.txt; else cat show-config.yml; fi',
+    }
+    tools = folder({name: f"#!/bin/sh\n{line}\n" for name, line in mocks.items()})
+    for tool in tools.iterdir():
+        tool.chmod(0o755)
+    script, export = running.quorate("export-script", family).stdout, tmp_path / "the export"
+    for host in ("h1", "h2", "h3"):
+        files = [path for path in (source / host).iterdir() if path.suffix != ".env"]
+        variables = {"HOST": host, "PYTHON": sys.executable, "ETCD_FILES": f"{host}/etcd.env"}
+        variables["PATH"] = f"{tools}{os.pathsep}{os.environ['PATH']}"
+        subprocess.run(
+            ["sh", "-c", script, "sh", export, *files], cwd=source, env=variables, check=True
+        )
+    assert quorate.load(export).config == quorate.load(source).config
+    assert not [path for path in export.glob("*/*") if SECRET in path.read_text()]
+
+
+def test_a_file_that_is_not_understood_gets_a_warning(load):
+    assert (
+        "more.yml" in notes(load(LISTED | {"more.yml": "a: b", "old.bak": "restapi:"}))["not-read"]
+    )
+
+
+def test_named_files_give_the_cluster_of_their_folder(folder):
+    path = folder(SENTINEL)
+    answer = quorate.what_if(*map(str, sorted(path.glob("*/*"))), "crash 192.0.2.2")
+    assert answer.loaded.config == quorate.load(path).config
+
+
+def test_audit_and_pytest_find_each_cluster_below_a_folder_once(folder, tmp_path):
+    clusters = [LISTED, SENTINEL, {"list.txt": member_list(3)}, test_compose.PATRONI_FILES]
+    paths = [*map(folder, clusters)]
+    found, _ = find_configs(tmp_path, tmp_path / "out")
+    families = ["patroni", "sentinel", "etcd", "patroni"]
+    assert [(family.name, file.path) for family, file in found] == [
+        *zip(families, paths, strict=True)
+    ]
+    command = [sys.executable, "-m", "pytest", "--co", "-q", "-k", "split-brain", "."]
+    lines = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True).stdout
+    assert [x for x in lines.splitlines() if "::" in x] == [
+        f"{p.name}::no-split-brain" for p in paths
+    ]

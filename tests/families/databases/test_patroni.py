@@ -1,0 +1,212 @@
+import pytest
+
+import quorate
+from benchmarks.databases import member_list, patroni_files
+from tests.families.databases.inputs import (
+    PATRONI,
+    SYNCHRONOUS,
+    added,
+    conditions,
+    listing,
+    notes,
+    swapped,
+    unknown,
+)
+
+SYNC = patroni_files(3, SYNCHRONOUS)
+STRICT = patroni_files(3, f"{SYNCHRONOUS}synchronous_mode_strict: true")
+QUORUM = patroni_files(3, "synchronous_mode: quorum")
+PAIR, ONE_ETCD = {"h3/patroni.yml": None}, {"member-list.txt": member_list(3).splitlines()[2]}
+WATCHDOG = added(PATRONI, "watchdog:\n  mode: required", "patroni.yml")
+ON_PAPER = added(PATRONI, f"bootstrap:\n  dcs:\n    {SYNCHRONOUS}", "patroni.yml")
+LEADER = listing("Leader", "Replica", "Replica")
+STANDBY = listing("Leader", "Sync Standby", "Replica")
+
+
+def own(lines, files=PATRONI):
+    return added(files, lines, "h2/patroni.yml")
+
+
+@pytest.mark.parametrize(
+    ("files", "claim", "expected", "outcome"),
+    [
+        (PATRONI, "no-lost-write", "refuted", "open"),
+        (ON_PAPER, "no-lost-write", "refuted", "not as expected"),
+        (
+            ON_PAPER | LEADER | {"show-config.yml": None},
+            "no-lost-write",
+            "refuted",
+            "not as expected",
+        ),
+        (
+            ON_PAPER | {"show-config.yml": None},
+            "no-lost-write",
+            "proved on condition",
+            "as expected",
+        ),
+        (own(SYNCHRONOUS), "no-lost-write", "refuted", "not as expected"),
+        (SYNC, "no-lost-write", "proved", "as expected"),
+        (
+            own("postgresql: {parameters: {Synchronous_Commit: off}}", SYNC),
+            "no-lost-write",
+            "refuted",
+            "not as expected",
+        ),
+        (
+            own("postgresql: {parameters: {fsync: off}}", SYNC),
+            "no-lost-write",
+            "unknown",
+            "not decided",
+        ),
+        (QUORUM, "no-lost-write", "unknown", "not decided"),
+        (PATRONI, "no-dual-activity", "proved on condition", "as expected"),
+        (QUORUM, "no-dual-activity", "proved on condition", "as expected"),
+        (SYNC, "no-dual-activity", "proved", "as expected"),
+        (WATCHDOG, "no-dual-activity", "proved", "as expected"),
+        (
+            own("  safety_margin: 0", WATCHDOG),
+            "no-dual-activity",
+            "proved on condition",
+            "as expected",
+        ),
+        (
+            added(WATCHDOG, "ttl: 25", "config.yml"),
+            "no-dual-activity",
+            "proved on condition",
+            "as expected",
+        ),
+        (STRICT | PAIR, "comes-back-after-crash", "refuted", "not as expected"),
+    ],
+)
+def test_verdicts(verdict, files, claim, expected, outcome):
+    result = verdict(files, claim)
+    assert (result.verdict, result.outcome.value) == (expected, outcome)
+
+
+FIVE_ETCD = {"member-list.txt": member_list(5)}
+TWO = PAIR | listing("Leader", "Replica")
+FAILSAFE = patroni_files(3, "failsafe_mode: true") | TWO | ONE_ETCD
+
+
+@pytest.mark.parametrize(
+    ("files", "steps", "writers"),
+    [
+        (PATRONI | LEADER, ["crash h1"], {"h2", "h3"}),
+        (PATRONI | LEADER, ["crash h2,h3"], {""}),
+        (PATRONI | TWO | ONE_ETCD, ["crash h3"], {""}),
+        (FAILSAFE, ["crash h3"], {"h1"}),
+        (FAILSAFE, ["crash h3", "crash h2"], {""}),
+        (patroni_files(3, "pause: true") | LEADER, ["crash h1"], {""}),
+        (SYNC | STANDBY | FIVE_ETCD, ["crash h1,h2"], {"", "h3"}),
+        (SYNC | STANDBY | FIVE_ETCD, ["crash h1", "crash h2"], {"h3"}),
+        (SYNC | STANDBY | FIVE_ETCD, ["crash h2,h3", "crash h1", "start h2"], {""}),
+        (STRICT | STANDBY | FIVE_ETCD, ["crash h2,h3"], {""}),
+        (QUORUM | FIVE_ETCD | listing("Leader", *["Quorum Standby"] * 2), ["crash h1,h2"], {""}),
+        (
+            patroni_files(3, f"{SYNCHRONOUS}synchronous_node_count: 2")
+            | FIVE_ETCD
+            | listing("Leader", *["Sync Standby"] * 2),
+            ["crash h1,h2"],
+            {"h3"},
+        ),
+        (
+            PATRONI | PAIR | listing("Leader", "Replica", "Replica", tags="a: b\nnofailover: true"),
+            ["crash h1"],
+            {"h2"},
+        ),
+        (
+            SYNC | PAIR | listing("Leader", "Replica", "Sync Standby", tags="sync_priority: 2"),
+            ["crash h1"],
+            {"h3"},
+        ),
+        (
+            swapped(PATRONI | TWO, ",192.0.2.2:2379,192.0.2.3:2379", ""),
+            ["crash h2", "crash h1", "start h2"],
+            {""},
+        ),
+        (
+            swapped(STRICT | PAIR, "rewind: true", "rewind: false")
+            | listing("Leader", "Sync Standby"),
+            ["crash h1", "start h1"],
+            {"", "h2"},
+        ),
+    ],
+)
+def test_who_accepts_writes_after_the_steps(folder, files, steps, writers):
+    outcomes = quorate.what_if(folder(files), steps).outcomes
+    assert {
+        ",".join(n for side in outcome.running for n in side) for outcome in outcomes
+    } == writers
+
+
+def test_now_starts_from_the_present_standby_and_says_why_nobody_leads(folder):
+    [outcome] = quorate.what_if(
+        folder(SYNC | STANDBY | FIVE_ETCD), "crash h1,h2", now=True
+    ).outcomes
+    assert "h3 may not lead: not a sync standby" in dict(outcome.details)["Why"]
+
+
+@pytest.mark.parametrize(
+    ("files", "reason"),
+    [
+        (patroni_files(3, "synchronus_mode: true"), "'synchronus_mode' (show-config.yml, line 4)"),
+        (patroni_files(3, "standby_cluster: {host: far}"), "standby_cluster.host"),
+        (own("citus: {group: 1}"), "citus"),
+        (own("  use_proxies: true"), "use_proxies"),
+        (own("postgresql: {recovery_conf: {recovery_min_apply_delay: 1h}}"), "apply_delay"),
+        (own("postgresql: {listen: '127.0.0.1:5432'}"), "cannot reach"),
+        (own("postgresql: {parameters: {synchronous_standby_names: '*'}}"), "by hand"),
+        (own("tags: {replicatefrom: h3}", SYNC), "cascading"),
+        (own("tags: {nofailover: true}") | LEADER, "other tags"),
+        (own("  safety_margin: 25", WATCHDOG), "cannot lead"),
+        (SYNC | LEADER, "do not fit show-config"),
+        (PATRONI | STANDBY, "do not fit show-config"),
+        (PATRONI | listing("Standby Leader", "Replica"), "standby cluster"),
+        (PATRONI | listing("Leader", "Replica", "Replica", lag=16), "maximum_lag_on_failover"),
+        (PATRONI | PAIR | {"h2/patroni.yml": None}, "other members"),
+        (swapped(PATRONI, "192.0.2.2:8008", "192.0.2.1:8009"), "several databases"),
+        (swapped(swapped(PATRONI, "192.0.2.", "198.51.100.", ".txt"), ", h", ", e"), "no voter"),
+        (SYNC | {"h2/postgresql.auto.conf": "synchronous_commit = 'off'\n"}, "may win"),
+    ],
+)
+def test_what_is_not_modelled_or_contradicted_is_unknown(load, files, reason):
+    assert reason in unknown(load(files))
+
+
+@pytest.mark.parametrize("files", [PATRONI | LEADER, SYNC | STANDBY])
+def test_whole_files_leave_nothing_open(load, files):
+    loaded = load(files)
+    assert (loaded.config.names, loaded.notes, conditions(loaded)) == (("h1", "h2", "h3"), (), "")
+
+
+@pytest.mark.parametrize(
+    ("tags", "nofailover"),
+    [
+        ("nofailover: 'false'", True),
+        ("failover_priority: 0", True),
+        ("nofailover: no, failover_priority: 0", False),
+    ],
+)
+def test_tags_are_read_as_patroni_reads_them(load, tags, nofailover):
+    assert load(own(f"tags: {{{tags}}}")).config.members[1].nofailover is nofailover
+
+
+@pytest.mark.parametrize("store", ["Consul", "ZooKeeper", "Kubernetes"])
+def test_other_stores_are_refused_by_name(load, store):
+    with pytest.raises(quorate.InputError, match=f"patroni.yml:5: .*{store}"):
+        load(swapped(PATRONI, "etcd3", store.lower()))
+
+
+def test_a_mode_on_paper_is_named_and_has_its_command(load):
+    loaded = load(ON_PAPER)
+    assert "synchronous_mode is off (not on)" in notes(loaded)["bootstrap-differs"]
+    commands = next(loaded.family.edits(loaded.config)).commands
+    assert [step.text for step in (*commands.make, *commands.undo)] == [
+        f"patronictl edit-config shop --set synchronous_mode={value}" for value in ("on", "off")
+    ]
+
+
+@pytest.mark.usefixtures("asked_once")
+def test_advise_offers_synchronous_mode_where_nothing_fails(folder):
+    advice = quorate.advise(folder(PATRONI))
+    assert (advice.failing, advice.forgotten.decisions) == ((), ("set synchronous_mode to on",))

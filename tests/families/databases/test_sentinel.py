@@ -1,0 +1,133 @@
+import pytest
+
+import quorate
+from benchmarks.databases import sentinel_files
+from tests.families.databases.inputs import SENTINEL, added, conditions, notes, swapped, unknown
+
+COUNTING = sentinel_files(3, "min-slaves-to-write 1")
+
+
+def rewritten(*numbers):
+    """As sentinels leave their files, which know these sentinels. No file has its own address."""
+    files = swapped(SENTINEL, "bind 192.0.2.", "# ")
+    for own in (1, 2, 3):
+        lines = [f"myid id{own}", *(f"known-replica shop 192.0.2.{n} 6379" for n in (2, 3))]
+        lines += (f"known-sentinel shop 192.0.2.{n} 26379 id{n}" for n in numbers if n != own)
+        files[f"h{own}/sentinel.conf"] += "".join(f"sentinel {line}\n" for line in lines)
+    return files
+
+
+@pytest.mark.parametrize(
+    ("files", "claim", "outcome"),
+    [
+        (SENTINEL, "no-dual-activity", "open"),
+        (COUNTING, "no-dual-activity", "as expected"),
+        (
+            added(COUNTING, "min-replicas-max-lag 28", "redis.conf"),
+            "no-dual-activity",
+            "not as expected",
+        ),
+        (
+            added(COUNTING, "min-replicas-max-lag 0", "h3/redis.conf"),
+            "no-dual-activity",
+            "not as expected",
+        ),
+        (sentinel_files(5, "min-replicas-to-write 1"), "no-dual-activity", "not as expected"),
+        (COUNTING, "no-lost-write", "open"),
+        (SENTINEL, "no-loss-on-restart", "as expected"),
+        (sentinel_files(3, "appendonly no"), "no-loss-on-restart", "open"),
+        (
+            added(SENTINEL, 'appendonly no\nsave ""', "h2/redis.conf"),
+            "no-loss-on-restart",
+            "not as expected",
+        ),
+        (rewritten(1, 2, 3), "comes-back-after-crash", "as expected"),
+        (rewritten(1, 2, 3, 8, 9), "comes-back-after-crash", "not as expected"),
+    ],
+)
+def test_outcomes(verdict, files, claim, outcome):
+    assert verdict(files, claim).outcome.value == outcome
+
+
+@pytest.mark.parametrize(
+    ("files", "steps", "writers"),
+    [
+        (SENTINEL, ["crash #1"], {"2", "3"}),
+        (SENTINEL, ["crash #2,#3"], {"1"}),
+        (SENTINEL, ["isolate #1"], {"12", "13"}),
+        (SENTINEL, ["isolate #1", "heal"], {"2", "3"}),
+        (COUNTING, ["isolate #1"], {"2", "3"}),
+        (COUNTING | {"h3/redis.conf": None}, ["crash #1"], {""}),
+        (swapped(sentinel_files(2), "6379 2", "6379 1"), ["crash #1"], {""}),
+        (swapped(SENTINEL, "6379 2", "6379 3"), ["crash #1"], {""}),
+        (added(SENTINEL, "SLAVE-PRIORITY 0", "h2/redis.conf"), ["crash #1"], {"3"}),
+        (added(SENTINEL, "replica-priority 10", "h2/redis.conf"), ["crash #1"], {"2"}),
+        (
+            SENTINEL | {"h1/more.conf": SENTINEL["h1/sentinel.conf"] + "port 26380"},
+            ["crash #1"],
+            {""},
+        ),
+    ],
+)
+def test_who_accepts_writes_after_the_steps(folder, files, steps, writers):
+    answer = quorate.what_if(folder(files), [step.replace("#", "192.0.2.") for step in steps])
+    assert {"".join(n[-1] for side in o.running for n in side) for o in answer.outcomes} == writers
+
+
+@pytest.mark.parametrize(
+    ("files", "reason"),
+    [
+        (sentinel_files(3, "active-replica yes"), "'active-replica' (redis.conf, line 3)"),
+        (sentinel_files(3, "replica-read-only no"), "replica-read-only"),
+        (sentinel_files(3, 'rename-command CONFIG ""'), "CONFIG is renamed"),
+        (sentinel_files(3, "requirepass a\nmasterauth a"), "auth-pass"),
+        (sentinel_files(3, "include /etc/redis/more.conf"), "included file is missing"),
+        (sentinel_files(3, "bind 127.0.0.1 -::1"), "bind"),
+        (added(rewritten(1, 2, 3), "protected-mode yes", "sentinel.conf"), "protected-mode"),
+        (swapped(SENTINEL, "shop 192.0.2.1", "shop 127.0.0.1", "h1/sentinel.conf"), "loopback"),
+        (swapped(SENTINEL, "shop 192.0.2.1", "shop 192.0.2.2", "h3/sentinel.conf"), "differ"),
+        (added(SENTINEL, "sentinel myid same", "sentinel.conf"), "same myid"),
+        (rewritten(1, 2), "does not know all"),
+        ({"sentinel.conf": SENTINEL["h1/sentinel.conf"]}, "never run"),
+        ({n.replace("/", "-"): t.partition("\n")[2] for n, t in SENTINEL.items()}, "on which host"),
+    ],
+)
+def test_what_is_not_modelled_or_contradicted_is_unknown(load, files, reason):
+    assert reason in unknown(load(files))
+
+
+def test_ids_give_the_addresses_that_the_files_lack(load):
+    loaded = load(rewritten(1, 2, 3))
+    assert (loaded.config, loaded.notes) == (load(SENTINEL).config, ())
+
+
+def test_remembered_sentinels_are_named_and_can_be_forgotten(load):
+    loaded = load(rewritten(1, 2, 3, 8, 9))
+    assert "192.0.2.8 and 192.0.2.9" in notes(loaded)["remembered"]
+    edit = next(loaded.family.edits(loaded.config))
+    assert edit.commands.make[0].text == "redis-cli -h 192.0.2.1 -p 26379 SENTINEL RESET shop"
+    assert edit.config.sentinels == load(SENTINEL).config.sentinels
+
+
+def test_one_file_gives_all_sentinels_on_a_condition_unless_an_output_shows_them_down(load):
+    files = {"sentinel.conf": rewritten(1, 2, 3, 9)["h1/sentinel.conf"]}
+    assert "192.0.2.2, 192.0.2.3 and 192.0.2.9" in conditions(load(files))
+    words = "name id9 ip 192.0.2.9 port 26379 flags s_down,sentinel link-pending-commands 0"
+    output = "".join(f'   {n}) "{word}"\n' for n, word in enumerate(words.split(), 1))
+    sentinels = load(files | {"sentinels.txt": output}).config.sentinels
+    assert [sentinel.gone for sentinel in sentinels] == [("192.0.2.9",)] * 3
+
+
+def test_an_included_file_counts_where_it_is_included(load):
+    files = added(SENTINEL, "include /etc/redis/more.conf", "h2/redis.conf")
+    loaded = load(files | {"h2/more.conf": "appendonly no\n"})
+    assert [server.persistence for server in loaded.config.servers] == ["log", "snapshots", "log"]
+    assert not loaded.notes
+
+
+def test_of_several_masters_the_supplement_chooses_one(folder):
+    files = added(SENTINEL, "sentinel monitor jobs 192.0.2.2 6380 3", "sentinel.conf")
+    path = folder(files | {"with.toml": 'name = "shop"'})
+    with pytest.raises(quorate.InputError, match="monitor jobs and shop"):
+        quorate.load(path)
+    assert {s.quorum for s in quorate.load(path, path / "with.toml").config.sentinels} == {2}
