@@ -27,7 +27,7 @@ COMMANDS = {
     "init": "Write the example NAME, a spec or the configuration of a cluster, to edit and check.",
     "recheck": "Confirm every certificate in DIRECTORY and below it.",
     "replay": "Check that SPEC allows the steps in the LOG of a program.",
-    "reproduce": "Play TRACE on real corosync or Pacemaker daemons (Linux, as root).",
+    "reproduce": "Play TRACE on the real programs (Linux, as root).",
     "review": "Write a page for the design review of the cluster in each FILE.",
     "schema": "Print a JSON Schema, for editors and programs.",
     "show": "Replay TRACE and explain it.",

@@ -70,7 +70,7 @@ def show(trace: str, form: str, claims: Path | None, driver: str | None) -> None
 @click.argument("trace")
 @json_option
 def reproduce(trace: str, as_json: bool) -> None:
-    """Play TRACE on real corosync or Pacemaker daemons (Linux, as root).
+    """Play TRACE on the real programs (Linux, as root).
 
     TRACE is given as for show, and must be about corosync's quorum or Pacemaker's fencing. The
     daemons run in namespaces of their own, without a route out; no cluster of yours is contacted,

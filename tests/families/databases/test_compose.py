@@ -44,7 +44,9 @@ def redis(lines):
 @pytest.mark.parametrize(
     "lines",
     [
-        "command: redis-sentinel /c/s.conf\nvolumes: [./conf:/c]",
+        "command: redis-sentinel /s.conf\nvolumes: [./conf/s.conf:/s.conf]",
+        "command: sh -c 'until redis-cli -h main ping; do sleep 1; done; redis-sentinel /s.conf'\n"
+        "volumes: [./conf/s.conf:/s.conf]",
         "command: sh -c 'cp /s.conf /t && exec redis-server /t --sentinel'\nvolumes: "
         "[{type: bind, source: ./conf/s.conf, target: /s.conf}]",
         f"""command: sh -c 'echo "port 26379" > /s; """
@@ -69,11 +71,14 @@ def test_each_way_to_set_up_a_sentinel_gives_the_same_cluster(load, lines):
     [
         ("command: sh -c 'sed -i s/2/3/ /c/s.conf; redis-sentinel /c/s.conf'", "cannot follow"),
         ("command: redis-sentinel /c/s.conf\nnetwork_mode: host", "network_mode"),
+        ("command: redis-sentinel /c/s.conf", "rewrite this one file"),
+        ("command: redis-sentinel /c/s.conf\nvolumes: [./conf:/c:ro]", "read-only"),
+        ("command: redis-sentinel /c/s.conf\nvolumes: [./conf:/c, {type: tmpfs}]", "tmpfs"),
         ("command: redis-sentinel /c/s.conf\nnetworks: [other]", "no network in common"),
     ],
 )
 def test_what_is_not_followed_is_unknown(load, lines, reason):
-    assert reason in unknown(load(redis(f"{lines}\nvolumes: [./conf:/c]")))
+    assert reason in unknown(load(redis(f"volumes: [./conf:/c]\n{lines}")))
 
 
 @pytest.mark.parametrize(

@@ -12,6 +12,9 @@ UNSTARTED = THREE + "00000000000000aa, unstarted, , http://192.0.2.9:2380, , fal
 FIRST = ",".join(f"h{n}=http://192.0.2.{n}:2380" for n in (1, 2, 3))
 MANIFEST = "kind: Pod\nspec:\n  containers:\n  - command:\n    - etcd\n    - --name=h1\n"
 FORMS = {
+    "h1/usr/lib/systemd/system/etcd.service": "Environment=ETCD_NAME=h1 "
+    f"ETCD_INITIAL_CLUSTER={FIRST}\n"
+    'ExecStart=/bin/bash -c "A=1 /usr/bin/etcd --name=${ETCD_NAME} --force-new-cluster"',
     "etcd.env": f'export ETCD_NAME="h1"\nETCD_INITIAL_CLUSTER="{FIRST}" # all\n'
     "ETCD_FORCE_NEW_CLUSTER=true",
     "etcd.yml": f"name: h1\ninitial-cluster: {FIRST}\nforce-new-cluster: true\n",
@@ -33,6 +36,12 @@ def zones(*names):
         ({"list.txt": LEARNER}, "survives-crash(1)", "refuted"),
         ({"list.txt": UNSTARTED}, "survives-crash(1)", "refuted"),
         ({"list.txt": THREE.replace(".2.3:", ".2.2:1")}, "survives-crash(1)", "refuted"),
+        ({"list.txt": THREE.replace("http://192.0.2.3:2379", "")}, "survives-crash(1)", "refuted"),
+        (
+            {"list.txt": THREE.replace("192.0.2.3:2379", "localhost:2379")},
+            "survives-crash(1)",
+            "unknown",
+        ),
         ({"list.txt": member_list(4)}, "survives-partition(1)", "refuted"),
         (zones("a", "a", "b"), "survives-site(1)", "refuted"),
         (zones("a", "b", "c"), "survives-site(1)", "proved"),
@@ -48,7 +57,9 @@ def test_every_format_of_the_list_gives_the_same_members(load):
     rows = [line.split(", ") for line in LEARNER.splitlines()]
     header = ["ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"]
     table = "".join(f"| {' | '.join(row)} |\n" for row in (header, *rows))
-    members = [{"ID": int(r[0], 16), "name": r[2], "peerURLs": [r[3]]} for r in rows]
+    members = [
+        {"ID": int(r[0], 16), "name": r[2], "peerURLs": [r[3]], "clientURLs": [r[4]]} for r in rows
+    ]
     members[-1]["isLearner"] = True
     pasted = f"root@h1:~# etcdctl member list\n{LEARNER}root@h1:~#\n"
     for text in (LEARNER, f"+--+\n{table}+--+\n", json.dumps({"members": members}), pasted):

@@ -111,26 +111,37 @@ def test_no_password_gets_past_the_reader(load, family):
 
 
 @running.posix_only
-@pytest.mark.parametrize("family", WITH_SECRETS)
-def test_an_export_has_the_same_cluster_and_no_password(folder, tmp_path, family):
-    source = folder(
-        WITH_SECRETS[family] | {"h1/etcd.env": f"ETCD_NAME=h1\nETCD_ROOT_PASSWORD={SECRET}"}
-    )
+@pytest.mark.parametrize(
+    ("family", "files"),
+    [
+        *WITH_SECRETS.items(),
+        (
+            "patroni",
+            added(LISTED, "postgresql:\n  data_dir: h2", "h2/patroni.yml")
+            | {"h2/postgresql.auto.conf": "fsync = 'off'"},
+        ),
+        ("patroni", LISTED | {"h2/etcd.env": 'ETCD_NAME=h2\nDAEMON_ARGS="--force-new-cluster"'}),
+        ("sentinel", swapped(WITH_SECRETS["sentinel"], f"shop {SECRET}", "shop old")),
+    ],
+)
+def test_an_export_has_the_same_cluster_and_no_password(folder, tmp_path, family, files):
+    source = folder(files | {"h1/etcd.env": f"ETCD_NAME=h1\nETCD_ROOT_PASSWORD={SECRET}"})
     mocks = {
         "uname": 'echo "$HOST"',
         "etcdctl": "cat member-list.txt",
-        "patronictl": 'if [ "$3" = list ]; then cat list.txt; else cat show-config.yml; fi',
+        "patronictl": 'grep -q restapi "$2" || exit 1\n'
+        'if [ "$3" = list ]; then cat list.txt; else cat show-config.yml; fi',
     }
     tools = folder({name: f"#!/bin/sh\n{line}\n" for name, line in mocks.items()})
     for tool in tools.iterdir():
         tool.chmod(0o755)
     script, export = running.quorate("export-script", family).stdout, tmp_path / "the export"
     for host in ("h1", "h2", "h3"):
-        files = [path for path in (source / host).iterdir() if path.suffix != ".env"]
+        own = sorted(path for path in (source / host).iterdir() if path.suffix != ".env")
         variables = {"HOST": host, "PYTHON": sys.executable, "ETCD_FILES": f"{host}/etcd.env"}
         variables["PATH"] = f"{tools}{os.pathsep}{os.environ['PATH']}"
         subprocess.run(
-            ["sh", "-c", script, "sh", export, *files], cwd=source, env=variables, check=True
+            ["sh", "-c", script, "sh", export, *own], cwd=source, env=variables, check=True
         )
     assert quorate.load(export).config == quorate.load(source).config
     assert not [path for path in export.glob("*/*") if SECRET in path.read_text()]
@@ -142,6 +153,12 @@ def test_a_file_that_is_not_understood_gets_a_warning(load):
     )
 
 
+def test_a_supplement_that_is_not_named_gets_a_warning(folder):
+    path = folder(LISTED | {"sites.with.toml": 'name = "shop"'})
+    assert [*notes(quorate.load(path))] == ["unused-supplement"]
+    assert not quorate.load(path, path / "sites.with.toml").notes
+
+
 def test_named_files_give_the_cluster_of_their_folder(folder):
     path = folder(SENTINEL)
     answer = quorate.what_if(*map(str, sorted(path.glob("*/*"))), "crash 192.0.2.2")
@@ -149,7 +166,9 @@ def test_named_files_give_the_cluster_of_their_folder(folder):
 
 
 def test_audit_and_pytest_find_each_cluster_below_a_folder_once(folder, tmp_path):
-    clusters = [LISTED, SENTINEL, {"list.txt": member_list(3)}, test_compose.PATRONI_FILES]
+    with_etcd = LISTED | {f"h{n}/etc/etcd.env": f"ETCD_NAME=h{n}" for n in (1, 2, 3)}
+    zones = test_etcd.zones("a", "b", "c") | {"list.txt": None, "h1/list.txt": member_list(3)}
+    clusters = [with_etcd, SENTINEL, zones, test_compose.PATRONI_FILES]
     paths = [*map(folder, clusters)]
     found, _ = find_configs(tmp_path, tmp_path / "out")
     families = ["patroni", "sentinel", "etcd", "patroni"]

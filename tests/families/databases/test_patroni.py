@@ -159,6 +159,7 @@ def test_now_starts_from_the_present_standby_and_says_why_nobody_leads(folder):
         (own("tags: {replicatefrom: h3}", SYNC), "cascading"),
         (own("tags: {nofailover: true}") | LEADER, "other tags"),
         (own("  safety_margin: 25", WATCHDOG), "cannot lead"),
+        (SYNC | {"h1/postgresql.auto.conf": "synchronous_standby_names = 'h2'"}, "may win"),
         (SYNC | LEADER, "do not fit show-config"),
         (PATRONI | STANDBY, "do not fit show-config"),
         (PATRONI | listing("Standby Leader", "Replica"), "standby cluster"),
@@ -173,7 +174,32 @@ def test_what_is_not_modelled_or_contradicted_is_unknown(load, files, reason):
     assert reason in unknown(load(files))
 
 
-@pytest.mark.parametrize("files", [PATRONI | LEADER, SYNC | STANDBY])
+@pytest.mark.parametrize(
+    ("files", "condition"),
+    [
+        (PATRONI | listing("Leader", "Replica", state="running", lag="unknown"), "h2 will stream"),
+        (swapped(FAILSAFE, "restapi:", "restapi:\n  allowlist: [127.0.0.1]"), "allowlist"),
+        (PATRONI | {"member-list.txt": None}, "the voters of etcd"),
+        (SYNC | STANDBY | PAIR, "of h3 does not lower synchronous_commit"),
+    ],
+)
+def test_what_the_files_leave_open_is_a_condition(load, files, condition):
+    assert condition in conditions(load(files))
+
+
+@pytest.mark.parametrize("prefix", ["", "hosts/"])
+def test_a_subfolder_joins_two_addresses_of_one_host(load, prefix):
+    store = {"member-list.txt": member_list(9).splitlines()[8], "h1/etcd.env": "ETCD_NAME=h9"}
+    files = {
+        prefix + name if "/" in name else name: text for name, text in (PATRONI | store).items()
+    }
+    assert [member.host for member in load(files).config.etcd] == ["h1"]
+
+
+CLONING = "postgresql: {create_replica_method: [mine], mine: {command: /bin/mine}}"
+
+
+@pytest.mark.parametrize("files", [own(CLONING) | LEADER, SYNC | STANDBY])
 def test_whole_files_leave_nothing_open(load, files):
     loaded = load(files)
     assert (loaded.config.names, loaded.notes, conditions(loaded)) == (("h1", "h2", "h3"), (), "")

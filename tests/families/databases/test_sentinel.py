@@ -7,6 +7,11 @@ from tests.families.databases.inputs import SENTINEL, added, conditions, notes, 
 COUNTING = sentinel_files(3, "min-slaves-to-write 1")
 
 
+def output(pairs):
+    words = f"name shop {pairs} link-pending-commands 0".split()
+    return {"output.txt": "".join(f'   {n}) "{word}"\n' for n, word in enumerate(words, 1))}
+
+
 def rewritten(*numbers):
     """As sentinels leave their files, which know these sentinels. No file has its own address."""
     files = swapped(SENTINEL, "bind 192.0.2.", "# ")
@@ -87,6 +92,10 @@ def test_who_accepts_writes_after_the_steps(folder, files, steps, writers):
         (swapped(SENTINEL, "shop 192.0.2.1", "shop 127.0.0.1", "h1/sentinel.conf"), "loopback"),
         (swapped(SENTINEL, "shop 192.0.2.1", "shop 192.0.2.2", "h3/sentinel.conf"), "differ"),
         (added(SENTINEL, "sentinel myid same", "sentinel.conf"), "same myid"),
+        (swapped(rewritten(1, 2, 3), "sentinel known-replica", "#"), "has not found the replica"),
+        (added(SENTINEL, "sentinel announce-ip 127.0.0.1", "sentinel.conf"), "announced"),
+        (SENTINEL | output("ip 192.0.2.2 port 6379 flags slave master-link-status err"), "no link"),
+        (SENTINEL | output("ip 192.0.2.1 port 6379 flags master quorum 3"), "quorum that runs"),
         (rewritten(1, 2), "does not know all"),
         ({"sentinel.conf": SENTINEL["h1/sentinel.conf"]}, "never run"),
         ({n.replace("/", "-"): t.partition("\n")[2] for n, t in SENTINEL.items()}, "on which host"),
@@ -112,9 +121,9 @@ def test_remembered_sentinels_are_named_and_can_be_forgotten(load):
 def test_one_file_gives_all_sentinels_on_a_condition_unless_an_output_shows_them_down(load):
     files = {"sentinel.conf": rewritten(1, 2, 3, 9)["h1/sentinel.conf"]}
     assert "192.0.2.2, 192.0.2.3 and 192.0.2.9" in conditions(load(files))
-    words = "name id9 ip 192.0.2.9 port 26379 flags s_down,sentinel link-pending-commands 0"
-    output = "".join(f'   {n}) "{word}"\n' for n, word in enumerate(words.split(), 1))
-    sentinels = load(files | {"sentinels.txt": output}).config.sentinels
+    sentinels = load(
+        files | output("ip 192.0.2.9 port 26379 flags s_down,sentinel")
+    ).config.sentinels
     assert [sentinel.gone for sentinel in sentinels] == [("192.0.2.9",)] * 3
 
 

@@ -1,5 +1,6 @@
 """Changes of etcd's member list, with their commands."""
 
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from shlex import quote
@@ -87,7 +88,8 @@ def _moves(config: _C) -> Iterator[Edit[_C]]:
 
 
 def _on(verb: str, member: EtcdMember) -> Command:
-    return Command(f"etcdctl member {verb} {member.id or '<id of that member>'}")
+    name = re.sub(r"\W", "_", member.name)
+    return Command(f"etcdctl member {verb} {member.id or f'<id of {name}>'}")
 
 
 def _add(member: EtcdMember) -> str:

@@ -16,7 +16,7 @@ set -eu
 folder=${1:-etcd-export}/$(uname -n)
 mkdir -p -- "${folder%/*}" && mkdir -- "$folder" || exit 2
 export_etcd "$folder"
-if nodes=$(kubectl get nodes -L topology.kubernetes.io/zone 2>/dev/null); then
+if nodes=$(kubectl get nodes -o wide -L topology.kubernetes.io/zone 2>/dev/null); then
     printf '%s\n' "$nodes" > "$folder/nodes.txt"
 fi
 echo "Wrote $folder"

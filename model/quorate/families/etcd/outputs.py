@@ -17,12 +17,14 @@ _OLD_LINE = re.compile(
 @dataclass(frozen=True)
 class Listed:
     """A member that never started has no name. The first of its `urls` is for its peers.
-    `is_learner` is None if the list has no such column."""
+    `is_learner` is None if the list has no such column. One of initial-cluster has a name before
+    it has started, but no `client_urls`."""
 
     id: str
     name: str
     urls: tuple[str, ...]
     is_learner: bool | None
+    client_urls: str | None = None
 
 
 def member_list(file: Text) -> list[Listed]:
@@ -33,7 +35,7 @@ def member_list(file: Text) -> list[Listed]:
             raise InputError("this is no whole line of etcdctl member list; save it again", place)
         urls = tuple(url.strip() for cell in cells[3:5] for url in cell.split(",") if url)
         members[cells[0]] = Listed(
-            cells[0], cells[2], urls, cells[5] == "true" if cells[5:] else None
+            cells[0], cells[2], urls, cells[5] == "true" if cells[5:] else None, cells[4]
         )
     if not members:
         raise InputError("this lists no member; save etcdctl member list again", file.source)
@@ -54,7 +56,7 @@ def _rows(file: Text) -> Iterator[tuple[list[str], Place]]:
     else:
         for line in lines_of(file.text, file.source):
             old = _OLD_LINE.fullmatch(line.text)
-            yield [*old.groups("")] if old else re.split(", |,$", line.text), line.place
+            yield [*old.groups("")] if old else re.split(" *, +|,$", line.text), line.place
 
 
 @dataclass(frozen=True)

@@ -24,7 +24,7 @@ from quorate.families.kit.runs import named
 
 ADD_THE_LIST = "add the output of etcdctl member list"
 _URLS = ("initial-advertise-peer-urls", "advertise-client-urls", "listen-peer-urls")
-_COMMAND = re.compile(r"(?:ExecStart=|exec )?(?:\S*/)?etcd\s")
+_COMMAND = re.compile(r"ExecStart=|(?:exec )?(?:\S*/)?etcd\s")
 
 
 @dataclass(frozen=True)
@@ -70,6 +70,18 @@ def _flags(words: Sequence[Value]) -> dict[str, Value]:
     return flags
 
 
+def _after_etcd(words: Sequence[Value]) -> Sequence[Value]:
+    """Its arguments, also where a shell or docker runs it."""
+    if len(words) > 2 and words[1].text == "-c":
+        words = words_of(words[2])
+    starts = (
+        n
+        for n, word in enumerate(words)
+        if re.fullmatch(r"(ExecStart=)?([^-]\S*/|/)?etcd", word.text)
+    )
+    return words[next(starts, 0) + 1 :]
+
+
 def _from_variables(variables: Mapping[str, Value]) -> dict[str, Value]:
     options = {
         name.removeprefix("ETCD_").lower().replace("_", "-"): value
@@ -94,7 +106,9 @@ def _options_in(file: Text) -> Value:
         options = _from_variables(from_environment(file.text, file.source))
         for line in lines_of(file.text, file.source, joined=True):
             if _COMMAND.match(line.text):
-                options |= _flags(words_of(line))
+                flags = _flags(_after_etcd(words_of(line))).items()
+                # Red Hat's unit repeats some variables as flags.
+                options |= {k: v for k, v in flags if not re.match(r"\$\{?ETCD_", v.text)}
     return Value(options, Place(file.source))
 
 
@@ -149,7 +163,8 @@ def _guessed(
             )
         own = {setup.process.name or "default": setup.process.addresses for setup in setups}
         return [Listed("", name, own[name], is_learner=False) for name in own], is_single
-    differ = any(setup.first_members != longest for setup in having)
+    tokens = {setup.options["initial-cluster-token"].text or "etcd-cluster" for setup in having}
+    differ = len(tokens) > 1 or any(setup.first_members != longest for setup in having)
     others = {setup.process.name for setup in setups} - {"", *(member.name for member in longest)}
     if differ or others or any(s.is_manifest or s.options["config-file"] for s in having):
         reason = f"initial-cluster shows only how etcd was first started; {ADD_THE_LIST}"
@@ -192,8 +207,12 @@ def read_members(
         if is_compose and not own and not row.id:
             reason = f"no service runs {named([row.name])} of initial-cluster; {ADD_THE_LIST}"
             reading.unknown(SURVIVAL, reading.place, reason)
+        if row.client_urls and addresses and listed[1:] and _are_local(row.client_urls):
+            reason = f"{named([row.name])} advertises the loopback, so other hosts do not find it"
+            reading.unknown(SURVIVAL, reading.place, reason)
+        has_run = row.name and row.client_urls != ""
         members.append(
-            (member, reading.add(Process("etcd", addresses, row.name)) if row.name else None)
+            (member, reading.add(Process("etcd", addresses, row.name)) if has_run else None)
         )
     for setup in setups:
         if setup.forces and setup not in used:
@@ -210,12 +229,15 @@ def read_members(
 
 def _check_clients(reading: Reading, setup: _Setup) -> None:
     """Clients learn where the other members are from what these advertise (P8)."""
-    for key in ("advertise-client-urls", "listen-client-urls"):
-        urls = setup.options[key].text
-        is_local = all(re.search(r"//(localhost|127\.|\[::1\])", url) for url in urls.split(","))
-        if is_local and setup.process.addresses and len(setup.first_members) != 1:
-            reason = f"with this {key}, only clients on its own host find the member"
+    for key in (*_URLS, "listen-client-urls"):
+        is_alone = len(setup.first_members) == 1 or not setup.process.addresses
+        if _are_local(setup.options[key].text) and not is_alone:
+            reason = f"with this {key}, other hosts do not reach the member"
             reading.unknown(SURVIVAL, setup.options[key].place, reason)
+
+
+def _are_local(urls: str) -> bool:
+    return all(re.search(r"//(localhost|127\.|\[::1\])", url) for url in urls.split(","))
 
 
 def placed(
@@ -257,7 +279,7 @@ def _with_zones(
     zones |= {host: row.zone for host, row in own.items() if row.zone}
     if missing := [name for name in cluster.names if name not in zones]:
         text = (
-            f"there is no zone for {named(missing)}; add -L topology.kubernetes.io/zone, "
+            f"there is no zone for {named(missing)}; add -o wide -L topology.kubernetes.io/zone, "
             "or give all sites with --with"
         )
         reading.note(NoteKind.WARNING, place, text, id="no-zone")

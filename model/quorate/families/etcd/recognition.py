@@ -1,8 +1,14 @@
 """Tells the files of etcd from others."""
 
-from quorate.families.kit.databases.recognition import DatabaseFiles
+import re
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+from quorate.checker.family import ConfigFile
+from quorate.families.kit.databases.recognition import DatabaseFiles, text_of
 
 _ID = r"[|│]? *([0-9a-f]{12,16})(?: ?[,|│] +(?:un)?started|(?:\[unstarted\])?: (?:name|peerURLs)=)"
+_PATRONI = re.compile(r"restapi:|loop_wait:|Member +[|│] +Host")
 
 
 class EtcdFiles(DatabaseFiles):
@@ -12,9 +18,14 @@ class EtcdFiles(DatabaseFiles):
         "etcd yaml": r"(?:initial-(?:cluster|advertise-peer-urls)|"
         r"listen-client-urls|force-new-cluster):",
         "etcd environment": r"""(?:export |Environment=["']?)?ETCD_[A-Z_]++ ?="""
-        r"|(?:ExecStart=|exec )?(?:[\w/.-]*/)?etcd[ \\\r\n\t]++--?[a-z]",
+        r"|(?:ExecStart=.{0,200}?|exec )?(?:[\w/.-]{0,200}/)?etcd[ \\\r\n\t]++--?[a-z]",
         "kubernetes nodes": r"NAME +STATUS +ROLES ",
     }
-    telling = ("member list", "etcd manifest", "etcd yaml", "etcd environment")
+    telling = ("member list", "etcd manifest", "etcd yaml", "etcd environment", "kubernetes nodes")
     in_compose = "etcd"
-    identity = _ID
+    identities = (_ID,)
+
+    def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
+        """The etcd of Patroni is part of that cluster."""
+        found = super().find(folder, files)
+        return [own for own in found if not any(_PATRONI.search(text_of(p)) for p in own.inside)]

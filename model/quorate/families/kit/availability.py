@@ -157,6 +157,9 @@ class _Figures:
         self.cluster, self.healthy, self.parts = cluster, healthy, [*_parts(cluster)]
         every = [service.name for service in healthy.outcomes[0].services]
         fates = dict(zip(every, _fates(healthy, every)[1:], strict=True))
+        if healthy.outcomes[0].states:
+            # Such a cluster is its only service.
+            every = []
         self.services = [name for name in every if fates[name] == "runs"]
         self.left_out = [name for name in every if fates[name] != "runs"]
         self.cases: list[_Case] = []

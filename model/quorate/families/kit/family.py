@@ -1,7 +1,8 @@
 """What a family gets for having a `Cluster`: the file of `--with`, promises and acceptances."""
 
+import os
 import sys
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from importlib import resources
 from importlib.resources.abc import Traversable
 from pathlib import Path
@@ -12,12 +13,13 @@ from quorate.checker.family import C, Example, Family, Loaded
 from quorate.checker.files import shown
 from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Scenario
-from quorate.checker.notes import Note
-from quorate.errors import InputError
+from quorate.checker.notes import Note, NoteKind
+from quorate.errors import InputError, Place
 from quorate.families.kit import promises
 from quorate.families.kit.cluster import Cluster
 from quorate.families.kit.layout import layout_of, states_of
 from quorate.report.text.availability import Availability
+from quorate.text import written
 
 
 class ClusterFamily(Family[C]):
@@ -47,6 +49,8 @@ class ClusterFamily(Family[C]):
     def read_together(self, paths: Sequence[Path], supplement: Path | None) -> Loaded[C]:
         config, notes = self.read_files(paths, supplement)
         first, *others = map(shown, paths)
+        if supplement is None:
+            notes = (*notes, *_unused_supplements(paths[0]))
         beside = shown(supplement) if supplement else None
         return Loaded(self, config, first, tuple(notes), beside, tuple(others))
 
@@ -99,6 +103,16 @@ class ClusterFamily(Family[C]):
     def decode(self, data: Mapping[str, Any]) -> Scenario:
         scenario: Scenario = self.scenario_type.from_json(data)
         return scenario
+
+
+def _unused_supplements(path: Path) -> Iterator[Note]:
+    """`audit` reads such a file by itself, so its user may expect that of every command."""
+    beside = path.parent / f"{path.stem}.with.toml"
+    for file in filter(os.path.isfile, (beside, *sorted(path.glob("*.with.toml")))):
+        text = (
+            f"the sites and promises in {written(file.name)} count only if you name it with --with"
+        )
+        yield Note(NoteKind.WARNING, Place.of(file), text, id="unused-supplement")
 
 
 def _example(entry: Traversable) -> Example:

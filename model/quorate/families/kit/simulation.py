@@ -138,6 +138,8 @@ class Simulation:
         # Only the family's own claims say whether several sides may serve.
         runs = None if sides[1:] else self._are_available([last])
         details = [(written(name), ", ".join(lines)) for name, lines in data["nodes"].items()]
+        if sides[1:]:
+            details.insert(0, ("Split brain", f"{len(sides)} sides are {self.service} at once"))
         if runs is False and (why := ask(self.instance, last, self.why_down)):
             details.insert(0, ("Why", why))
         return WhatIfOutcome(

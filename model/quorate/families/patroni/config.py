@@ -1,7 +1,8 @@
 """A cluster of Patroni: the settings that run, and its members."""
 
+import json
 from collections.abc import Iterator
-from dataclasses import dataclass, field, fields
+from dataclasses import asdict, dataclass, field, fields
 from typing import Any, ClassVar, Literal
 
 from quorate.families.etcd.config import EtcdCluster
@@ -108,7 +109,9 @@ class PatroniCluster(EtcdCluster):
         yield from self.etcd_lines()
         yield from (f"{key}: {text}" for key, text in self.dynamic.texts().items())
         for member in self.members:
-            usual, names = Member(member.host), (own.name for own in fields(member) if own.compare)
-            values = {name: getattr(member, name) for name in names}
-            unusual = (f", {k} {v}".lower() for k, v in values.items() if v != getattr(usual, k))
-            yield f"member {member.host}{''.join(unusual)}"
+            values, usual = (
+                asdict(member),
+                asdict(Member(member.host, has_own_commit=member.has_own_commit)),
+            )
+            yield f"member {member.host}"
+            yield from (f"  {k}: {json.dumps(v)}" for k, v in values.items() if v != usual[k])

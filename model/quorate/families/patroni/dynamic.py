@@ -53,7 +53,7 @@ def read_dynamic(
     dynamic = dynamic_of(settings)
     if not shown:
         what = "bootstrap.dcs is what runs" if first else "Patroni runs with its defaults"
-        reading.condition(WRITES, f"{what} ({_ADD})")
+        reading.guess(f"{what} ({_ADD})")
     if status:
         dynamic = _as_listed(reading, dynamic, status, is_shown=bool(shown))
     for written in first:

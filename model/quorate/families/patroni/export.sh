@@ -30,8 +30,11 @@ def plain(value):
 
 def kept(section, prefix=""):
     result = {}
+    methods = section.get("create_replica_methods") or section.get("create_replica_method") or []
     for key, value in section.items():
         path = prefix + str(key)
+        if key in methods:
+            continue
         if isinstance(value, dict):
             inner = kept(value, "" if path == "bootstrap.dcs" else path + ".")
             if inner or not prefix:
@@ -61,6 +64,11 @@ if [ -z "$file" ]; then
     echo "No patroni.yml was found; if this host has one, name it after the folder" >&2
 else
     printf '%s\n' "$own" > "$folder/patroni.yml"
+    data=$(sed -n 's/^ *data_dir: *//p' "$file" | sed 's/  *#.*//' | tr -d "\"'\r")
+    names='synchronous_[a-z_]*|fsync|full_page_writes|default_transaction_read_only|recovery_min_apply_delay'
+    if altered=$(grep -iE "^ *($names) *=" "$data/postgresql.auto.conf"); then
+        printf '%s\n' "$altered" > "$folder/postgresql.auto.conf"
+    fi
     if running=$(patronictl -c "$file" show-config) && list=$(patronictl -c "$file" list); then
         printf '%s\n' "$running" | settings > "$folder/show-config.yml"
         printf '%s\n' "$list" > "$folder/patronictl-list.txt"

@@ -92,7 +92,7 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
             if config.unguarded:
                 method = "no_dual_activity_under_patroni"
                 conditions.append(
-                    "Patroni keeps running, since no watchdog is sure to stop a primary"
+                    "Patroni keeps running, as no required watchdog resets a primary in time"
                 )
             else:
                 seconds = max(config.watchdog_seconds(member) or 0 for member in config.members)

@@ -134,6 +134,7 @@ LOCAL = SettingsTable[Claims](
         Entry("scope namespace name restapi.connect_address restapi.listen", Modelled("files")),
         Entry(within("etcd*", "host hosts url"), Modelled("P8")),
         Entry(within("etcd*", "proxy use_proxies"), Touches(SURVIVAL, OFF)),
+        Entry(within("restapi", "allowlist allowlist_include_members"), Modelled("F1")),
         Entry(within("watchdog", "mode safety_margin"), Modelled("W1")),
         Entry("watchdog.driver", Touches(WRITES, ("default",))),
         Entry(within("tags", "nofailover failover_priority"), Modelled("P4")),

@@ -48,13 +48,18 @@ def read_cluster(reading: Reading) -> PatroniCluster:
         *(process for _, process in etcd if process),
     ]
     hosts = reading.hosts(processes)
-    voters = {hosts[process] for member, process in etcd if process and not member.is_learner}
+    voters = {
+        hosts[process]
+        for member, process in etcd
+        if process and member.is_known and not member.is_learner
+    }
     members = {}
     for setup in setups.values():
         host = hosts[setup.process]
         if host in members:
             reason = (
-                f"several databases are on the host {named([host])}, which quorate does not model"
+                f"several databases are on the host {named([host])}, so one crash can take all; "
+                "quorate checks one on each host"
             )
             reading.unknown(ALL, setup.settings.place, reason)
         member = _member(reading, host, setup.settings, running, dynamic)
@@ -162,6 +167,12 @@ def _member(reading: Reading, host: str, own: Value, running: Value, dynamic: Dy
         reason = "quorate does not model cascading replicas in synchronous mode"
         reading.unknown(SURVIVAL, own["tags.replicatefrom"].place, reason)
     _check_addresses(reading, own)
+    if dynamic.failsafe_mode and (
+        own["restapi.allowlist"].data or own["restapi.allowlist_include_members"].data
+    ):
+        reading.condition(
+            SURVIVAL, "restapi.allowlist itself admits every member, as failsafe mode needs"
+        )
     has_watchdog = own["watchdog.mode"].text.lower() in {"require", "required"}
     repairs = ("use_pg_rewind", "remove_data_directory_on_diverged_timelines")
     return Member(
@@ -199,16 +210,19 @@ def _etcd_from_contacts(
     reading: Reading, files: Sequence[Value]
 ) -> list[tuple[EtcdMember, Process | None]]:
     addresses = remote(address for file in files for address in _listed_etcd(file))
-    if len(addresses) > 1:
-        reading.condition(
-            SURVIVAL, f"the voters of etcd are the hosts in patroni.yml ({ADD_THE_LIST})"
-        )
+    if addresses[1:]:
+        what = f"the voters of etcd are the hosts in patroni.yml ({ADD_THE_LIST})"
+        reading.condition(SURVIVAL, what)
+    elif addresses:
+        reason = f"if {named(addresses)} is all of etcd, no failover is possible without it"
+        reading.unknown(SURVIVAL, reading.place, f"{reason}; {ADD_THE_LIST}")
     else:
-        reading.unknown(
-            ALL, reading.place, f"the files do not name the members of etcd; {ADD_THE_LIST}"
-        )
-        return []
-    return [(EtcdMember(a, ""), reading.add(Process("etcd", (a,)))) for a in addresses]
+        reason = f"the files do not name the members of etcd; {ADD_THE_LIST}"
+        reading.unknown(SURVIVAL, reading.place, reason)
+        reading.condition(ALL, "the store is one etcd")
+    # The other claims hold wherever etcd is.
+    members = (EtcdMember(name, "", is_known=len(addresses) > 1) for name in addresses or ["etcd"])
+    return [(member, reading.add(Process("etcd", (member.name,)))) for member in members]
 
 
 def _contacts(
@@ -281,6 +295,14 @@ def _check_postgresql_files(reading: Reading, cluster: PatroniCluster) -> None:
     for file in reading.take("postgresql.conf"):
         settings = {k.lower(): v for k, v in from_environment(file.text, file.source).items()}
         reading.look_up(PARAMETERS, ((k, v) for k, v in settings.items() if PARAMETERS.entry(k)))
+        names = settings.get("synchronous_standby_names")
+        is_patronis = (
+            "overwritten by Patroni" in file.text and cluster.dynamic.synchronous_mode != "off"
+        )
+        if names and not is_patronis:
+            reading.unknown(
+                WRITES, names.place, "these synchronous_standby_names may win over Patroni's"
+            )
         commit = settings.get("synchronous_commit")
         if commit and commit.text.lower() not in {*ON, "remote_apply"} and cluster.is_synchronous:
             reason = "this synchronous_commit may win over that of Patroni"

@@ -14,9 +14,10 @@ class PatroniFiles(DatabaseFiles):
         "patroni.yml": r"restapi:|^bootstrap:\s++(?:#.*\s++)*+(?:dcs|initdb|method):",
         "patroni environment": r"""(?:export |Environment=["']?)?PATRONI_[A-Z0-9_]++=""",
         "show-config": rf'(?:{_DYNAMIC}):|.{{0,500}}"(?:{_DYNAMIC})":',
-        "postgresql.conf": r"(?i:synchronous_commit|fsync|max_connections|listen_addresses) *=",
+        "postgresql.conf": r"(?i:synchronous_\w+|fsync|full_page_writes|"
+        r"default_transaction_read_only|recovery_min_apply_delay|max_connections|listen_addresses) *=",
         **EtcdFiles.signs,
     }
     telling = ("patroni list", "patroni.yml", "show-config")
     in_compose = "patroni|spilo"
-    identity = r"""(?:^scope: +["']?|\+ Cluster: )([\w.-]+)"""
+    identities = (r"""(?:^scope: +["']?|\+ Cluster: )([\w.-]+)""", *EtcdFiles.identities)

@@ -138,6 +138,13 @@ def read_setups(reading: Reading, services: Sequence[Service]) -> dict[str, Setu
 
 
 def leaves(settings: Value) -> Iterator[tuple[str, Value]]:
-    """PostgreSQL ignores the case of its parameters, unlike Patroni."""
+    """Without the sections of the methods that create a replica. PostgreSQL ignores the case of its
+    parameters, unlike Patroni."""
+    methods = (
+        settings["postgresql.create_replica_methods"]
+        or settings["postgresql.create_replica_method"]
+    )
+    sections = tuple(f"postgresql.{m.text}." for m in methods.items if m.text != "parameters")
     for path, value in settings.leaves():
-        yield path.lower() if path.startswith("postgresql.parameters.") else path, value
+        if not path.startswith(sections):
+            yield path.lower() if path.startswith("postgresql.parameters.") else path, value

@@ -4,7 +4,9 @@ import re
 from collections.abc import Sequence
 
 from quorate.checker.notes import NoteKind
+from quorate.families.kit.databases.hosts import remote
 from quorate.families.kit.databases.reading import ALL, SURVIVAL, Reading
+from quorate.families.kit.machines import host_of
 from quorate.families.sentinel.setups import Setup
 
 _NEEDED_COMMANDS = re.compile(
@@ -43,17 +45,22 @@ def check_access(
 
 def _allows_all(rules: Sequence[str], setup: Setup) -> bool:
     """With no other password than requirepass, as Redis itself writes the default user."""
-    has_commands = bool({"+@all", "allcommands"} & {*rules}) and not any(
-        r.startswith("-") for r in rules
-    )
-    return (
-        "on" in rules
-        and has_commands
-        and ("nopass" in rules) != bool(setup.value("requirepass").text)
-    )
+    has_commands = not {"+@all", "allcommands"}.isdisjoint(rules)
+    has_channels = "resetchannels" not in rules or not {"&*", "allchannels"}.isdisjoint(rules)
+    is_limited = "on" not in rules or any(rule.startswith("-") for rule in rules)
+    has_same_password = ("nopass" in rules) != bool(setup.value("requirepass").text)
+    return has_commands and has_channels and has_same_password and not is_limited
 
 
 def _check_listening(reading: Reading, setup: Setup) -> None:
+    announced = setup.value("sentinel.announce-ip") or setup.value("replica-announce-ip")
+    if announced.text and not remote([announced.text]):
+        reading.unknown(ALL, announced.place, "the announced address is a variable or the loopback")
+    has_names = any(isinstance(host_of(d[1].text), str) for d in setup.every("sentinel.monitor"))
+    if has_names and not setup.is_yes("sentinel.resolve-hostnames"):
+        reading.condition(
+            SURVIVAL, "Redis is older than 6.2; later ones need resolve-hostnames to start"
+        )
     bind = setup.last("bind")
     if bind.arguments and all(
         a.lstrip("-").startswith(("127.", "::1", "localhost")) for a in bind.arguments
@@ -89,7 +96,9 @@ def _check_passwords(
     for server in servers:
         if required == {server.value("masterauth").text}:
             continue
-        text = "masterauth is not the requirepass of every server, so this one cannot follow each"
+        text = (
+            "its masterauth is not the requirepass of every server, so a server cannot follow each"
+        )
         if server.source:
             reading.unknown(SURVIVAL, server.place, text)
         else:

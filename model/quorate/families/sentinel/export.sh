@@ -28,21 +28,29 @@ mkdir -p -- "${folder%/*}" && mkdir -- "$folder" || exit 2
 for file; do
     copy=$folder/${file##*/}
     while [ -e "$copy" ]; do copy=${copy%.conf}-other.conf; done
-    tr -d '\r' < "$file" | awk '
+    # The first pass numbers the passwords, so that the copies show which of them differ.
+    { for other; do cat -- "$other"; echo; done; echo "second pass"; cat -- "$file"; } | tr -d '\r' | awk '
         {
             name = tolower($1); words = $1
             if (name == "sentinel") { name = name "." tolower($2); words = $1 " " $2 }
             gsub(/slave/, "replica", name); gsub(/primary/, "master", name)
         }
+        { password = $NF; gsub(/"/, "", password) }
+        !copying {
+            if (name ~ /^(masterauth|sentinel[.]auth-pass)$/ && password != "" && !(password in alias))
+                alias[password] = count++ ? "hidden-" count : "hidden"
+            copying = $0 == "second pass"; next
+        }
+        { hidden = password == "" ? "\"\"" : password in alias ? alias[password] : "hidden-other" }
         NF < 2 || /^[ \t]*#/ { print "#"; next }
         name !~ @READ@ { print (name ~ @HARMLESS@ ? "#" : words " hidden"); next }
-        name ~ /^sentinel[.](auth-pass|rename-command)$/ { print words, $3, "hidden"; next }
+        name ~ /^sentinel[.](auth-pass|rename-command)$/ { print words, $3, hidden; next }
         name == "rename-command" { print words, $2, "hidden"; next }
-        name ~ /pass$|auth$/ { print words, ($NF == "\"\"" ? $NF : "hidden"); next }
+        name ~ /pass$|auth$/ { print words, hidden; next }
         name == "user" {
             words = words " " $2
             for (i = 3; i <= NF; i++) {
-                if ($i ~ /^(on|off|nopass|allcommands|[+-]@?[a-z|]+)$/) words = words " " $i
+                if ($i ~ /^(on|off|nopass|allcommands|allchannels|resetchannels|&[*]|[+-]@?[a-z|]+)$/) words = words " " $i
                 else if ($i ~ /^"?[>#]/) words = words " >hidden"
             }
             print words; next

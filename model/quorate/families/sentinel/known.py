@@ -18,7 +18,7 @@ SETTINGS = SettingsTable[Claims](
     (
         Entry(within("sentinel", "monitor down-after-milliseconds"), Modelled("V1")),
         Entry(within("sentinel", "myid known-sentinel known-replica"), Modelled("V3")),
-        Entry(within("sentinel", "announce-ip announce-port"), Modelled("files")),
+        Entry(within("sentinel", "announce-ip announce-port resolve-hostnames"), Modelled("files")),
         Entry(
             within("sentinel", "auth-pass auth-user sentinel-pass sentinel-user"), Modelled("V9")
         ),
@@ -45,7 +45,7 @@ SETTINGS = SettingsTable[Claims](
             Harmless("it paces or numbers failovers, and the model has no clock (V5, R5)"),
         ),
         Entry(
-            within("sentinel", "*-hostnames *-script deny-scripts-reconfig"),
+            within("sentinel", "announce-hostnames *-script deny-scripts-reconfig"),
             Harmless("names are taken to resolve, and scripts only to notify"),
         ),
         Entry(
@@ -79,27 +79,6 @@ SETTINGS = SettingsTable[Claims](
         ),
     ),
 )
-
-VARIABLES = {
-    "PORT_NUMBER": "port",
-    "PASSWORD": "requirepass",
-    "MASTER_PASSWORD": "masterauth",
-    "AOF_ENABLED": "appendonly",
-    "REPLICA_IP": "replica-announce-ip",
-    "REPLICA_PORT": "replica-announce-port",
-}
-SENTINEL_VARIABLES = {
-    "SENTINEL_PORT_NUMBER": "port",
-    "SENTINEL_PASSWORD": "requirepass",
-    "MASTER_PASSWORD": "sentinel auth-pass GROUP",
-    "SENTINEL_DOWN_AFTER_MILLISECONDS": "sentinel down-after-milliseconds GROUP",
-    "SENTINEL_FAILOVER_TIMEOUT": "sentinel failover-timeout GROUP",
-    "SENTINEL_RESOLVE_HOSTNAMES": "sentinel resolve-hostnames",
-    "SENTINEL_ANNOUNCE_HOSTNAMES": "sentinel announce-hostnames",
-    "SENTINEL_ANNOUNCE_IP": "sentinel announce-ip",
-    "SENTINEL_ANNOUNCE_PORT": "sentinel announce-port",
-}
-"""The directives that Bitnami's images make of variables, which begin with REDIS_ or VALKEY_."""
 
 
 def export_script() -> str:

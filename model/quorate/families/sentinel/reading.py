@@ -8,15 +8,13 @@ from quorate.errors import InputError, Place
 from quorate.families.kit.cluster import Host
 from quorate.families.kit.databases.compose import note_services, services_of
 from quorate.families.kit.databases.hosts import TOP, Process, host_names, remote
-from quorate.families.kit.databases.reading import ALL, SURVIVAL, WRITES, Reading
+from quorate.families.kit.databases.reading import ALL, SUBFOLDERS, SURVIVAL, WRITES, Reading
 from quorate.families.kit.databases.values import Value
 from quorate.families.kit.machines import host_of
 from quorate.families.kit.runs import named
 from quorate.families.sentinel.access import check_access
 from quorate.families.sentinel.config import Endpoint, Monitor, Persistence, SentinelCluster, Server
 from quorate.families.sentinel.setups import Directive, Setup, entries_in, read_setups
-
-_SUBFOLDERS = "give the files of each host in a subfolder of its own"
 
 
 @dataclass(frozen=True, order=True)
@@ -59,6 +57,11 @@ class _Group:
             self._mention("server", directive)
         for directive in self._known("known-sentinel"):
             self._mention("sentinel", directive)
+        if not any(process.addresses for process in reading.processes):
+            reason = (
+                "every address is the loopback or a variable, and one machine survives no crash"
+            )
+            raise InputError(f"{reason}; give the addresses of the hosts", reading.place)
         self._place_the_rest()
         self.hosts = host_names(reading.processes)
 
@@ -146,7 +149,7 @@ class _Group:
             own = self._id(setup)
             is_loose = setup.home == TOP and setups[1:] and not self._endpoint(own).address
             if found.setdefault(own, setup) is not setup or is_loose:
-                reason = f"the files do not show on which host each process runs; {_SUBFOLDERS}"
+                reason = f"the files do not show on which host each process runs; {SUBFOLDERS}"
                 self.reading.unknown(ALL, setup.place, reason)
         return found
 
@@ -192,11 +195,11 @@ class _Group:
             )
         if len(running) == 1 and not (ids or first.service):
             reason = "a sentinel.conf that has never run does not show the other sentinels"
-            reading.unknown(ALL, first.place, f"{reason}; {_SUBFOLDERS}")
+            reading.unknown(ALL, first.place, f"{reason}; {SUBFOLDERS}")
         if not all(setup.is_kept for setup in self.sentinels):
             text = (
                 "a sentinel keeps its id and its master over a restart, "
-                "although its file may not be rewritten for good"
+                "although it cannot save them in its mounted file"
             )
             reading.note(NoteKind.ASSUMED, first.place, text, id="file-not-kept")
         for own in running:
@@ -244,10 +247,20 @@ class _Group:
         running, reading = self._running("known-replica", given, master), self.reading
         has_run = any(setup.value("sentinel.myid") or setup.service for setup in self.sentinels)
         if len(running) == 1 and not has_run:
-            reading.unknown(WRITES, reading.place, f"the files show no replica; {_SUBFOLDERS}")
+            reading.unknown(WRITES, reading.place, f"the files show no replica; {SUBFOLDERS}")
+        for setup in self.sentinels:
+            known = {master, *map(self._id, self._known("known-replica", setup))}
+            if setup.value("sentinel.myid") and (strangers := sorted({*running} - known)):
+                reason = (
+                    "this sentinel has run, and has not found the replica on "
+                    f"{named([s.host for s in strangers])}"
+                )
+                reading.unknown(SURVIVAL, setup.place, reason)
         if master not in given and self.sentinels[0].service:
             reading.unknown(
-                ALL, self._known("monitor")[0].place, "no service has this address and port"
+                ALL,
+                self._known("monitor")[0].place,
+                "no service has the monitored address and port; name the service",
             )
         if len({own.host for own in running}) < len(running):
             reading.unknown(
@@ -255,7 +268,7 @@ class _Group:
             )
         if unseen := [own.host for own in running if own not in given]:
             like = f"the settings of {named([min(given).host])}" if given else "the defaults"
-            reading.condition(WRITES, f"the redis.conf of {named(unseen)} has {like}")
+            reading.guess(f"the redis.conf of {named(unseen)} has {like}")
         model = given[min(given)] if given else Setup([], reading.place, "")
         shown = {
             self._id(d): Value(e.get("slave-priority"), d.place)
@@ -302,16 +315,27 @@ class _Group:
         cluster = SentinelCluster(
             self.name, tuple(map(Host, names)), servers, monitors, master.host, self.name
         )
-        for directive, entry in self.flags.items():
-            counts = entry.get("quorum"), entry.get("num-other-sentinels")
-            own = {(str(m.quorum), str(cluster.known_to(m) - 1)) for m in monitors}
-            if directive.name == "monitor" and counts not in own:
-                reason = (
-                    "the quorum or the number of sentinels here is not that of the files; "
-                    "copy them again"
-                )
-                self.reading.unknown(ALL, directive.place, reason)
+        self._compare_with_outputs(cluster)
         return cluster
+
+    def _compare_with_outputs(self, cluster: SentinelCluster) -> None:
+        monitors, replicas = cluster.sentinels, {*map(self._id, self._known("known-replica"))}
+        written = {
+            "quorum": {monitor.quorum for monitor in monitors},
+            "down-after-milliseconds": {monitor.down_after for monitor in monitors},
+            "num-other-sentinels": {cluster.known_to(monitor) - 1 for monitor in monitors},
+            "num-slaves": {max(len(cluster.servers) - 1, len(replicas))},
+        }
+        for directive, entry in self.flags.items():
+            keys = [
+                key for key in written if key in entry and entry[key] not in map(str, written[key])
+            ]
+            if keys and directive.name == "monitor":
+                reason = f"the {keys[0]} that runs is not that of the files; copy them again"
+                self.reading.unknown(ALL, directive.place, reason)
+            if entry.get("master-link-status") == "err" and "s_down" not in entry["flags"]:
+                reason = f"{named([entry['ip']])} has no link to the master, and may be passed over"
+                self.reading.unknown(SURVIVAL, directive.place, reason)
 
 
 def _persistence(setup: Setup) -> Persistence:

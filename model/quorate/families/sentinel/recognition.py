@@ -16,4 +16,4 @@ class SentinelFiles(DatabaseFiles):
     }
     telling = ("sentinel.conf", "sentinel output", "redis.conf")
     in_compose = "sentinel"
-    identity = _MONITOR
+    identities = (_MONITOR,)

@@ -1,16 +1,18 @@
 """Finds the directives of each server and sentinel: in files, on command lines and in variables."""
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import PurePosixPath
 
 from quorate.errors import InputError, Place
 from quorate.families.kit.databases.compose import Service
-from quorate.families.kit.databases.reading import ALL, WRITES, Reading, Text
+from quorate.families.kit.databases.reading import ALL, SURVIVAL, Reading, Text
 from quorate.families.kit.databases.values import Value, lines_of, words_of
 from quorate.families.kit.runs import named
-from quorate.families.sentinel.known import SENTINEL_VARIABLES, SETTINGS, VARIABLES
+from quorate.families.sentinel import bitnami
+from quorate.families.sentinel.known import SETTINGS
 
 _MOST_INCLUDES = 3
 _ARGUMENTS = {
@@ -21,6 +23,7 @@ _ARGUMENTS = {
     "replicaof": 2,
 }
 """The fewest."""
+_OFFICIAL_IMAGE = re.compile(r"(.*(library|valkey)/)?(redis|valkey)(:.*)?")
 _PROGRAM = re.compile(r"(redis|valkey)(-server|-sentinel)?")
 
 
@@ -140,81 +143,46 @@ def _in_arguments(words: Sequence[Value]) -> Iterator[Directive]:
             yield _directive(texts, words[start].place)
 
 
-def _in_variables(service: Service, reading: Reading) -> Iterator[Directive]:
-    """As Bitnami's images read them."""
-    variables = {
-        name.partition("_")[2].replace("PRIMARY", "MASTER"): value
-        for name, value in service.variables.items()
-        if name.startswith(("REDIS_", "VALKEY_"))
-    }
-
-    def take(name: str, default: str = "") -> str:
-        return variables.pop(name, Value(default, service.place)).text or default
-
-    master = take("MASTER_HOST", "redis"), take("MASTER_PORT_NUMBER", "6379")
-    group, table = (
-        take("MASTER_SET", "myprimary" if "valkey" in service.image else "mymaster"),
-        VARIABLES,
-    )
-    flags = words_of(variables.pop("EXTRA_FLAGS", Value("", service.place)))
-    if "sentinel" in service.program:
-        table = SENTINEL_VARIABLES
-        lines = [
-            ["sentinel", "monitor", group, *master, take("SENTINEL_QUORUM", "2")],
-            ["sentinel", "down-after-milliseconds", group, "60000"],
-        ]
-    else:
-        lines = [["appendonly", "yes"], ["save", ""]]
-        if take("REPLICATION_MODE") in {"slave", "replica"}:
-            lines.append(["replicaof", *master])
-        lines += (
-            ["rename-command", name, ""] for name in take("DISABLE_COMMANDS").split(",") if name
-        )
-    yield from (_directive(words, service.place) for words in lines)
-    for name, value in variables.items():
-        if name in table:
-            text = {"true": "yes", "false": "no"}.get(value.text, value.text)
-            yield _directive([*table[name].replace("GROUP", group).split(), text], value.place)
-        else:
-            reading.unknown(
-                WRITES,
-                value.place,
-                f"quorate does not know what the image makes of {named([name])}",
-            )
-    yield from _in_arguments(flags)
-
-
 def _of_service(service: Service, reading: Reading) -> Setup:
-    words = service.words
+    words, place = service.words, service.place
     if words and PurePosixPath(words[0].text).name == service.program:
         words = words[1:]
     if words[1:] and words[0].text == "--sentinel" and words[1].text.endswith(".conf"):
         words = words[1:]
+    is_as_shipped = not (service.mounted(".conf") or service.settings["build"])
+    if (
+        "bitnami" in service.image
+        and is_as_shipped
+        and (service.program == "run.sh" or not service.words)
+    ):
+        extra = (v for name, v in service.variables.items() if name.endswith("_EXTRA_FLAGS"))
+        flags = _in_arguments([*(word for value in extra for word in words_of(value)), *words])
+        own = (_directive(line, place) for line in bitnami.directives_of(service, reading))
+        return Setup([*own, *flags], place, service.name, service, "sentinel" in service.image)
     path = words[0].text if words and not words[0].text.startswith("--") else ""
     directives, file = [*_in_arguments(words)], service.file(path)
-    is_plain = service.words and _PROGRAM.fullmatch(service.program)
-    if not service.words and not service.mounted(".conf") and not service.settings["build"]:
-        if "bitnami" in service.image:
-            return Setup(
-                [*_in_variables(service, reading)],
-                service.place,
-                service.name,
-                service,
-                is_kept=False,
-            )
-        is_plain = re.fullmatch(r"(.*(library|valkey)/)?(redis|valkey)(:.*)?", service.image)
-    if not is_plain or (path and not file):
+    is_default = is_as_shipped and _OFFICIAL_IMAGE.fullmatch(service.image)
+    if not (_PROGRAM.fullmatch(service.program) if service.words else is_default) or (
+        path and not file
+    ):
         reason = (
             f"the settings of {named([service.name])} are made inside its container, "
             "or its file is missing"
         )
-        raise InputError(
-            f"{reason}; give each container's .conf in a subfolder instead", service.place
-        )
+        raise InputError(f"{reason}; give each container's .conf in a subfolder instead", place)
     is_kept = bool(file) and service.keeps(path) and all(d.name != "replicaof" for d in directives)
     if file:
         directives = [*_in_file(file, service.file, reading), *directives]
-    return Setup(directives, service.place, service.name, service, is_kept)
+    setup = Setup(
+        directives,
+        Place(file.source) if file and is_kept else place,
+        service.name,
+        service,
+        is_kept,
+    )
+    if setup.is_sentinel and not service.can_write(path):
+        reading.unknown(SURVIVAL, place, "a sentinel does not start with a file that is read-only")
+    return setup
 
 
 def _is_own(service: Service) -> bool:
@@ -246,6 +214,13 @@ def read_setups(reading: Reading, services: Sequence[Service]) -> list[Setup]:
     setups = [_of_service(s, reading) for s in services if _is_own(s)] or _of_files(reading)
     for setup in setups:
         reading.look_up(SETTINGS, ((d.name, d[0]) for d in setup.directives))
+    rewritten = Counter(s.place for s in setups if s.service and s.place != s.service.place)
+    for place in (place for place in rewritten if rewritten[place] > 1):
+        reason = (
+            "several containers rewrite this one file, and so share a role or an id; "
+            "give each its own"
+        )
+        reading.unknown(ALL, place, reason)
     return setups
 
 

@@ -33,7 +33,17 @@ def cell(rules: Sentinel, node: Node) -> Cell:
 
 
 def diagnosis(config: SentinelCluster, rules: Sentinel, method: str) -> Diagnosis:
+    is_whole = len({rules.partition[node] for node in Node}) == 1
+    returned = (rules.serving() & rules.forgetful) - {rules.master}
     match method:
+        case "no_dual_activity" | "no_lost_write" if is_whole and returned:
+            what = (
+                "Two masters accept writes" if method == "no_dual_activity" else "Writes are lost"
+            )
+            sentence = f"{what}: {listed(returned)} restarts as a master, whatever it was before."
+            return Diagnosis(
+                [sentence], rules.serving(), dict.fromkeys(returned, "its role is not kept")
+            )
         case "no_dual_activity":
             how_long, cause = _window(config)
             sentence = f"Two masters accept writes, {how_long}: {cause}."
@@ -111,6 +121,8 @@ def _outage(config: SentinelCluster, rules: Sentinel) -> Diagnosis:
         f"There is no failover: it needs {needed} of {number_of(known, 'known sentinel')}, and "
         f"{listed(best)} reaches {len(near)}."
     ]
+    if needed > known:
+        sentences.append("The quorum exceeds the sentinels that the files show.")
     if sentinel.quorum < needed:
         sentences.append(
             f"The quorum of {sentinel.quorum} only starts one; the election needs a majority."

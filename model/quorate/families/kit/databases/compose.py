@@ -45,7 +45,20 @@ SETTINGS = SettingsTable[Claims](
 _VARIABLE = re.compile(r"\$(?:(\$)|(\w+)|\{(\w+)(?:(:?)([-?])([^{}]*))?\})")
 _HERE_DOCUMENT = re.compile(r"""cat ([^\n<]*)<<-? ?['"]?(\w+)['"]?(.*)\n((?s:.*?))\n\s*\2$""", re.M)
 _WRAPPERS = {"exec", "docker-entrypoint.sh", "tini", "dumb-init", "--", "python3", "python"}
-_HARMLESS_COMMANDS = {"sleep", "mkdir", "chmod", "chown", "set", "echo", "touch"}
+_HARMLESS_COMMANDS = {
+    "sleep",
+    "mkdir",
+    "chmod",
+    "chown",
+    "set",
+    "echo",
+    "touch",
+    "ping",
+    "nc",
+    "getent",
+    "done",
+}
+_OF_LOOPS = {"until", "while", "do", "!"}
 _RESOLVED = "give the output of docker compose config instead"
 
 
@@ -85,6 +98,9 @@ class Service:
         """Takes the service for a part of the cluster."""
         self.is_read, settings = True, self.settings
         self._reading.look_up(SETTINGS, settings.entries.items())
+        for volume in settings["volumes"].items:
+            if isinstance(volume.data, dict) and volume["type"].text == "tmpfs":
+                self._reading.look_up(SETTINGS, [("tmpfs", volume)])
         if not self._is_understood:
             reason = f"quorate cannot follow the script or env_file of {named([self.name])}"
             self._reading.unknown(ALL, self.place, f"{reason}; give the files of the containers")
@@ -135,9 +151,15 @@ class Service:
     def keeps(self, path: str) -> bool:
         """Whether the program can rewrite this file for good. It renames a new one into place,
         which fails if the file is mounted by itself."""
-        mounts = (m for m in self._mounts() if PurePosixPath(path).is_relative_to(m[0]))
-        target, _, is_writable = next(mounts, (path, None, False))
+        target, _, is_writable = self._mount_of(path)
         return is_writable and target != path and path not in self._written
+
+    def can_write(self, path: str) -> bool:
+        return self._mount_of(path)[2]
+
+    def _mount_of(self, path: str) -> tuple[str, Path, bool]:
+        mounts = (mount for mount in self._mounts() if PurePosixPath(path).is_relative_to(mount[0]))
+        return next(mounts, (path, Path(), True))
 
     def _mounts(self) -> list[tuple[str, Path, bool]]:
         """The target, the source and whether it is writable; the innermost first."""
@@ -203,7 +225,10 @@ class Service:
                 case ["cp", source, target]:
                     self._written[target] = self.file(source)
                 case _:
-                    self._is_understood &= command[0] in _HARMLESS_COMMANDS and "|" not in command
+                    first = next((word for word in command if word not in _OF_LOOPS), "done")
+                    is_ping = first.endswith("-cli") and "ping" in map(str.lower, command)
+                    is_harmless = first in _HARMLESS_COMMANDS and "|" not in command
+                    self._is_understood &= is_ping or is_harmless
         self._is_understood &= not {"&", "|", "||"} & {*last} and len(script.text) <= 20_000
         return [replace(script, data=word) for word in last]
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from ipaddress import IPv4Address, IPv6Address
 
 from quorate.families.kit.machines import host_of, same_machine
 
@@ -21,10 +20,6 @@ def remote(addresses: Iterable[str]) -> tuple[str, ...]:
         if not is_own:
             found.append(str(host))
     return tuple(dict.fromkeys(found))
-
-
-def is_number(address: str) -> bool:
-    return isinstance(host_of(address), IPv4Address | IPv6Address)
 
 
 @dataclass(frozen=True, eq=False)
@@ -65,6 +60,22 @@ def _share_host(one: Process, other: Process) -> bool:
     are_local = not any((one.addresses, one.home, other.addresses, other.home))
     is_same = (one.kind, one.name) == (other.kind, other.name) and one.name not in {"", "default"}
     return are_local or is_same or any(map(one.is_at, other.addresses))
+
+
+def may_be_one_host(one: Sequence[Process], other: Sequence[Process]) -> bool:
+    """Neither their homes tell them apart, nor two processes of a kind, nor two addresses that are
+    both names or both numbers."""
+
+    def marks(host: Sequence[Process]) -> set[str]:
+        has_number = any(not isinstance(host_of(a), str) for p in host for a in p.addresses)
+        found = {process.kind for process in host}
+        if any(process.addresses for process in host):
+            found.add("a number" if has_number else "only names")
+        if any(process.home not in {"", TOP} for process in host):
+            found.add("a home")
+        return found
+
+    return marks(one).isdisjoint(marks(other))
 
 
 def host_names(processes: Sequence[Process]) -> dict[Process, str]:

@@ -4,7 +4,7 @@ import os
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import islice
+from itertools import combinations, islice
 from pathlib import Path
 from typing import TypeAlias, TypeVar
 
@@ -12,12 +12,13 @@ from quorate.checker.files import exported_text, read_bytes, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.kit.cluster import MOST_NODES, Cluster
-from quorate.families.kit.databases.hosts import TOP, Process, host_names, is_number
+from quorate.families.kit.databases.hosts import TOP, Process, host_names, may_be_one_host
 from quorate.families.kit.databases.recognition import (
     MOST_BYTES,
     MOST_FILES,
     PASTED,
     DatabaseFiles,
+    are_of_several_hosts,
     files_below,
     text_of,
 )
@@ -25,6 +26,7 @@ from quorate.families.kit.databases.values import Value
 from quorate.families.kit.runs import named
 from quorate.families.kit.settings import Condition, SettingsTable, Unmodelled, unmodelled
 from quorate.families.kit.terminal import outputs_in
+from quorate.text import LISTED, abridged, enumerated
 
 Claims: TypeAlias = tuple[str, ...]
 
@@ -37,6 +39,8 @@ DATA: Claims = ("no-lost-write", "no-loss-on-restart")
 """A setting that touches just these can only spoil them."""
 WRITES: Claims = (*SURVIVAL, *DATA, "no-dual-activity", "no-dual-activity-if-patroni-dies")
 """All that do not depend on the election alone."""
+
+SUBFOLDERS = "give the files of each host in a subfolder of its own"
 
 _MOST_PROCESSES = 6 * MOST_NODES
 _COMMANDS = re.compile(r"(?:cat|etcdctl|patronictl|kubectl|docker|(?:redis|valkey)-cli) ")
@@ -52,6 +56,7 @@ class Text:
     text: str
     path: Path
     home: str
+    command_line: int | None = None
 
     @property
     def source(self) -> str:
@@ -76,7 +81,14 @@ class Reading:
             reason = f"this has over {MOST_FILES} files; copy those of the cluster to a folder"
             raise InputError(reason, self.place)
         self.name = Path(os.path.abspath(root)).name or "cluster"
-        self._left = [text for path in files for text in _texts(family, path, root)]
+        own = [
+            path for path in files if family.kind_of(text_of(path)) or not os.access(path, os.R_OK)
+        ]
+        self._left = [
+            t for path, home in _homes(own, root).items() for t in _texts(family, path, home)
+        ]
+        others = (path for path in files if path not in own and (path.suffix or path.is_dir()))
+        self._left += (Text("", "", path, TOP) for path in others)
 
     def take(self, *kinds: str) -> list[Text]:
         taken = [text for text in self._left if text.kind in kinds]
@@ -99,6 +111,13 @@ class Reading:
     def condition(self, claims: Claims, what: str) -> None:
         self._conditions.append(Condition(what, claims))
 
+    def guess(self, what: str) -> None:
+        """Of settings that are not given. Counterexamples rest on it as proofs do."""
+        self.condition(WRITES, what)
+        self.note(
+            NoteKind.ASSUMED, self.place, f"every answer takes it that {what}", id="unseen-file"
+        )
+
     def look_up(self, table: SettingsTable[Claims], settings: Iterable[tuple[str, Value]]) -> None:
         for name, value in settings:
             text = "..." if isinstance(value.data, dict | list) else value.text
@@ -115,31 +134,17 @@ class Reading:
     def hosts(self, running: Iterable[Process]) -> dict[Process, str]:
         """That of each process. Nothing is looked up, so a name and a number may be one host."""
         names = host_names(self.processes)
-        forms: dict[str, set[bool]] = {names[process]: set() for process in running}
-        kinds = {name: {p.kind for p in names if names[p] == name} for name in forms}
-        for process in (process for process in names if names[process] in forms):
-            forms[names[process]].update(map(is_number, process.addresses))
-        homes = {names[process] for process in names if process.home not in {"", TOP}}
-        for one in (name for name in forms if True not in forms[name]):
-            unlike = (
-                name
-                for name in forms
-                if forms[name] and name != one and (True in forms[name] or not forms[one])
-            )
-            others = [n for n in unlike if not kinds[n] & kinds[one] and not {n, one} <= homes]
-            if others:
-                self.unknown(
-                    SURVIVAL,
-                    self.place,
-                    f"the files do not show whether {named([one])} is the same host as "
-                    f"{named(others, 'or')}; give each host's files in a subfolder of its own",
-                )
+        hosts = {names[own]: [p for p in names if names[p] == names[own]] for own in running}
+        for one, other in combinations(hosts, 2):
+            if may_be_one_host(hosts[one], hosts[other]):
+                reason = f"the files do not show whether {named([one, other])} are one host"
+                self.unknown(SURVIVAL, self.place, f"{reason}; {SUBFOLDERS}")
                 break
         return names
 
     def finished(self, config: _C) -> tuple[_C, list[Note]]:
-        if unread := [*dict.fromkeys(text.source for text in self._left)]:
-            text = f"not read, in whole or in part: {named(unread)}"
+        if unread := [*dict.fromkeys(str(Place(t.source, t.command_line)) for t in self._left)]:
+            text = f"not read, so no verdict is about them: {enumerated(abridged(unread, LISTED))}"
             self.note(NoteKind.WARNING, self.place, text, id="not-read")
         conditions = tuple(dict.fromkeys(self._conditions))
         settings = tuple(self._unmodelled.values())
@@ -150,13 +155,22 @@ def _read(path: Path) -> str:
     return exported_text(read_bytes(path, MOST_BYTES), shown(path)).replace("\r\n", "\n")
 
 
-def _texts(family: DatabaseFiles, path: Path, root: Path) -> Iterator[Text]:
-    *folders, _ = Path(os.path.relpath(path, root)).parts
-    home = folders[0] if folders else TOP
-    if not family.kind_of(text_of(path)) and os.access(path, os.R_OK):
-        if path.suffix:
-            yield Text("", "", path, home)
-        return
+def _homes(files: Sequence[Path], root: Path, prefix: str = "") -> dict[Path, str]:
+    """The outermost subfolder of each that is not one of several hosts."""
+    below: dict[str, list[Path]] = {}
+    for path in files:
+        *folders, _ = Path(os.path.relpath(path, root)).parts
+        below.setdefault(folders[0] if folders else TOP, []).append(path)
+    homes: dict[Path, str] = {}
+    for name, paths in below.items():
+        if name != TOP and are_of_several_hosts(paths):
+            homes |= _homes(paths, root / name, f"{prefix}{name}/")
+        else:
+            homes |= dict.fromkeys(paths, TOP if name == TOP else prefix + name)
+    return homes
+
+
+def _texts(family: DatabaseFiles, path: Path, home: str) -> Iterator[Text]:
     text = _read(path)
     if path.suffix.lower() not in PASTED:
         yield Text(family.kind_of(text), text, path, home)
@@ -168,4 +182,4 @@ def _texts(family: DatabaseFiles, path: Path, root: Path) -> Iterator[Text]:
             raise InputError(reason, Place(shown(path), output.line - 1))
         if kind or (output.text.strip() and _COMMANDS.match(output.command)):
             own = TOP if output.command.startswith(("ssh", "docker", "kubectl")) else output.host
-            yield Text(kind, output.in_place, path, own or home)
+            yield Text(kind, output.in_place, path, own or home, output.line - 1 or None)

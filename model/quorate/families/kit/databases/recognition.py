@@ -12,7 +12,7 @@ from typing import ClassVar
 from quorate.checker.family import ConfigFile, Recogniser
 from quorate.checker.files import beginning
 
-MOST_FILES, MOST_LEVELS, MOST_BYTES = 500, 4, 1024 * 1024
+MOST_FILES, MOST_LEVELS, MOST_BYTES = 500, 12, 1024 * 1024
 COMPOSE = "compose"
 PASTED = {"", ".txt", ".log", ".out"}
 """The suffixes of files that may be a terminal."""
@@ -24,13 +24,21 @@ _SERVICES = re.compile(r"(?m)^services:")
 
 
 def files_below(folder: Path, levels: int = MOST_LEVELS) -> Iterator[Path]:
-    """Those at its top come first."""
+    """Those at its top come first. A folder that is not searched stands for its files."""
     with suppress(OSError):
         entries = sorted(path for path in folder.iterdir() if path.name[0] != ".")
         yield from (p for p in entries if p.suffix.lower() in _SUFFIXES and os.path.isfile(p))
-        if levels > 1:
-            for subfolder in islice(filter(os.path.isdir, entries), MOST_FILES):
-                yield from files_below(subfolder, levels - 1)
+        for subfolder in islice(filter(os.path.isdir, entries), MOST_FILES):
+            # Links that lead upwards would multiply the work at each level.
+            is_link_below = subfolder.is_symlink() and levels < MOST_LEVELS
+            yield from (
+                [subfolder] if levels == 1 or is_link_below else files_below(subfolder, levels - 1)
+            )
+
+
+def are_of_several_hosts(paths: Sequence[Path]) -> bool:
+    """No host has two of a family's files with the same name."""
+    return len({path.name for path in paths}) < len(paths)
 
 
 def text_of(path: Path) -> str:
@@ -50,8 +58,8 @@ class DatabaseFiles(Recogniser):
     """The kinds that show a cluster of this family, and are not just read beside others."""
     in_compose: ClassVar[str]
     """A word in a Compose file that does."""
-    identity: ClassVar[str]
-    """Its first group is the same in all files of one cluster."""
+    identities: ClassVar[Sequence[str]]
+    """The first group of each is the same in all files of one cluster."""
 
     def kind_of(self, text: str) -> str:
         if _SERVICES.search(text):
@@ -66,8 +74,10 @@ class DatabaseFiles(Recogniser):
 
     def _are_of_one(self, paths: Sequence[Path]) -> bool:
         texts = [*map(text_of, paths)]
-        names = {found[1] for text in texts if (found := _line(self.identity, text))}
-        return len(names) <= 1 and sum(self.kind_of(text) == COMPOSE for text in texts) <= 1
+        for identity in self.identities:
+            if len({found[1] for text in texts if (found := _line(identity, text))}) > 1:
+                return False
+        return sum(self.kind_of(text) == COMPOSE for text in texts) <= 1
 
     def recognises(self, path: Path, head: bytes) -> bool:
         files = islice(files_below(path), MOST_FILES) if os.path.isdir(path) else [path]
@@ -81,28 +91,21 @@ class DatabaseFiles(Recogniser):
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
         """A folder without such files at its top is a cluster if several of its subfolders look
         like the hosts of one."""
-        at_top = [path for path in files if path.suffix.lower() in _SUFFIXES and self._tells(path)]
-        if not self._are_of_one(at_top):
-            return [ConfigFile(path) for path in at_top]
-        below = [p for p in islice(files_below(folder, 3), MOST_FILES) if p.parent != folder]
-        below = [path for path in below if self.kind_of(text_of(path))]
-        if not at_top:
-            are_hosts = all(
-                p.parent.parent == folder and self.kind_of(text_of(p)) != COMPOSE for p in below
-            )
-            are_several = len({path.parent for path in below}) > 1
-            if not (are_hosts and are_several and any(map(self._tells, below))):
-                return []
-        if not self._are_of_one([*at_top, *below]):
-            return [ConfigFile(path) for path in at_top]
+        inside = [*islice(files_below(folder), MOST_FILES)]
+        own = [p for p in inside if (p in files or p.parent != folder) and self.kind_of(text_of(p))]
+        at_top = [path for path in own if path.parent == folder]
+        below: dict[Path, list[Path]] = {}
+        for path in own[len(at_top) :]:
+            below.setdefault(folder / path.relative_to(folder).parts[0], []).append(path)
+        has_compose = any(self.kind_of(text_of(path)) == COMPOSE for path in own[len(at_top) :])
+        are_hosts = len(below) > 1 and not any(map(are_of_several_hosts, below.values()))
+        is_one = (at_top or are_hosts) and not has_compose and self._are_of_one(own)
+        if not (is_one and any(map(self._tells, own))):
+            return [ConfigFile(path) for path in at_top if self._tells(path)]
         supplements = [*folder.glob("*.with.toml"), Path(f"{folder}.with.toml")]
         supplement = next(filter(os.path.isfile, supplements), None)
-        inside = (
-            *islice(files_below(folder), MOST_FILES),
-            *filter(os.path.isfile, [folder / ".env"]),
-        )
-        hosts = {folder / path.relative_to(folder).parts[0] for path in below}
-        return [ConfigFile(folder, supplement, inside=inside, subfolders=tuple(sorted(hosts)))]
+        read = tuple(filter(os.path.isfile, [*inside, folder / ".env"]))
+        return [ConfigFile(folder, supplement, inside=read, subfolders=tuple(below))]
 
 
 def _line(pattern: str, text: str) -> re.Match[str] | None:

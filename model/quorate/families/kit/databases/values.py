@@ -60,11 +60,10 @@ class Value:
     def number(self, default: int, least: int = 0) -> int:
         if not self:
             return default
+        bound = f" from {least}" if least >= 0 else ""
         # Some programs take a leading zero for octal.
         if not re.fullmatch(r"-?(0|[1-9][0-9]{0,17})", self.text) or int(self.text) < least:
-            reason = (
-                f"this should be a whole number from {least}; correct it, or fill in its variable"
-            )
+            reason = f"this line needs a whole number{bound}; correct it, or fill in its variable"
             raise InputError(reason, self.place)
         return int(self.text)
 

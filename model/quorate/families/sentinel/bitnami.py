@@ -1,0 +1,72 @@
+"""The directives that Bitnami's images of Redis and Valkey make of their variables."""
+
+import re
+from collections.abc import Iterator
+
+from quorate.families.kit.databases.compose import Service
+from quorate.families.kit.databases.reading import WRITES, Reading
+from quorate.families.kit.runs import named
+
+_OF_SERVER = {
+    "PORT_NUMBER": "port",
+    "PASSWORD": "requirepass",
+    "AOF_ENABLED": "appendonly",
+    "ACLFILE": "aclfile",
+    "REPLICA_IP": "replica-announce-ip",
+}
+_OF_SENTINEL = {
+    "SENTINEL_PORT_NUMBER": "port",
+    "SENTINEL_PASSWORD": "requirepass",
+    "SENTINEL_RESOLVE_HOSTNAMES": "sentinel resolve-hostnames",
+    "SENTINEL_ANNOUNCE_IP": "sentinel announce-ip",
+    "SENTINEL_ANNOUNCE_PORT": "sentinel announce-port",
+}
+_OF_GROUP = {"MASTER_PASSWORD": "auth-pass", "MASTER_USER": "auth-user"}
+_HARMLESS = re.compile(
+    r"IO_THREADS.*|(SENTINEL_)?DATA_DIR|DATABASE|EXTRA_FLAGS|"
+    r"SENTINEL_(FAILOVER_TIMEOUT|ANNOUNCE_HOSTNAMES|MASTER_REBOOT_DOWN_AFTER_PERIOD|MASTER_NAME)"
+)
+"""The caller reads the extra flags."""
+
+
+def directives_of(service: Service, reading: Reading) -> Iterator[list[str]]:
+    """The words of each."""
+    left = {
+        name.partition("_")[2].replace("PRIMARY", "MASTER").removesuffix("_FILE"): name
+        for name in service.variables
+        if name.startswith(("REDIS_", "VALKEY_"))
+    }
+
+    def take(name: str, default: str = "") -> str:
+        text = service.variables[left.pop(name)].text if name in left else ""
+        return {"true": "yes", "false": "no"}.get(text, text) or default
+
+    is_valkey, is_sentinel = "valkey" in service.image, "sentinel" in service.image
+    host, port = take("MASTER_HOST"), take("MASTER_PORT_NUMBER", "6379")
+    group = take("MASTER_SET", "myprimary" if is_valkey else "mymaster")
+    table = _OF_SENTINEL if is_sentinel else _OF_SERVER
+    plain = {key: text for name, key in table.items() if (text := take(name))}
+    if is_sentinel:
+        host = host or ("valkey" if is_valkey else "redis")
+        down_after = take("SENTINEL_DOWN_AFTER_MILLISECONDS", "60000")
+        yield ["sentinel", "monitor", group, host, port, take("SENTINEL_QUORUM", "2")]
+        yield ["sentinel", "down-after-milliseconds", group, down_after]
+        yield ["sentinel", "resolve-hostnames", "yes"]
+        yield from (["sentinel", key, group, take(n)] for n, key in _OF_GROUP.items() if n in left)
+    else:
+        policy, password = take("RDB_POLICY"), take("MASTER_PASSWORD")
+        yield ["save", "" if take("RDB_POLICY_DISABLED") == "yes" else policy]
+        yield ["appendonly", "yes"]
+        yield from (["rename-command", name, ""] for name in take("DISABLE_COMMANDS").split(","))
+        mode = take("REPLICATION_MODE")
+        if mode in {"slave", "replica"}:
+            yield from (["replicaof", host, port], ["masterauth", password])
+        elif mode:
+            yield ["masterauth", plain.get("requirepass", "")]
+        if mode:
+            yield ["replica-announce-port", take("REPLICA_PORT", port)]
+    yield from ([*key.split(), text] for key, text in plain.items())
+    for name, variable in left.items():
+        if not _HARMLESS.fullmatch(name):
+            reason = f"quorate does not model what the image makes of {named([variable])}"
+            reading.unknown(WRITES, service.variables[variable].place, reason)
