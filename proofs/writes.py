@@ -17,7 +17,7 @@ REFUTED = {
     "two-sentinels": ["comes-back-after-crash"],
     "no-persistence": ["no-dual-activity", "no-lost-write", "no-loss-on-restart"],
 }
-PROVED = {"asynchronous": ["no-dual-activity"], "two-sentinels": ["no-lost-write"]}
+PROVED = {"asynchronous": ["no-dual-activity"], "no-failover": ["no-lost-write"]}
 
 
 def claims_about(folder):

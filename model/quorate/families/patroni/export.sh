@@ -66,7 +66,9 @@ else
     printf '%s\n' "$own" > "$folder/patroni.yml"
     data=$(sed -n 's/^ *data_dir: *//p' "$file" | sed 's/  *#.*//' | tr -d "\"'\r")
     names='synchronous_[a-z_]*|fsync|full_page_writes|default_transaction_read_only|recovery_min_apply_delay'
-    if altered=$(grep -iE "^ *($names) *=" "$data/postgresql.auto.conf"); then
+    [ -r "$data/postgresql.auto.conf" ] ||
+        echo "postgresql.auto.conf was not found; if you use ALTER SYSTEM, add that file" >&2
+    if altered=$(grep -siE "^ *($names) *=" "$data/postgresql.auto.conf"); then
         printf '%s\n' "$altered" > "$folder/postgresql.auto.conf"
     fi
     if running=$(patronictl -c "$file" show-config) && list=$(patronictl -c "$file" list); then

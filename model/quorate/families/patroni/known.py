@@ -48,7 +48,8 @@ PARAMETERS = SettingsTable[Claims](
             "log* syslog_* debug_* client_* stats_* compute_query_id update_process_title lc_* "
             "timezone* datestyle intervalstyle search_path default_text_search_config bytea_output "
             "default_transaction_isolation default_tablespace standard_conforming_strings "
-            "extra_float_digits escape_string_warning row_security",
+            "extra_float_digits escape_string_warning row_security array_nulls xml* "
+            "backslash_quote check_function_bodies quote_all_identifiers transform_null_equals",
             Harmless("it is about logs, formats or the meaning of queries"),
         ),
         Entry(

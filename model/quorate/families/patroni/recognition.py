@@ -15,7 +15,8 @@ class PatroniFiles(DatabaseFiles):
         "patroni environment": r"""(?:export |Environment=["']?)?PATRONI_[A-Z0-9_]++=""",
         "show-config": rf'(?:{_DYNAMIC}):|.{{0,500}}"(?:{_DYNAMIC})":',
         "postgresql.conf": r"(?i:synchronous_\w+|fsync|full_page_writes|"
-        r"default_transaction_read_only|recovery_min_apply_delay|max_connections|listen_addresses) *=",
+        r"default_transaction_read_only|recovery_min_apply_delay|"
+        r"max_connections|listen_addresses) *=",
         **EtcdFiles.signs,
     }
     telling = ("patroni list", "patroni.yml", "show-config")

@@ -76,9 +76,11 @@ class SentinelCluster(Database):
 
     @property
     def can_outvote_master(self) -> bool:
-        """The sentinels on other hosts than the master's are enough for a failover."""
+        """The sentinels on other hosts than the master's can start a failover."""
         others = [sentinel for sentinel in self.sentinels if sentinel.host != self.master]
-        return any(self.votes_needed(sentinel) <= len(others) for sentinel in others)
+        return any(
+            s.quorum <= len(others) and self.votes_needed(s) <= len(self.sentinels) for s in others
+        )
 
     @property
     def max_lag(self) -> int:
@@ -105,6 +107,7 @@ class SentinelCluster(Database):
         return {
             "largest": largest,
             "sentinels": {name: len(own) for name, own in on_host.items()},
+            "quorum": {n: min([largest, *(s.quorum for s in own)]) for n, own in on_host.items()},
             "needed": {
                 n: min([largest, *map(self.votes_needed, own)]) for n, own in on_host.items()
             },

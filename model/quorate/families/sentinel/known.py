@@ -63,7 +63,8 @@ SETTINGS = SettingsTable[Claims](
             "maxmemory* lazyfree-* activerehashing activedefrag active-defrag-* "
             "active-expire-effort lfu-* *-max-* list-compress-depth hz dynamic-hz "
             "io-threads* jemalloc-bg-thread oom-score-adj* disable-thp *cpulist databases "
-            "lua-* busy-reply-threshold notify-keyspace-events loadmodule cluster-*",
+            "lua-* busy-reply-threshold notify-keyspace-events loadmodule cluster-* "
+            "stream-* array-* vset-* key-memory-histograms lookahead",
             Harmless("it is about memory and data types; a key that is evicted is no lost write"),
         ),
         Entry(

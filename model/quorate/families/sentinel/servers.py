@@ -15,7 +15,11 @@ class SentinelServers(Servers[SentinelCluster]):
     write = '[ "$(redis-cli sadd entries $entry)" = 1 ]'
     read = "redis-cli -e smembers entries"
     settling_seconds = 20.0
-    limits = "A crash here keeps what a server has written and not flushed, unlike a loss of power."
+    limits = (
+        "A crash here keeps what was not flushed, "
+        "and quorate cannot time an election to the moment "
+        "at which a master returns."
+    )
 
     @property
     def hosts_with_data(self) -> Collection[str]:

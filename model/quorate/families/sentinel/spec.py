@@ -16,8 +16,9 @@ class Sentinel(ClusterSpec):
     largest: q.Const[int] = 1
 
     sentinels: q.Const[dict[Node, Count]]
+    quorum: q.Const[dict[Node, Count]]
     needed: q.Const[dict[Node, Count]]
-    """V1 to V3: the quorum of a sentinel there, or the majority of those that it knows."""
+    """V2, V3: the quorum of a sentinel there, or the majority of those that it knows."""
     servers: q.Const[set[Node]]
     priority: q.Const[dict[Node, Count]]
     min_replicas: q.Const[dict[Node, Count]]
@@ -41,6 +42,8 @@ class Sentinel(ClusterSpec):
     """Their sentinels have missed it."""
     remembered: dict[Node, Node] = {n: n for n in Node}
     """The master in the eyes of those."""
+    suspecting: set[Node] = set()
+    """V10: their sentinels have taken the master for down, and not heard from it since."""
     backed: set[Node] = set()
     """R1: the masters that had enough replicas when they last counted."""
     is_acknowledged: bool = False
@@ -60,6 +63,7 @@ class Sentinel(ClusterSpec):
     def halt(self, nodes: set[Node]) -> None:
         super().halt(nodes)
         self.backed -= nodes
+        self.suspecting -= nodes
 
     def resume(self, nodes: set[Node]) -> None:
         super().resume(nodes)
@@ -99,6 +103,16 @@ class Sentinel(ClusterSpec):
     def wins(self, sentinel: Node, voters: set[Node]) -> bool:
         return sum(self.sentinels[n] for n in voters) >= self.needed[sentinel]
 
+    def missing_master(self) -> set[Node]:
+        current = {n for n in self.up - self.outdated if self.sentinels[n] > 0}
+        return current - self.reaches(self.master) if self.master in self.masters() else current
+
+    def can_fail_over(self, watching: set[Node]) -> bool:
+        """V1, V2. The voters need not agree that the master is down."""
+        agreeing = watching & (self.missing_master() | self.suspecting)
+        count = sum(self.sentinels[n] for n in agreeing)
+        return any(count >= self.quorum[n] and self.wins(n, watching) for n in agreeing)
+
     def candidates(self, node: Node) -> set[Node]:
         near = self.reaches(node) & self.servers
         return {n for n in near if self.priority[n] > 0 and n != self.master}
@@ -124,17 +138,22 @@ class Sentinel(ClusterSpec):
     @q.action
     def promote(self, node: Node) -> None:
         """The sentinels elect a leader, which promotes {node}."""
-        q.require(self.master not in self.masters() & self.reaches(node))
         watching = self.watching(node)
-        q.require(not watching & self.outdated)
-        q.require(any(self.wins(n, watching) for n in watching))
+        q.require(not watching & self.outdated and self.can_fail_over(watching))
         candidates = self.candidates(node)
         q.require(node in candidates and not any(self.is_better(n, node) for n in candidates))
         absent = {n for n in Node if self.sentinels[n] > 0} - watching
         for n in absent - self.outdated:
             self.remembered[n] = self.master
         self.source[node], self.master, self.outdated = node, node, absent
+        self.suspecting.clear()
         self.roles_changed()
+
+    @q.action
+    def ping(self) -> None:
+        """Sentinels that now take the master for down: {suspecting}."""
+        q.require(self.suspecting != self.missing_master())
+        self.suspecting = self.missing_master()
 
     @q.action
     def redirect(self, node: Node) -> None:
@@ -142,6 +161,7 @@ class Sentinel(ClusterSpec):
         q.require(node in self.masters())  # V6
         watching, near = self.watching(node), self.reaches(node) & self.servers
         q.require(watching and all(self.monitors(n, node) for n in watching))
+        q.require(not watching & self.suspecting)
         q.require(any(self.source[n] != node for n in near))
         for n in near:
             self.source[n] = node

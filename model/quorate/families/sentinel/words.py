@@ -35,15 +35,18 @@ def cell(rules: Sentinel, node: Node) -> Cell:
 def diagnosis(config: SentinelCluster, rules: Sentinel, method: str) -> Diagnosis:
     is_whole = len({rules.partition[node] for node in Node}) == 1
     returned = (rules.serving() & rules.forgetful) - {rules.master}
+    replaced = (rules.serving() & rules.reaches(rules.master)) - {rules.master}
+    what = "Two masters accept writes" if method == "no_dual_activity" else "Writes are lost"
     match method:
         case "no_dual_activity" | "no_lost_write" if is_whole and returned:
-            what = (
-                "Two masters accept writes" if method == "no_dual_activity" else "Writes are lost"
-            )
             sentence = f"{what}: {listed(returned)} restarts as a master, whatever it was before."
-            return Diagnosis(
-                [sentence], rules.serving(), dict.fromkeys(returned, "its role is not kept")
+            causes = dict.fromkeys(returned, "its role is not kept")
+            return Diagnosis([sentence], rules.serving(), causes)
+        case "no_dual_activity" | "no_lost_write" if replaced:
+            sentence = (
+                f"{what}, for some seconds: {listed(replaced)} is replaced although it is back."
             )
+            return Diagnosis([sentence], rules.serving(), dict.fromkeys(replaced, "not told yet"))
         case "no_dual_activity":
             how_long, cause = _window(config)
             sentence = f"Two masters accept writes, {how_long}: {cause}."
