@@ -9,7 +9,7 @@ from quorate.checker.query import Answer, Query, QueryKind
 from quorate.checker.results import Result
 from quorate.errors import InputError
 
-ENOUGH = 4
+ENOUGH = 2
 """With this many systems for each process, none is without work for long."""
 
 

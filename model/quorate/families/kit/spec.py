@@ -19,6 +19,9 @@ Partition = Annotated[int, q.Range(0, "most_splits")]
 
 class ClusterSpec(q.Spec):
     most_splits: q.Const[int] = 2
+    allows_repairs: q.Const[bool] = True
+    """False where no node starts and no split heals, so that a spec can leave out what matters
+    only then."""
 
     up: set[Node] = set(Node)
     partition: dict[Node, Partition] = q.each(0)

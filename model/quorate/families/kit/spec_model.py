@@ -58,6 +58,7 @@ def problem_of(
     constants |= {
         # Each fault divides the network at most once.
         "most_splits": min(constants["most_splits"], len(faults.kinds)),
+        "allows_repairs": False,
         "turns": len(faults.kinds),
         "allowed_faults": allowed,
         "faults_differ": faults.different,

@@ -107,11 +107,16 @@ class Sentinel(ClusterSpec):
         current = {n for n in self.up - self.outdated if self.sentinels[n] > 0}
         return current - self.reaches(self.master) if self.master in self.masters() else current
 
-    def can_fail_over(self, watching: set[Node]) -> bool:
-        """V1, V2. The voters need not agree that the master is down."""
-        agreeing = watching & (self.missing_master() | self.suspecting)
-        count = sum(self.sentinels[n] for n in agreeing)
-        return any(count >= self.quorum[n] and self.wins(n, watching) for n in agreeing)
+    def can_fail_over(self, node: Node) -> bool:
+        """On its side (V1, V2). The voters need not agree that the master is down (V10)."""
+        watching = self.watching(node)
+        winners = {n for n in watching if self.wins(n, watching)}
+        if self.master not in self.masters() & self.reaches(node):
+            return bool(winners)
+        count = sum(self.sentinels[n] for n in watching & self.suspecting)
+        return self.allows_repairs and any(
+            count >= self.quorum[n] for n in winners & self.suspecting
+        )
 
     def candidates(self, node: Node) -> set[Node]:
         near = self.reaches(node) & self.servers
@@ -139,7 +144,7 @@ class Sentinel(ClusterSpec):
     def promote(self, node: Node) -> None:
         """The sentinels elect a leader, which promotes {node}."""
         watching = self.watching(node)
-        q.require(not watching & self.outdated and self.can_fail_over(watching))
+        q.require(not watching & self.outdated and self.can_fail_over(node))
         candidates = self.candidates(node)
         q.require(node in candidates and not any(self.is_better(n, node) for n in candidates))
         absent = {n for n in Node if self.sentinels[n] > 0} - watching
@@ -152,7 +157,7 @@ class Sentinel(ClusterSpec):
     @q.action
     def ping(self) -> None:
         """Sentinels that now take the master for down: {suspecting}."""
-        q.require(self.suspecting != self.missing_master())
+        q.require(self.allows_repairs and self.suspecting != self.missing_master())
         self.suspecting = self.missing_master()
 
     @q.action
