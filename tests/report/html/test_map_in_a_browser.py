@@ -1,5 +1,6 @@
 """Clicks through the map of each family, and compares it with what-if."""
 
+import re
 from dataclasses import replace
 from itertools import islice
 
@@ -50,7 +51,9 @@ def with_quorum(page):
         '.view:not([hidden]) [data-part^="node "]',
         "all => all.map((one) => [one.dataset.part, one.querySelector('.state').textContent])",
     )
-    return {name.removeprefix("node ") for name, text in states if "has quorum" in text}
+    # In a database, these are the nodes that accept writes.
+    runs = re.compile(r"has quorum|^commits|^primary(?!, commits wait)|^master(?!, refuses)")
+    return {name.removeprefix("node ") for name, text in states if runs.search(text)}
 
 
 @pytest.mark.parametrize("name", EXAMPLES)

@@ -16,7 +16,10 @@ def cell(rules: Etcd, node: Node) -> Cell:
     if node not in rules.serving():
         return Cell(("no majority", votes), Look.WAITING)
     look = Look.ACTIVE if rules.no_split_brain() else Look.WRONG
-    return Cell(("commits", "as its own cluster" if node in rules.alone else votes), look)
+    lines = ["commits", "as its own cluster" if node in rules.alone else votes]
+    if rules.has_write:
+        lines.append("has the write" if node in rules.has_write else "lacks the write")
+    return Cell(tuple(lines), look)
 
 
 def diagnosis(config: EtcdCluster, rules: Etcd, method: str) -> Diagnosis:

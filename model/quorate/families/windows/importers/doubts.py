@@ -246,7 +246,7 @@ def _site_defaults(values: Table, cluster: Cluster) -> Iterator[Remark]:
         yield Remark(
             NoteKind.ASSUMED,
             (Attribute.SITES,),
-            f"the loss of {first_few(cluster.sites_not_promised)} is not asked: failover to "
+            f"losing {first_few(cluster.sites_not_promised)} is not checked: failover to "
             f"{first_few(manual)} is manual",
             id="manual-failover",
         )
