@@ -166,7 +166,7 @@ def test_a_signal_ends_the_work_with_every_process_of_it(tmp_path: Path, name: s
         assert run.returncode == -number
         assert said == ""
     else:
-        assert run.returncode == 128 + number
+        assert run.returncode == 128 + number, said
         ending = "interrupted" if name == "SIGINT" else f"ended by {name}"
         assert sentence(said) == ending
     assert not list(tmp_path.rglob("*.part"))
@@ -246,3 +246,21 @@ def test_a_cluster_that_is_too_large_for_its_time_ends_as_unknown(tmp_path: Path
     # Whoever notices first says so: who asks, who builds or who judges.
     reasons = ("within 0.5 seconds", "no time was left to check the answer")
     assert any(reason in run.stdout for reason in reasons)
+
+
+@posix_only
+def test_a_signal_within_a_call_of_c_is_not_taken_for_a_bug() -> None:
+    program = """
+import ctypes, signal
+from quorate.cli.errors import exit_code
+
+class Interrupted:
+    from_param = staticmethod(signal.raise_signal)
+
+function = ctypes.CDLL(None).abs
+function.argtypes = [Interrupted]
+raise SystemExit(exit_code(lambda: function(signal.SIGTERM)))
+"""
+    command = [sys.executable, "-c", program]
+    run = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    assert (run.returncode, "ended by SIGTERM" in run.stderr) == (128 + signal.SIGTERM, True)

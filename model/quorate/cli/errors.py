@@ -117,6 +117,12 @@ def _ended_by_signals() -> Iterator[None]:
         pass
     try:
         yield
+    except Exception as error:
+        # ctypes, which z3 uses, puts an error of its own in place of any exception.
+        for number in taken:
+            if signal.getsignal(number) is signal.SIG_DFL:
+                raise Ended(number) from error
+        raise
     finally:
         for number, before in taken.items():
             signal.signal(number, before)
