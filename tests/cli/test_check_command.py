@@ -7,7 +7,6 @@ import xml.etree.ElementTree as ET
 import pytest
 
 from tests.cli.running import CLUSTERS, quorate, refused
-from tests.sweeping import swept
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -163,7 +162,6 @@ def test_a_transient_violation_is_explained_on_request(tmp_path):
     assert "This counterexample also refutes one-owner of Shop." in asked.stdout
 
 
-@swept
 def test_a_transient_violation_of_many_groups_is_printed_once(tmp_path):
     file = tmp_path / "many.toml"
     head, _, group = REACHED.partition("[[groups]]")

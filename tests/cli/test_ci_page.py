@@ -12,7 +12,6 @@ from typing import Any
 import pytest
 
 from tests.cli.running import posix_only
-from tests.sweeping import swept
 
 yaml = pytest.importorskip("yaml", reason="pyyaml is not installed")
 
@@ -60,7 +59,7 @@ def done(command: str, folder: Path, **env: str) -> subprocess.CompletedProcess[
     )
 
 
-@swept
+@pytest.mark.slow
 def test_the_workflow_for_github_fails_and_leaves_what_it_uploads(checkout):
     steps = recommended("GitHub")["jobs"]["quorate"]["steps"]
     install, check = (step["run"] for step in steps if "run" in step)
@@ -76,7 +75,7 @@ def test_the_workflow_for_github_fails_and_leaves_what_it_uploads(checkout):
     assert all((checkout / name).exists() for name in uploaded)
 
 
-@swept
+@pytest.mark.slow
 def test_the_job_for_gitlab_fails_and_leaves_what_it_keeps(checkout):
     job = recommended("GitLab")["quorate"]
     install, check = job["script"]
