@@ -16,12 +16,12 @@ from typing import Any, assert_never
 
 from quorate.analysis.loading import load_all
 from quorate.checker.any_size import AnySizeModel
-from quorate.checker.certify import statement
+from quorate.checker.certify import further_conditions, statement
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.claim_files import CLAIM_FILES
-from quorate.checker.family import Loaded
 from quorate.checker.installed import families
 from quorate.checker.model import Model, Scenario
+from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
 from quorate.checker.query import Query, QueryKind, queries_about
 from quorate.checker.specs.claims import PropertyOf, spec_claim
 from quorate.checker.specs.files import NO_ERRORS_NEEDED, Settings, SpecScenario
@@ -85,6 +85,7 @@ def compare(manifest: Manifest, stored: StoredSystem | StoredFirstOrderSystem) -
     left_out = [part for part in query.qualifications if part not in statement.qualifications]
     if left_out and manifest.is_of_this_build:
         return RuleComparison(tuple(f"it omits part of its property: {part}" for part in left_out))
+    left_out += (f"only if {text}" for text in further_conditions(qualifiers(query.claim)))
     given = query.claim.given
     if given and given not in statement.assumptions:
         left_out.append(f"it has an undeclared assumption: {given}")
@@ -139,20 +140,24 @@ def _is_of_the_catalogue(title: str, today: _Today) -> bool:
 
 @dataclass(frozen=True)
 class Match:
-    """How a certificate compares with the nearest claim, and the queries that it answers."""
+    """How a certificate compares with the nearest claim, the queries that it answers, and the
+    further conditions of their proofs."""
 
     comparison: RuleComparison
     covered: frozenset[Key] = frozenset()
+    conditions: tuple[str, ...] = ()
 
 
 @dataclass
 class Claims:
     """The claims that cluster files and claim files make: the `usual` ones, those that are asked
-    only `by_name`, and those that are `not_asked`, each with the reason."""
+    only `by_name`, and those that are `not_asked`, each with the reason. `limits` has the
+    qualifiers of each claim."""
 
     usual: tuple[Claim, ...]
     by_name: tuple[Claim, ...] = ()
     not_asked: Mapping[Claim, str] = field(default_factory=dict)
+    limits: Mapping[Claim, Sequence[Qualifier]] = field(default_factory=dict)
     _built: dict[Scenario, tuple[Model, StoredSystem | StoredFirstOrderSystem]] = field(
         default_factory=dict
     )
@@ -167,12 +172,21 @@ class Claims:
         others = [file for file in files if file not in claim_files]
         every = [CLAIM_FILES.read(file, None, settings) for file in claim_files]
         every += load_all(others, supplement, settings) if others else []
-        each = [*map(_claims_in, every)]
-        return cls(
-            tuple(claim for claims in each for claim in claims.usual),
-            tuple(claim for claims in each for claim in claims.by_name),
-            {claim: why for claims in each for claim, why in claims.not_asked.items()},
-        )
+        usual, by_name, not_asked = list[Claim](), list[Claim](), dict[Claim, str]()
+        limits: dict[Claim, list[Qualifier]] = {}
+        for loaded in every:
+            family, config = loaded.family, loaded.config
+            for provable, claims in (
+                (usual, family.claims(config)),
+                (by_name, family.claims_on_request(config)),
+            ):
+                for claim in claims:
+                    limits.setdefault(claim, []).extend(loaded.qualifiers(claim))
+                    if (reason := why_unproved(limits[claim])) is None:
+                        provable.append(claim)
+                    elif provable is usual:
+                        not_asked[claim] = reason
+        return cls(tuple(usual), tuple(by_name), not_asked, limits)
 
     def match(
         self, manifest: Manifest, stored: StoredSystem | StoredFirstOrderSystem, seconds: float
@@ -189,7 +203,9 @@ class Claims:
         others = (other for title in statement.also for other in self._queries.get(title, ()))
         alike = [other for other in others if any(_is_alike(query, other) for query in own)]
         nearest = min(comparisons, key=lambda comparison: len(comparison.objections))
-        return Match(nearest, frozenset(map(self._key, (*own, *alike))))
+        covered = (*own, *alike)
+        limits = (limit for query in covered for limit in self.limits.get(query.claim, ()))
+        return Match(nearest, frozenset(map(self._key, covered)), further_conditions(limits))
 
     def searched(self, statement: Statement) -> tuple[Key, PythonModel, str] | str:
         """The query that an explicit search has answered, with its spec and its method; or why
@@ -353,23 +369,6 @@ class Claims:
             stored = model.stored if isinstance(model, AnySizeModel) else StoredSystem(model.system)
             self._built[scenario] = (model, stored)
         return self._built[scenario]
-
-
-def _claims_in(loaded: Loaded[Any]) -> Claims:
-    family, config = loaded.family, loaded.config
-    doubts = [doubt for doubt in loaded.doubts if doubt.prevents_proof]
-
-    def why_not_proved(claim: Claim) -> str | None:
-        notes = (doubt.note.text for doubt in doubts if doubt.affects(claim))
-        return family.why_unknown(config, claim) or claim.doubt or next(notes, None)
-
-    reasons = {claim: why_not_proved(claim) for claim in family.claims(config)}
-    on_request = family.claims_on_request(config)
-    return Claims(
-        tuple(claim for claim, reason in reasons.items() if reason is None),
-        tuple(claim for claim in on_request if why_not_proved(claim) is None),
-        {claim: reason for claim, reason in reasons.items() if reason is not None},
-    )
 
 
 def _holds_claims(file: Path) -> bool:

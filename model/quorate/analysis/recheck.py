@@ -246,9 +246,10 @@ def _rebuild(folder: Folder, name: str, against: Against, seconds: float) -> Reb
         if against.files:
             match = _claims(against).match(manifest, stored, seconds)
         else:
-            match = Match(compare(manifest, stored))
+            match = Match(compare(manifest, stored), conditions=statement.conditions)
     wrong = tuple(dict.fromkeys([*unfit, *match.comparison.objections]))
     remarks = () if wrong else match.comparison.remarks
+    conditions = (f"only if {text}" for text in match.conditions)
     renewed = match.comparison.renewed
     names = (name, manifest.system, *(entry.file for entry in manifest.obligations))
     return Rebuilt(
@@ -259,7 +260,7 @@ def _rebuild(folder: Folder, name: str, against: Against, seconds: float) -> Reb
         wrong,
         statement.also,
         frozenset(folder.path / name for name in names),
-        (*statement.qualifications, *remarks),
+        tuple(dict.fromkeys((*statement.qualifications, *conditions, *remarks))),
         statement.never_happens,
         match.covered,
         is_rebuilt=not unfit,

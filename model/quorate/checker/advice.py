@@ -1,17 +1,17 @@
 """Searches for configuration changes that fix failing claims."""
 
 import difflib
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from time import monotonic
 from typing import Any, Protocol, TypeAlias, runtime_checkable
 
-from quorate.checker.claim import Claim, Expectation, SideCondition
+from quorate.checker.claim import Claim, Expectation
 from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Loaded
-from quorate.checker.note_types import Doubt
 from quorate.checker.parallel.run import Limits
+from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
 from quorate.checker.results import Outcome, Result
 from quorate.checker.selection import Progress, Selection, SharedAnswers, solve
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED, Place
@@ -144,6 +144,7 @@ class Advice:
             "failing": list(self.failing),
             "undecided": [title for titles in self.undecided.values() for title in titles],
             "never_happen": list(self.never_happen),
+            "conditions": self.loaded.conditions,
             "advice": [repair.to_json() for repair in self.repairs],
             "forgotten": self.forgotten and self.forgotten.to_json(),
         }
@@ -170,32 +171,36 @@ def find_advice(
     `known` are the results of all claims, if they were decided already. The search ends at `until`,
     on the monotonic clock."""
     # No edit settles a doubt about the input, so the search compares the models without doubts.
-    doubts = [doubt for doubt in loaded.doubts if doubt.prevents_proof]
-    known = None if doubts or known is None else [replace(r, doubts=()) for r in known]
+    is_doubted = why_unproved(map(Qualifier.of, loaded.doubts)) is not None
+    known = None if is_doubted or known is None else [replace(r, doubts=()) for r in known]
     advice = _search(loaded, limits, known, until, progress or Progress())
-    for doubt in doubts:
-        advice = _doubted(advice, doubt)
-    return advice
+    return _without_doubted_proofs(advice) if is_doubted else advice
 
 
-def _doubted(advice: Advice, doubt: Doubt) -> Advice:
-    """The advice without the proofs that a doubt prevents, both before and after each repair."""
-    claims = advice.loaded.family.claims(advice.loaded.config)
-    titles = [c.title for c in claims if c.expectation is Expectation.HOLDS and doubt.affects(c)]
+def _without_doubted_proofs(advice: Advice) -> Advice:
+    """The advice without the proofs that notes prevent, both before and after each repair."""
+    loaded = advice.loaded
+    reasons = {
+        claim.title: reason
+        for claim in loaded.family.claims(loaded.config)
+        if claim.expectation is Expectation.HOLDS
+        and (reason := why_unproved(q for q in loaded.qualifiers(claim) if q.note))
+    }
     repairs = tuple(
         replace(
             repair,
-            unsettled=tuple(dict.fromkeys((*repair.unsettled, *titles))),
+            unsettled=tuple(dict.fromkeys((*repair.unsettled, *reasons))),
             verdicts={
-                title: (before, "UNKNOWN" if after and title in titles else after)
+                title: (before, "UNKNOWN" if after and title in reasons else after)
                 for title, (before, after) in repair.verdicts.items()
             },
         )
         for repair in advice.repairs
     )
     undecided = dict(advice.undecided)
-    if unproved := [title for title in titles if title not in advice.failing]:
-        undecided[doubt.note.text] = unproved
+    for title, reason in reasons.items():
+        if title not in advice.failing:
+            undecided[reason] = [*dict.fromkeys((*undecided.get(reason, ()), title))]
     return replace(advice, repairs=repairs, undecided=undecided)
 
 
@@ -379,11 +384,9 @@ def _breaks_timer(loaded: Loaded[Any], edit: Edit[Any]) -> bool:
     return not _broken_timers(loaded, edit.config) <= _broken_timers(loaded, loaded.config)
 
 
-def _conditions(claim: Claim) -> set[SideCondition]:
-    """Return the clauses of a claim's side condition, since a fix may remove only some of them."""
-    if not (whole := claim.provided):
-        return set()
-    return {replace(whole, what=clause) for clause in whole.clauses}
+def _side_conditions(limits: Iterable[Qualifier]) -> set[tuple[str, str]]:
+    """Return each clause of a side condition with the property that decides it, if any."""
+    return {(limit.text, limit.decided_by) for limit in limits if limit.side_condition}
 
 
 def _is_repaired(
@@ -398,7 +401,7 @@ def _is_repaired(
 
     def is_same(old: Claim, new: Claim) -> bool:
         same_words = (old.expectation, old.sentence) == (new.expectation, new.sentence)
-        return same_words and _conditions(new) <= _conditions(old)
+        return same_words and _side_conditions(qualifiers(new)) <= _side_conditions(qualifiers(old))
 
     def assumptions(claim: Claim) -> set[str]:
         if claim.is_assumption_checked:
@@ -422,9 +425,12 @@ def _is_repaired(
         was = before.get(title)
         is_kept = new.as_expected is True and new.claim not in undecided
         # A refuted result lists no conditions, although its claim may have one from the files.
-        provided = was.claim.provided if was else None
-        is_old = provided and not provided.decided_by and new.conditions == [provided.what]
-        if new.condition and not (is_old or (was and was.condition)):
+        earlier = (
+            (*was.qualifiers, *(q for q in qualifiers(was.claim) if not q.decided_by))
+            if was
+            else ()
+        )
+        if not _side_conditions(new.qualifiers) <= _side_conditions(earlier):
             is_kept = False
         was_open = was is not None and was.as_expected is None and new.outcome is was.outcome
         if new.is_promised and not (is_kept or was_open or title in left):

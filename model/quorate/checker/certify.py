@@ -1,9 +1,10 @@
 """What the certificate of a query says about itself, and where it is put."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from quorate.checker.claim import Claim
+from quorate.checker.qualifiers import Qualifier
 from quorate.checker.query import Query, QueryKind
 from quorate.evidence.certificates.manifest import Statement
 from quorate.naming import slug
@@ -22,6 +23,11 @@ def statement(query: Query, scenario: Mapping[str, Any] | None = None) -> Statem
         qualifications=query.qualifications,
         never_happens=query.kind is QueryKind.COVER,
     )
+
+
+def further_conditions(limits: Iterable[Qualifier]) -> tuple[str, ...]:
+    """Return the conditions that a statement's `qualifications` do not state already."""
+    return tuple(dict.fromkeys(limit.text for limit in limits if not limit.side_condition))
 
 
 def system_name(claim: Claim) -> str:

@@ -123,7 +123,7 @@ class ClaimWording:
     assumptions: tuple[str, ...] = field(default=(), compare=False)
     """The individual assumptions, if `assuming` joins several."""
     unconfirmed: tuple[str, ...] = field(default=(), compare=False)
-    """The assumptions that are about this cluster, which reports list among the conditions."""
+    """The assumptions that are about this cluster, and so are conditions of a proof."""
     is_assumption_checked: bool = field(default=False, compare=False)
     """Whether the values in the files support the assumption, so that `advise` may suggest a change
     that relies on it."""

@@ -8,6 +8,7 @@ from quorate.checker.claim import Claim
 from quorate.checker.failures import attempted
 from quorate.checker.model import Causes
 from quorate.checker.note_types import Doubt
+from quorate.checker.qualifiers import qualifiers, why_unproved
 from quorate.checker.query import NeverHappens, ProofFound, Query
 from quorate.checker.results import IMPORTER, MODEL, Result
 from quorate.system import HoldsTo, Trace, Unknown
@@ -64,8 +65,7 @@ def _without_cover(result: Result, never: Mapping[Claim, NeverHappens]) -> Resul
 def _doubted(result: Result, doubts: Sequence[Doubt]) -> Result:
     """The result with the doubts that affect it, and UNKNOWN if one of them prevents a proof."""
     result = replace(result, doubts=tuple(d for d in doubts if d.affects(result.claim)))
-    reasons = (doubt.note.text for doubt in result.doubts if doubt.prevents_proof)
-    reason = result.claim.doubt or next(reasons, "")
+    reason = why_unproved(qualifiers(result.claim, result.doubts))
     is_proof = isinstance(result.answer, ProofFound | HoldsTo | NeverHappens)
     if not (reason and is_proof):
         return result

@@ -5,6 +5,7 @@ A family that is installed under the entry point group `quorate.families` gets e
 
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from pathlib import Path
 from typing import Any, Generic, Literal, Protocol, TypeVar
 
@@ -12,6 +13,7 @@ from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.model import Mutant, Scenario, Subject
 from quorate.checker.note_types import Doubt, NoteType, doubts_of
 from quorate.checker.notes import Note, NoteKind
+from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
 from quorate.errors import InputError, Place, input_arguments
 
 HEAD = 16 * 1024
@@ -51,10 +53,15 @@ class Loaded(Generic[C]):
             for note in self.notes
         ]
 
-    @property
+    @cached_property
     def doubts(self) -> tuple[Doubt, ...]:
         """The notes that make proofs conditional or UNKNOWN."""
         return tuple(doubts_of(self.notes_as_accepted(), self.family.note_types))
+
+    def qualifiers(self, claim: Claim) -> tuple[Qualifier, ...]:
+        """Return everything that limits a proof of a claim about this configuration."""
+        doubts = (doubt for doubt in self.doubts if doubt.affects(claim))
+        return qualifiers(claim, doubts, self.family.why_unknown(self.config, claim))
 
     @property
     def conditions(self) -> list[str]:
@@ -67,8 +74,8 @@ class Loaded(Generic[C]):
 
         Notes about the present state do not count, because a simulation states where it starts.
         """
-        doubts = (d for d in self.doubts if d.prevents_proof and d.note.kind is not NoteKind.NOW)
-        return next((d.note.text for d in doubts if d.affects_property("survives-crash")), None)
+        doubts = (doubt for doubt in self.doubts if doubt.note.kind is not NoteKind.NOW)
+        return why_unproved(Qualifier.of(d) for d in doubts if d.affects_property("survives-crash"))
 
 
 @dataclass(frozen=True)

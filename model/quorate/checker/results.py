@@ -14,6 +14,7 @@ from quorate.checker.explanation import Outline, explanation_of, outline_of
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.model import Causes, Context, Explanation
 from quorate.checker.note_types import Doubt
+from quorate.checker.qualifiers import Effect, Qualifier, qualifiers
 from quorate.checker.query import Answer, NeverHappens, ProofFound, Query, QueryKind
 from quorate.checker.trace_lines import trace_line
 from quorate.errors import (
@@ -155,19 +156,27 @@ class Result:
 
     @property
     def conditions(self) -> list[str]:
-        """The conditions on which the proof depends.
+        """The texts of the `qualifiers`, with the clauses of a side condition joined."""
+        texts = (q.side_condition.what if q.side_condition else q.text for q in self.qualifiers)
+        return [*dict.fromkeys(texts)]
 
-        This can be the range of integers that a search has tried, a side condition that was not
-        proved itself, or something that the files leave in doubt.
+    @cached_property
+    def qualifiers(self) -> tuple[Qualifier, ...]:
+        """The conditions on which the proof depends, if the result is a proof.
+
+        A condition can be the bounds of a search, a side condition that was not proved itself, or
+        something that the files leave in doubt.
         """
         if not (self.is_claim and isinstance(self.answer, ProofFound)):
-            return []
-        conditions = [*self.answer.tried]
+            return ()
+        bounds = [*self.answer.tried]
         if self.answer.bounds:
-            conditions.append(f"executions stay within {enumerated(self.answer.bounds)}")
-        if self.claim.provided and not self.is_met:
-            conditions.append(self.claim.provided.what)
-        return [*dict.fromkeys((*conditions, *(doubt.condition for doubt in self.doubts)))]
+            bounds.append(f"executions stay within {enumerated(self.answer.bounds)}")
+        stated = qualifiers(self.claim, self.doubts)
+        return (
+            *(Qualifier(Effect.CONDITION, text) for text in bounds),
+            *(q for q in stated if not (q.side_condition and self.is_met)),
+        )
 
     @property
     def sentence(self) -> str:

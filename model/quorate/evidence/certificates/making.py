@@ -28,9 +28,13 @@ class Certificate(Mapping[str, str]):
     manifest: Manifest
     shared: Mapping[str, str]
 
-    def with_statement(self, scenario: Mapping[str, Any], also: tuple[str, ...]) -> "Certificate":
-        """A copy with the scenario of its claim, and the other claims that it covers."""
-        statement = replace(self.manifest.statement, scenario=scenario, also=also)
+    def with_statement(
+        self, scenario: Mapping[str, Any], also: tuple[str, ...], conditions: tuple[str, ...] = ()
+    ) -> "Certificate":
+        """A copy with its claim's scenario, the other claims that it covers, and its conditions."""
+        statement = replace(
+            self.manifest.statement, scenario=scenario, also=also, conditions=conditions
+        )
         return replace(self, manifest=replace(self.manifest, statement=statement))
 
     def obligations(self) -> dict[Listed, str]:

@@ -41,7 +41,10 @@ class Statement:
     """What a certificate is about, in words and as data. `scenario` is everything that the
     model is made from, as its family writes it. `also` are claims of the same symmetry class, which
     have no certificate of their own. `qualifications` are what a reader must hear with the title.
-    With `never_happens`, what is proved is that the cover of the claim is never reached."""
+    With `never_happens`, what is proved is that the cover of the claim is never reached.
+
+    `conditions` are further conditions of the proof. They come from the user's files, which can
+    change without changing the system, so they take no part in comparisons."""
 
     name: str
     claim: str
@@ -51,6 +54,7 @@ class Statement:
     also: tuple[str, ...] = ()
     qualifications: tuple[str, ...] = ()
     never_happens: bool = False
+    conditions: tuple[str, ...] = field(default=(), compare=False)
 
     def data(self) -> dict[str, Any]:
         scenario = dict(self.scenario)
@@ -60,6 +64,7 @@ class Statement:
             **({"never happens": True} if self.never_happens else {}),
             "sentence": self.sentence,
             **({"qualifications": list(self.qualifications)} if self.qualifications else {}),
+            **({"conditions": list(self.conditions)} if self.conditions else {}),
             "assumptions": list(self.assumptions),
             "circumstances": scenario,
             "circumstances sha256": sha256(json_text(scenario)),
@@ -168,6 +173,7 @@ def _manifest(data: dict[str, Any]) -> Manifest:
         tuple(map(_string, data.get("of the same shape", ()))),
         tuple(map(_string, data.get("qualifications", ()))),
         data.get("never happens") is True,
+        tuple(map(_string, data.get("conditions", ()))),
     )
     obligations = (
         Listed(role, *(_string(entry[key]) for key in ("name", "file", "sha256", "expected")))

@@ -3,7 +3,8 @@
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from quorate.checker.certify import manifest_path
+from quorate.checker.certify import further_conditions, manifest_path
+from quorate.checker.qualifiers import qualifiers
 from quorate.checker.query import Query
 from quorate.checker.results import Result
 from quorate.checker.trace_lines import Families
@@ -42,16 +43,19 @@ def write_certificates(
 def _texts(results: Sequence[Result], called: Called) -> Iterator[tuple[str, str]]:
     """The files by their paths below the folder. Manifests also say what they are bound to."""
     families = Families()
-    also: dict[Query, list[str]] = {}
+    also: dict[Query, list[Result]] = {}
     for result in results:
         if result.decided_as is not None:
-            also.setdefault(result.decided_as, []).append(result.query.stored_title)
+            also.setdefault(result.decided_as, []).append(result)
     for result in results:
         query = result.query
         files = result.certificate
         if isinstance(files, Certificate):
             scenario = families.written(query.claim, query.mutant)
-            files = files.with_statement(scenario, tuple(also.get(query, ())))
+            others = also.get(query, [])
+            limits = (q for own in (result, *others) for q in qualifiers(own.claim, own.doubts))
+            titles = tuple(other.query.stored_title for other in others)
+            files = files.with_statement(scenario, titles, further_conditions(limits))
         for name, text in files.items():
             yield f"{called(query.claim.subject)}/{name}", text
 
