@@ -12,6 +12,7 @@ import sys
 import zipfile
 from itertools import takewhile
 from pathlib import Path
+from xml.etree import ElementTree
 
 import jsonschema
 import pytest
@@ -21,14 +22,15 @@ from quorate.checker.claim_files import load_claims
 from quorate.checker.installed import families
 from tests import api_snapshot
 from tests.cli.running import in_a_process, quorate, refused
+from tests.sweeping import more, swept
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 pytest_plugins = ["pytester"]
 
 RELEASES = Path(__file__).parent / "testdata" / "releases"
-ALL = "7511d6a", "462b617b", "7ad01d74", "7ca1039f", "cc4b7204"
-FIRST, SECOND, THIRD, FOURTH, FIFTH = ALL
+ALL = "7511d6a", "462b617b", "7ad01d74", "7ca1039f", "cc4b7204", "8c3f4235"
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH = ALL
 
 
 def listed(release, file):
@@ -166,6 +168,7 @@ def schema_keys(schema, root, path="", seen=()):
         (FIRST, "cluster"),
         (SECOND, "cluster"),
         (FIFTH, "cluster"),
+        (SIXTH, "cluster"),
         *((release, "results") for release in ALL[1:]),
     ],
     indirect=["files"],
@@ -285,6 +288,27 @@ def stored_commands(release):
         return json.loads(archive.read("results/commands.json"))
 
 
+# In CI, a quicker row covers each of these families and file formats.
+SWEPT_COMMANDS = {
+    THIRD: {"check-corosync", "check-spec"},
+    FOURTH: {"check-etcd", "check-sentinel", "advise"},
+    FIFTH: {"check-ansible", "check-faults", "check-kubernetes"},
+}
+SWEPT_CERTIFICATES = {FIFTH: {"ansible", "faults", "kubernetes", "pcs", "powershell"}}
+
+
+def rows(releases, names_of, swept_names):
+    return [
+        pytest.param(release, name, marks=swept if name in swept_names.get(release, ()) else ())
+        for release in releases
+        for name in names_of(release)
+    ]
+
+
+def stored_certificates(release):
+    return sorted({path.split("/")[1] for path in stored(release, "certificates")})
+
+
 of_third = pytest.mark.parametrize("files", [THIRD], indirect=True)
 
 
@@ -321,7 +345,7 @@ def verdicts_in(results):
 @pytest.mark.usefixtures("own_families")
 @pytest.mark.parametrize(
     ("files", "name"),
-    [(release, name) for release in ALL[2:] for name in stored_commands(release)],
+    rows(ALL[2:], stored_commands, SWEPT_COMMANDS),
     indirect=["files"],
 )
 def test_a_stored_command_has_its_keys_verdicts_and_exit_code(files, name):
@@ -352,7 +376,7 @@ def test_a_stored_command_has_its_keys_verdicts_and_exit_code(files, name):
     indirect=["files"],
 )
 def test_a_line_of_a_spec_or_family_is_replayed_whole(files, line):
-    claims = ["--claims", *files.glob("specs/*.py")] if line.startswith("lines/spec-") else []
+    claims = ["--claims", files / "specs"] if line.startswith("lines/spec-") else []
     run = quorate("show", line, *claims)
     assert run.returncode == 0, run.stderr
     assert "every step is valid" in run.stdout
@@ -390,7 +414,7 @@ def test_a_certificate_of_the_third_release_is_rejected_for_a_changed_cluster(fi
 @pytest.mark.usefixtures("own_families")
 @pytest.mark.parametrize(
     ("files", "name"),
-    sorted({(r, path.split("/")[1]) for r in ALL[3:] for path in stored(r, "certificates")}),
+    rows(ALL[3:], stored_certificates, SWEPT_CERTIFICATES),
     indirect=["files"],
 )
 def test_certificates_of_later_releases_are_confirmed_for_their_files(files, name):
@@ -399,6 +423,31 @@ def test_certificates_of_later_releases_are_confirmed_for_their_files(files, nam
     run = quorate("recheck", files / "certificates" / name, "--against", *against, "--json")
     assert run.returncode == 0, run.stdout + run.stderr
     assert json.loads(run.stdout)
+
+
+def alerts(results):
+    return {(r["ruleId"], *pair) for r in results for pair in r["partialFingerprints"].items()}
+
+
+@pytest.mark.parametrize("files", [SIXTH], indirect=True)
+@pytest.mark.parametrize(
+    "name", ["windows", "corosync", "spec", "unreadable", *more(["pacemaker", "etcd"])]
+)
+def test_junit_names_and_sarif_fingerprints_are_kept(files, name):
+    """CI services track a test's history and an alert's dismissal by these identifiers."""
+    released = read_json(files / "results" / "reports.json")[name]
+    run = quorate(*released["command"], "--junit", "out.xml", "--sarif", "out.sarif")
+    assert run.returncode == released["exit_code"], run.stdout + run.stderr
+    assert set(map(tuple, released["junit"])) <= {
+        (suite.get("name"), case.get("classname"), case.get("name"))
+        for suite in ElementTree.parse("out.xml").iter("testsuite")
+        for case in suite.iter("testcase")
+    }
+    current = read_json("out.sarif")["runs"][0]["results"]
+    errors = alerts(result for result in released["sarif"] if result["level"] == "error")
+    assert errors <= alerts(result for result in current if result["level"] == "error")
+    assert all(result["partialFingerprints"] for result in current)
+    assert alerts(current) <= alerts(released["sarif"])
 
 
 # The first release
