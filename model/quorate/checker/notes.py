@@ -45,7 +45,8 @@ class Note:
     name it, so it must never change. `accepted` is the reason for which a file accepts it.
 
     The family's table of note types says how the note changes verdicts. `about` limits that effect
-    to some roles, guests or resources, and `condition` replaces the table's general wording."""
+    to some roles, guests or resources, and `condition` replaces the table's general wording.
+    `subjects` tell notes with one id apart, so that advice can recognise a new warning."""
 
     kind: NoteKind
     place: Place
@@ -58,6 +59,7 @@ class Note:
     accepted: str = ""
     about: tuple[str, ...] = ()
     condition: str = ""
+    subjects: tuple[str, ...] = ()
 
     @property
     def can_be_accepted(self) -> bool:

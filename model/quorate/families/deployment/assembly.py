@@ -333,7 +333,7 @@ class Assembly:
             if not is_settled and may_be_one_host(one.processes, other.processes):
                 both, lines = named([one.name, other.name]), _lines([one, other], _MACHINE)
                 reason = f"the files do not show whether {both} are the same host; {SUBFOLDERS}"
-                doubts.unknown(SURVIVAL, doubts.place, f"{reason}, or {lines}")
+                doubts.missing(SURVIVAL, doubts.place, f"{reason}, or {lines}")
                 break
         self._check_folders(nodes)
         pods = [n for n in nodes if not (n.machine or n.is_scheduled) and self._may_be_pod(n)]
@@ -378,7 +378,7 @@ class Assembly:
         if missing and any(node.unit and node.unit.zone for node in nodes):
             names, lines = named([n.name for n in missing]), _lines(missing, 'site = "ZONE"')
             reason = f"the files do not show the zone of {names}; {lines}"
-            self._doubts.unknown(("survives-site",), self._doubts.place, reason)
+            self._doubts.missing(("survives-site",), self._doubts.place, reason)
 
     def _check_storage(self, nodes: Sequence[_Node]) -> None:
         def is_open(node: _Node) -> bool:
@@ -388,7 +388,7 @@ class Assembly:
         if missing := [*filter(is_open, nodes)]:
             names, lines = named([n.name for n in missing]), _lines(missing, "persistent = true")
             reason = f"the files do not show whether the data of {names} persists; if so, {lines}"
-            self._doubts.unknown(DATA, self._doubts.place, reason)
+            self._doubts.missing(DATA, self._doubts.place, reason)
 
     def _scheduling(self, nodes: Sequence[_Node]) -> Scheduling | None:
         """Restate the deployment's rules for the nodes of the cluster."""

@@ -7,7 +7,7 @@ from itertools import pairwise
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError, Place
-from quorate.families.deployment.export import START_AND_EXPORT, Via, export_command
+from quorate.families.deployment.export import SetAtStartupError, Via, export_command
 from quorate.families.deployment.images import PROGRAMS, known_image, name_of, version_of
 from quorate.families.deployment.profiles import bitnami, spilo
 from quorate.families.deployment.reading import ALL, WRITES, Reading
@@ -127,7 +127,7 @@ def _with_addresses(
 
 
 def export_remedy(reading: Reading, via: Via) -> str:
-    return f"{START_AND_EXPORT} {export_command(reading.family, via)}"
+    return f"start the cluster, and check the folder from: {export_command(reading.family, via)}"
 
 
 class _Run:
@@ -306,7 +306,8 @@ class _Run:
     def _report_doubts(self) -> None:
         for place in self._doubts()[:1]:
             remedy = export_remedy(self.reading, self.container.via)
-            self.reading.unknown(ALL, place, f"quorate cannot follow this start command; {remedy}")
+            reason = f"quorate cannot follow this start command; {remedy}"
+            self.reading.unknown(ALL, place, reason, cause="set-at-startup")
         for place in self.startup.deletions[:1]:
             self.reading.unknown(WRITES, place, "the start script may delete the member's data")
 
@@ -316,7 +317,7 @@ class _Run:
             f"the settings of {named([container.unit.name])} are generated inside its container; "
             + export_remedy(self.reading, container.via)
         )
-        return InputError(reason, [*self._doubts(), container.place][0])
+        return SetAtStartupError(reason, [*self._doubts(), container.place][0])
 
 
 def note_containers(relevance: str, containers: Sequence[Container], reading: Reading) -> None:

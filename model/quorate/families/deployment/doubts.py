@@ -1,13 +1,14 @@
 """Collects a reader's notes, its conditions and the settings that it cannot model."""
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from typing import TypeAlias
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
 from quorate.families.deployment.storage import is_in_memory
 from quorate.families.deployment.values import Value
-from quorate.families.kit.settings import Condition, SettingsTable, Unmodelled, unmodelled
+from quorate.families.kit.settings import Cause, Condition, SettingsTable, Unmodelled, unmodelled
 from quorate.text import written
 
 Claims: TypeAlias = tuple[str, ...]
@@ -31,7 +32,7 @@ class Doubts:
     def __init__(self, place: Place) -> None:
         self.place = place
         self._notes: list[Note] = []
-        self._unmodelled: dict[str, Unmodelled] = {}
+        self._unmodelled: dict[tuple[str, Claims], Unmodelled] = {}
         self._conditions: list[Condition] = []
 
     @property
@@ -41,16 +42,26 @@ class Doubts:
     def note(
         self, kind: NoteKind, place: Place, text: str, *, id: str, condition: str = ""
     ) -> None:
-        if all(note.text != text for note in self._notes):
+        if all((note.id, note.text) != (id, text) for note in self._notes):
             self._notes.append(Note(kind, place, text, id=id, condition=condition))
 
     def unknown(
-        self, claims: Claims, place: Place, reason: str, *, erases_data: bool = False
+        self,
+        claims: Claims,
+        place: Place,
+        reason: str,
+        *,
+        erases_data: bool = False,
+        cause: Cause = "setting",
     ) -> None:
         setting = Unmodelled(
             reason, claims=claims, only_spoils=claims == DATA, erases_data=erases_data, place=place
         )
-        self._unmodelled.setdefault(reason, setting)
+        self._unmodelled.setdefault((reason, claims), replace(setting, cause=cause))
+
+    def missing(self, claims: Claims, place: Place, reason: str) -> None:
+        """Leave the `claims` unknown because the files may show only a part of the cluster."""
+        self.unknown(claims, place, reason, cause="incomplete-input")
 
     def condition(self, claims: Claims, what: str, *, is_prescribed: bool = False) -> None:
         self._conditions.append(Condition(what, claims, is_prescribed=is_prescribed))

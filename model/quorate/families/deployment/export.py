@@ -2,12 +2,16 @@
 
 from typing import Literal, TypeAlias
 
+from quorate.errors import InputError
+
 Via: TypeAlias = Literal["compose", "kubectl"]
 
 HEADING = "# Written by quorate export-script --via"
 """The start of the file that says where the exported containers run."""
-START_AND_EXPORT = "start the cluster, and check the folder from:"
-"""The remedy for settings that exist only once the containers run."""
+
+
+class SetAtStartupError(InputError):
+    """Raised for settings that exist only once the containers run."""
 
 
 def export_command(family: str, via: Via) -> str:

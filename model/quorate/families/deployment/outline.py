@@ -4,7 +4,6 @@ An outline says only which units run which programs. Each family completes it wi
 best survive the crash or isolation of a machine. That best case can refute, but never prove.
 """
 
-import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import TypeVar
@@ -12,14 +11,14 @@ from typing import TypeVar
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
 from quorate.families.deployment.assembly import Assembly
-from quorate.families.deployment.doubts import SUBFOLDERS, Doubts
-from quorate.families.deployment.export import START_AND_EXPORT
+from quorate.families.deployment.doubts import Doubts
+from quorate.families.deployment.export import SetAtStartupError
 from quorate.families.deployment.reading import Reading
 from quorate.families.deployment.records import Deployment, Instance
 from quorate.families.kit.cluster import Host, Nodes
 from quorate.families.kit.databases.family import Database
 from quorate.families.kit.scheduling import Scheduling
-from quorate.families.kit.settings import Unmodelled
+from quorate.families.kit.settings import Cause, Unmodelled
 
 _D = TypeVar("_D", bound=Database)
 _ROLES = {
@@ -30,8 +29,6 @@ _ROLES = {
 """Each family's database and voter."""
 _FAILSAFE = r"(?i)failsafe_mode\W++(?!false|off|no)"
 _MORE_MEMBERS = {"skipped-service", "similar-workloads"}
-_INCOMPLETE = re.compile(f"add the output of|the files do not|is missing|{SUBFOLDERS}")
-"""Matches the doubts which say that the hosts' files may show only a part of the cluster."""
 _FindDcs = Callable[[Deployment, Reading], Sequence[Instance]]
 
 
@@ -72,7 +69,8 @@ def read_or_outline(
     try:
         config, notes = reading.finished(read(reading))
     except InputError as error:
-        refusal = Unmodelled(error.reason, place=error.place)
+        cause: Cause = "set-at-startup" if isinstance(error, SetAtStartupError) else "setting"
+        refusal = Unmodelled(error.reason, place=error.place, cause=cause)
         for finder in (None, find_dcs):
             if found := _refuted(reading, [refusal, *reading.unmodelled], best_case, finder):
                 return found
@@ -90,7 +88,7 @@ def _failure_condition(config: Database, reading: Reading) -> str:
     instances = reading.assembly.deployment.instances
     if not doubts or any(note.id in _MORE_MEMBERS for note in reading.notes):
         return ""
-    if not instances and (reading.unread or any(_INCOMPLETE.search(own.reason) for own in doubts)):
+    if not instances and (reading.unread or any(own.cause == "incomplete-input" for own in doubts)):
         return ""
     is_on_hosts = all(own.unit.kind == "host" for own in instances)
     if not (is_on_hosts or (reading.outline and reading.outline()[0].instances)):
@@ -107,7 +105,7 @@ def _failure_condition(config: Database, reading: Reading) -> str:
         return ""
     if not any(map(outline.fails_without, _on_one_machine(config, outline))):
         return ""
-    if all(START_AND_EXPORT in own.reason for own in doubts):
+    if all(own.cause == "set-at-startup" for own in doubts):
         return " and ".join([*reading.outline_conditions, "the start script changes no settings"])
     return f"{_whole(reading)} and the unknown settings do not affect failover"
 
@@ -123,7 +121,7 @@ def _refuted(
     find_dcs: _FindDcs | None = None,
 ) -> tuple[_D, list[Note]] | None:
     """Return the best case, if the crash of one machine stops even that cluster."""
-    cause = next((own for own in doubts if START_AND_EXPORT in own.reason and not own.claims), None)
+    cause = next((own for own in doubts if own.cause == "set-at-startup" and not own.claims), None)
     if not (cause and reading.outline):
         return None
     deployment, reading = reading.outline()

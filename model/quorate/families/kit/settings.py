@@ -5,11 +5,11 @@ such as those about one resource.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import KW_ONLY, dataclass
+from dataclasses import KW_ONLY, dataclass, field
 from fnmatch import fnmatchcase
 from functools import cached_property
 from pathlib import PurePath
-from typing import Any, Generic, TypeAlias, TypeVar
+from typing import Any, Generic, Literal, TypeAlias, TypeVar
 
 from quorate.checker.claim import Claim
 from quorate.errors import Place
@@ -21,6 +21,7 @@ S = TypeVar("S")
 
 Version: TypeAlias = tuple[int, ...]
 """A program version, which is empty if the files do not show it."""
+Cause: TypeAlias = Literal["setting", "incomplete-input", "set-at-startup"]
 
 
 @dataclass(frozen=True)
@@ -37,6 +38,7 @@ class Unmodelled:
     only_spoils: bool = optional(False)
     erases_data: bool = optional(False)
     place: Place | None = unstored_place()
+    cause: Cause = field(default="setting", compare=False, repr=False)
 
     def affects(self, claim: Claim) -> bool:
         return not self.claims or claim.name.partition("(")[0] in self.claims

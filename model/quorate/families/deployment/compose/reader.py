@@ -21,6 +21,7 @@ from quorate.families.deployment.containers import (
     may_run,
     outlined,
 )
+from quorate.families.deployment.export import SetAtStartupError
 from quorate.families.deployment.hosts import remote
 from quorate.families.deployment.reading import ALL, SURVIVAL, WRITES, Reading
 from quorate.families.deployment.records import Deployment, Instance, Text, volume_at
@@ -76,7 +77,7 @@ def read(every: Sequence[Text], reading: Reading) -> Deployment:
     if is_hidden and all(own.program != reading.family for own in instances):
         remedy = export_remedy(reading, "compose")
         reason = f"quorate cannot tell how {reading.family} is started; {remedy}"
-        raise InputError(reason, file.source)
+        raise SetAtStartupError(reason, file.source)
     for member in members:
         member.check(members)
     check_network(members, reading)

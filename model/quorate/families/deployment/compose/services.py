@@ -211,7 +211,7 @@ class Service:
         in_memory = (("tmpfs", own) for own in self._volumes if self._is_in_memory(own))
         reading.look_up(SETTINGS, in_memory, erases_data=True)
         for entry in self._missing:
-            reading.unknown(ALL, entry.place, f"this env_file is missing; add it, or {RESOLVED}")
+            reading.missing(ALL, entry.place, f"this env_file is missing; add it, or {RESOLVED}")
         if self._unclear_steps:
             reading.condition(ALL, "the Dockerfile's other commands change no settings")
         test = settings["healthcheck.test"]

@@ -6,9 +6,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from quorate.checker.notes import NoteKind
-from quorate.errors import InputError, Place
+from quorate.errors import Place
 from quorate.families.deployment import containers as runtime
 from quorate.families.deployment.doubts import ALL, WRITES
+from quorate.families.deployment.export import SetAtStartupError
 from quorate.families.deployment.kubernetes import profiles
 from quorate.families.deployment.kubernetes.containers import container_of, moved
 from quorate.families.deployment.kubernetes.objects import Objects
@@ -136,9 +137,9 @@ class PodStartup:
         paths = (w.rpartition("=")[2] for w in words if w.endswith((".conf", ".yml", ".yaml")))
         if not all(map(started.files.read, paths)):
             reason = f"an init container generates the settings of {named([self._pod.name])}"
-            raise InputError(f"{reason}; {remedy}", self._doubts[0])
+            raise SetAtStartupError(f"{reason}; {remedy}", self._doubts[0])
         reason = f"quorate cannot follow this init container; {remedy}"
-        self._reading.unknown(ALL, self._doubts[0], reason)
+        self._reading.unknown(ALL, self._doubts[0], reason, cause="set-at-startup")
 
     def _check_imports(self, own: Container) -> None:
         space = self._pod.namespace

@@ -65,7 +65,7 @@ def _guessed(
         is_single = is_deployed and not (having or setups[1:] or setups[0].options["config-file"])
         if not is_single:
             reading.lacks_members |= not is_deployed
-            reading.unknown(ALL, place, f"the files do not name the etcd members; {ADD_THE_LIST}")
+            reading.missing(ALL, place, f"the files do not name the etcd members; {ADD_THE_LIST}")
         own = {setup.process.name or "default": setup.process.addresses for setup in setups}
         return [Listed("", name, own[name], is_learner=False) for name in own], is_single
     tokens = {setup.values("initial-cluster-token")[0] for setup in having}
@@ -77,7 +77,7 @@ def _guessed(
         or any(s.kind == "etcd manifest" or s.options["config-file"] for s in having)
     ):
         reason = f"initial-cluster shows only how etcd was first started; {ADD_THE_LIST}"
-        reading.unknown(ALL, place, reason)
+        reading.missing(ALL, place, reason)
         return longest, False
     if any(setup.options["initial-cluster-state"].text == "existing" for setup in setups):
         what = f"the voting members are exactly those in initial-cluster ({ADD_THE_LIST})"
@@ -117,7 +117,7 @@ def read_members(reading: Reading) -> list[Found]:
             addresses += remote([row.name])
         if is_deployed and not own and not row.id:
             reason = f"no service runs {named([row.name])} of initial-cluster; {ADD_THE_LIST}"
-            reading.unknown(SURVIVAL, reading.place, reason)
+            reading.missing(SURVIVAL, reading.place, reason)
         urls = row.client_urls.split(",") if row.client_urls else []
         if addresses and listed[1:] and are_local(urls):
             reason = (
@@ -187,7 +187,7 @@ def _check_members(reading: Reading, members: Sequence[Found]) -> None:
             reading.condition(ALL, "etcd's config-file has the same options as the given files")
         else:
             reason = "etcd takes all its options from the config-file, which is missing; add it"
-            reading.unknown(ALL, setup.options["config-file"].place, reason)
+            reading.missing(ALL, setup.options["config-file"].place, reason)
 
 
 def placed(members: Sequence[Found], hosts: Mapping[Process, str]) -> tuple[EtcdMember, ...]:

@@ -237,7 +237,7 @@ def _note_no_list(reading: Reading, setups: Mapping[str, Setup]) -> None:
     remedy = "add the output of patronictl list"
     if len(setups) == 1:
         reading.lacks_members = True
-        reading.unknown(
+        reading.missing(
             WRITES, reading.place, f"one patroni.yml does not show the other members; {remedy}"
         )
     else:

@@ -120,7 +120,7 @@ def _check_settings(reading: Reading, files: Sequence[Value]) -> None:
             reading.unknown(WRITES, file["consul.checks"].place, reason)
         if file["zookeeper"] and not _contacts(file):
             reason = "zookeeper.hosts is missing, so Patroni cannot start"
-            reading.unknown(SURVIVAL, file["zookeeper"].place, reason)
+            reading.missing(SURVIVAL, file["zookeeper"].place, reason)
 
 
 def _consul(reading: Reading, setups: Sequence[Setup]) -> OtherStore:
@@ -230,7 +230,7 @@ def _raft(reading: Reading, setups: Sequence[Setup]) -> OtherStore:
     listed = {name: address for view in views for name, address in view.items()}
     if not listed or any("$" in address for address in listed.values()):
         reason = "the files do not name the Raft members; fill in self_addr and partner_addrs"
-        reading.unknown(ALL, known[0][0].place, reason)
+        reading.missing(ALL, known[0][0].place, reason)
     if others := sorted(listed.keys() - running.keys()):
         reading.condition(SURVIVAL, f"a Raft member runs at {named(others)}")
     running |= {name: reading.add(Process("raft", remote([listed[name]]))) for name in others}

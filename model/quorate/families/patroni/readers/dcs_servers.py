@@ -53,13 +53,13 @@ def consul_servers(reading: Doubts, agents: Sequence[Instance]) -> list[Instance
     unclear = [agent for agent in having("bootstrap[-_]expect") if agent not in servers]
     if len(joining) < len(agents) - 1 or len(founders) + expected.count(1) > 1 or len(centres) > 1:
         reason = "the files do not show that the Consul agents join one cluster"
-        reading.unknown(ALL, agents[0].place, reason)
+        reading.missing(ALL, agents[0].place, reason)
     elif max(expected, default=0) > len(servers):
         reason = "bootstrap-expect is higher than the number of Consul servers in these files"
         reading.unknown(SURVIVAL, servers[0].place, reason)
     elif unclear or having("non.voting|read.replica") or (not servers and joining != [*agents]):
         reason = "the files do not show which Consul agents are voting servers"
-        reading.unknown(SURVIVAL, agents[0].place, reason)
+        reading.missing(SURVIVAL, agents[0].place, reason)
     return servers
 
 
@@ -72,7 +72,7 @@ def check_ensemble(reading: Doubts, servers: Sequence[Instance]) -> None:
         options = _options(server)
         if max(1, len(re.findall(r"[\w}\]]:[0-9]++:[0-9]++", options))) != len(servers):
             reason = "the files do not show that exactly these ZooKeeper servers form one ensemble"
-            reading.unknown(ALL, server.place, reason)
+            reading.missing(ALL, server.place, reason)
         elif re.search(r"observer|\b(group|weight)\.[0-9]|oraclepath", options):
             reason = "quorate does not model ZooKeeper's observers, weights or oracle"
             reading.unknown(SURVIVAL, server.place, reason)

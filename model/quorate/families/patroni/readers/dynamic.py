@@ -55,7 +55,7 @@ def read_dynamic(
                 f"this output differs from {settings.place.source}; keep the latest show-config"
             )
             raise InputError(reason, other.place.source)
-        reading.unknown(WRITES, other.place, f"bootstrap.dcs differs between the members; {_ADD}")
+        reading.missing(WRITES, other.place, f"bootstrap.dcs differs between the members; {_ADD}")
     for own in (settings, *others):
         look_up(reading, DYNAMIC, own)
     dynamic = dynamic_of(settings)

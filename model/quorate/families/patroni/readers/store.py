@@ -62,10 +62,10 @@ def etcd_from_contacts(reading: Reading, files: Sequence[Value]) -> list[Found]:
         reason = (
             f"if {named(addresses)} is the only etcd member, no failover is possible without it"
         )
-        reading.unknown(SURVIVAL, reading.place, f"{reason}; {ADD_THE_LIST}")
+        reading.missing(SURVIVAL, reading.place, f"{reason}; {ADD_THE_LIST}")
     else:
         reason = f"the files do not name the etcd members; {ADD_THE_LIST}"
-        reading.unknown(SURVIVAL, reading.place, reason)
+        reading.missing(SURVIVAL, reading.place, reason)
         reading.condition(ALL, "the DCS is a single etcd cluster")
     # The other claims hold wherever etcd is.
     members = (EtcdMember(name, "", is_known=len(addresses) > 1) for name in addresses or ["etcd"])

@@ -207,7 +207,7 @@ class _Group:
             elif first is not setup or is_loose:
                 reason = "the files do not show on which host each process runs"
                 remedy = self._narrower(first, setup) or SUBFOLDERS
-                self.reading.unknown(ALL, setup.place, f"{reason}; {remedy}")
+                self.reading.missing(ALL, setup.place, f"{reason}; {remedy}")
         return found
 
     def _narrower(self, *conflicting: Setup) -> str:
@@ -242,7 +242,7 @@ class _Group:
                 reason = (
                     f"the files do not show which {kind} has which address; add bind to the copies"
                 )
-                self.reading.unknown(ALL, self.reading.place, reason)
+                self.reading.missing(ALL, self.reading.place, reason)
             down |= unseen
         elif unseen:
             self.reading.condition(
@@ -277,7 +277,7 @@ class _Group:
             reason = (
                 "this sentinel.conf has never been used, so it does not list the other sentinels"
             )
-            reading.unknown(ALL, first.place, f"{reason}; {SUBFOLDERS}")
+            reading.missing(ALL, first.place, f"{reason}; {SUBFOLDERS}")
         if not all(setup.is_kept for setup in self.sentinels):
             text = (
                 "a sentinel keeps its id and its master across a restart, although it cannot "
@@ -346,7 +346,7 @@ class _Group:
             process = self.processes[given[own]] if own in given else known[own]
             if not (own in known or process.addresses or self.assembly.is_local):
                 reason = "the files do not show whether several servers share a host; add bind"
-                self.reading.unknown(ALL, given[own].place, f"{reason}, or {SUBFOLDERS}")
+                self.reading.missing(ALL, given[own].place, f"{reason}, or {SUBFOLDERS}")
             nodes[own] = self.assembly.split(own.host, f"{own.host}-{own.port}", [process])
         return nodes
 
@@ -359,7 +359,7 @@ class _Group:
                 reason = "the files show no replica; add the redis.conf of each server"
                 reading.unknown((*DATA, "no-dual-activity"), reading.place, reason)
             else:
-                reading.unknown(WRITES, reading.place, f"the files show no replica; {SUBFOLDERS}")
+                reading.missing(WRITES, reading.place, f"the files show no replica; {SUBFOLDERS}")
         for setup in self.current:
             known = {master, *map(self._id, self._known("known-replica", setup))}
             if setup.value("sentinel.myid") and (strangers := sorted({*running} - known)):

@@ -189,7 +189,7 @@ def _in_file(
         elif included := find(directive[0].text):
             yield from _in_file(included, find, reading, depth + 1)
         else:
-            reading.unknown(ALL, line.place, "an included file is missing; put it beside this one")
+            reading.missing(ALL, line.place, "an included file is missing; put it beside this one")
 
 
 def _with_acl_file(

@@ -98,7 +98,7 @@ class Status:
             found = f"SENTINEL CKQUORUM finds {number_of(count, 'usable sentinel')}"
             differs = f"{found}, not {sentinels}; add the output of SENTINEL SENTINELS"
             if count > sentinels:
-                self.reading.unknown(ALL, place, differs)
+                self.reading.missing(ALL, place, differs)
             elif count < sentinels:
                 self.not_ready(place, differs)
             elif not is_ok:

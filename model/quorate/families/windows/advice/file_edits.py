@@ -47,22 +47,16 @@ def doubts_of(imported: Imported) -> list[Note]:
         )
         notes = read_document(values, imported.origin.source).notes
     except InputError as error:
-        return [
-            Note(NoteKind.WARNING, imported.origin.place(()), error.reason, id="invalid-change")
-        ]
+        place, keys = imported.origin.place(()), (error.where,)
+        return [Note(NoteKind.WARNING, place, error.reason, id="invalid-change", subjects=keys)]
     return [note for note in notes if note.kind in {NoteKind.WARNING, NoteKind.DOUBTFUL}]
 
 
 def has_new_doubts(before: Sequence[Note], after: Sequence[Note]) -> bool:
-    """A note is not new if one with the same beginning named at least the same things."""
-
-    def parts(note: Note) -> tuple[str, set[str]]:
-        return re.split(r"['\"\d]", note.text)[0], {*re.findall(r"'[^']*'", note.text)}
-
-    known = [*map(parts, before)]
+    """Whether a note has a new id, or subjects that no earlier note with its id covers."""
     return not all(
-        any(start == old and names <= named for old, named in known)
-        for start, names in map(parts, after)
+        any(new.id == old.id and {*new.subjects} <= {*old.subjects} for old in before)
+        for new in after
     )
 
 

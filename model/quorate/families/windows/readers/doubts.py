@@ -35,6 +35,8 @@ S2D_DISK_WITNESS = Remark(
     id="s2d-disk-witness",
 )
 """The source is wsfc.md 2.4."""
+_Flaw = tuple[str, str]
+"""The key and the description of a flaw in the quorum mode."""
 
 
 def doubts(cluster: Cluster) -> Iterator[Remark]:
@@ -42,14 +44,14 @@ def doubts(cluster: Cluster) -> Iterator[Remark]:
     yield from _witness_doubts(cluster)
     if cluster.pool is not None and cluster.rule.witness_kind is WitnessKind.DISK:
         yield S2D_DISK_WITNESS
-    mode = _mode_doubt_of(cluster)
-    if mode:
-        yield Remark(NoteKind.DOUBTFUL, (Attribute.RULE,), mode, id="quorum-mode")
+    if mode := _mode_doubt_of(cluster):
+        flaw, text = mode
+        yield Remark(NoteKind.DOUBTFUL, (Attribute.RULE,), text, id="quorum-mode", subjects=(flaw,))
     if cluster.rule.nodes_vote:
         yield from _vote_doubts(cluster)
 
 
-def _mode_doubt_of(cluster: Cluster) -> str | None:
+def _mode_doubt_of(cluster: Cluster) -> _Flaw | None:
     match cluster.vote_changes:
         case StaticVotes():
             return _static_doubt(cluster)
@@ -61,19 +63,19 @@ def _mode_doubt_of(cluster: Cluster) -> str | None:
             assert_never(other)
 
 
-def _dynamic_nodes_doubt(cluster: Cluster) -> str | None:
+def _dynamic_nodes_doubt(cluster: Cluster) -> _Flaw | None:
     """The documentation of Windows Server 2012 recommends an odd number of voters, and so a witness
     if the number of nodes is even (TechNet jj612870, Witness configuration)."""
     votes = sum(node.votes for node in cluster.nodes)
     match cluster.rule:
         case NodeMajority() if votes % 2 == 0:
-            return (
+            return "even-votes", (
                 f"the nodes have an even number of votes ({votes}), so a network partition into "
                 "equal halves may stop both sides; Microsoft recommends a witness in this case "
                 f"for {cluster.version.title}"
             )
         case NodeAndDiskMajority() | NodeAndFileShareMajority() if votes % 2 and votes > 1:
-            return (
+            return "needless-witness", (
                 f"the nodes already have an odd number of votes ({votes}), and the witness makes "
                 "it even; Microsoft recommends no witness in this case for "
                 f"{cluster.version.title}, but always one for later versions"
@@ -86,12 +88,12 @@ def _dynamic_nodes_doubt(cluster: Cluster) -> str | None:
             assert_never(cluster.rule)
 
 
-def _dynamic_witness_doubt(cluster: Cluster) -> str | None:
+def _dynamic_witness_doubt(cluster: Cluster) -> _Flaw | None:
     """Any doubt about the choice of witness. From Windows Server 2012 R2 on, a witness is always
     recommended (wsfc.md 1.3; Microsoft, Deploy a quorum witness)."""
     match cluster.rule:
         case NodeMajority() if len(cluster.nodes) > 1:
-            return (
+            return "no-witness", (
                 "there is no witness; since Windows Server 2012 R2, Microsoft recommends a "
                 "witness for any number of nodes, because the witness votes only when that makes "
                 "the total odd"
@@ -104,13 +106,13 @@ def _dynamic_witness_doubt(cluster: Cluster) -> str | None:
             assert_never(cluster.rule)
 
 
-def _static_doubt(cluster: Cluster) -> str | None:
+def _static_doubt(cluster: Cluster) -> _Flaw | None:
     """The recommended mode depends on the number of nodes and sites (wsfc.md 1.3, pitfalls P4, P7,
     P13). If nodes do not have exactly one vote each, votes count instead of nodes."""
     votes = sum(node.votes for node in cluster.nodes)
     match cluster.rule:
         case DiskOnly():
-            return "only the disk votes, so the cluster stops when the disk fails"
+            return "disk-only", "only the disk votes, so the cluster stops when the disk fails"
         case NodeAndDiskMajority():
             return _useless_witness(votes) or _disk_between_sites(cluster)
         case NodeAndFileShareMajority() | NodeAndCloudMajority():
@@ -121,30 +123,30 @@ def _static_doubt(cluster: Cluster) -> str | None:
             assert_never(cluster.rule)
 
 
-def _tie(votes: int) -> str | None:
+def _tie(votes: int) -> _Flaw | None:
     if votes % 2:
         return None
-    return (
+    return "even-votes", (
         f"the nodes have an even number of votes ({votes}), so a network partition into equal "
         "halves stops both sides; a mode with a witness is recommended"
     )
 
 
-def _useless_witness(votes: int) -> str | None:
+def _useless_witness(votes: int) -> _Flaw | None:
     if votes % 2 == 0:
         return None
-    return (
+    return "needless-witness", (
         f"the nodes already have an odd number of votes ({votes}), so the witness does not let "
         "the cluster survive more node failures, and it survives fewer while the witness is "
         f"down; Node Majority is recommended; {WITNESS_ALWAYS}"
     )
 
 
-def _disk_between_sites(cluster: Cluster) -> str | None:
+def _disk_between_sites(cluster: Cluster) -> _Flaw | None:
     sites = {node.site for node in cluster.nodes if node.site is not None}
     if len(sites) < 2 or _stands_apart(cluster):
         return None
-    return (
+    return "disk-between-sites", (
         f"the nodes are in {len(sites)} sites, but a witness disk is in only one of them, or is "
         "replicated; Node and File Share Majority is recommended for several sites"
     )
@@ -167,6 +169,7 @@ def _witness_doubts(cluster: Cluster) -> Iterator[Remark]:
             f"the witness is on {witness.on_node!r}, a node of the cluster itself, so both votes "
             "are lost with that node; move the witness to a server outside the cluster",
             id="witness-on-node",
+            subjects=(witness.on_node,),
         )
         return
     if witness is not None and witness.site is not None and cluster.nodes_in(witness.site):
@@ -176,6 +179,7 @@ def _witness_doubts(cluster: Cluster) -> Iterator[Remark]:
             f"the witness is in {witness.site!r} together with nodes, so one site failure takes "
             "down both; a site without nodes is recommended",
             id="witness-with-nodes",
+            subjects=(witness.site,),
         )
 
 
@@ -316,6 +320,7 @@ def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
                 if number
                 else "this fault cannot happen to the cluster, so the requirement has no effect",
                 id="impossible-promise",
+                subjects=(kind.value,),
             )
     for index, row in enumerate(promised.get("in_order", ())):
         lacking = [name for name in row["faults"] if not _can_happen(Fault(name), cluster)]
@@ -326,6 +331,7 @@ def promises(promised: Table | None, cluster: Cluster) -> Iterator[Remark]:
                 f"the fault {lacking[0]!r} cannot happen to this cluster, so the requirement has "
                 "no effect",
                 id="impossible-promise",
+                subjects=tuple(lacking),
             )
 
 

@@ -168,6 +168,7 @@ def _useless_owners(cluster: Cluster) -> Iterator[Remark]:
             "addresses that no single node can host together; join them with 'or' instead of "
             "'and'",
             id="owner-without-subnet",
+            subjects=(*nodes, *(group.name for _, group in groups)),
         )
 
 
@@ -176,6 +177,7 @@ def _kept_away_by_disks(cluster: Cluster) -> Iterator[Remark]:
     not connected to all of them. If that is intended, the resources that need the disk say so
     too."""
     texts: dict[Element, str] = {}
+    subjects: list[str] = []
     for index, group in enumerate(cluster.groups):
         limits = {
             resource: resource.possible_owners
@@ -189,6 +191,7 @@ def _kept_away_by_disks(cluster: Cluster) -> Iterator[Remark]:
         for disk in group.of_kind(ResourceKind.DISK):
             kept = wanted.difference(limits.get(disk, wanted))
             if kept:
+                subjects += (group.name, disk.name, *sorted(kept))
                 of_group = Item(Attribute.GROUPS, index, group.name)
                 of_disk = Item(
                     Attribute.RESOURCES, group.resource_names.index(disk.name), disk.name
@@ -205,6 +208,7 @@ def _kept_away_by_disks(cluster: Cluster) -> Iterator[Remark]:
             f"{few_of([*texts.values()], '; ')}; connect the disk to every node, or if this is "
             "intended, restrict the possible_owners of the resources that depend on the disk too",
             id="owner-without-disk",
+            subjects=tuple(subjects),
         )
 
 
@@ -228,6 +232,7 @@ def _crowded_classes(cluster: Cluster) -> Iterator[Remark]:
                 (Attribute.ENFORCED_ANTI_AFFINITY,),
                 f"with {nodes} nodes, these anti-affinity classes {so}: {first_few(names)}",
                 id="crowded-anti-affinity",
+                subjects=tuple(names),
             )
 
 
@@ -247,6 +252,7 @@ def _contested_owners(cluster: Cluster) -> Iterator[Remark]:
             "these roles may be unable to fail back, because a role that they must stay apart "
             f"from prefers the same node: {first_few(names)}",
             id="contested-owner",
+            subjects=tuple(names),
         )
 
 
@@ -262,6 +268,7 @@ def _empty_promises(cluster: Cluster) -> Iterator[Remark]:
                 f"the role is required to survive {group.promises.crash} crashes, but there are "
                 f"only {nodes} nodes; {nodes} crashes are checked",
                 id="impossible-promise",
+                subjects=(group.name,),
             )
         if group.promises.apart and not any(group.avoids(o) for o in cluster.groups if o != group):
             yield Remark(
@@ -270,6 +277,7 @@ def _empty_promises(cluster: Cluster) -> Iterator[Remark]:
                 f"role {group.name!r} should be kept apart from others, but shares no "
                 "anti-affinity class with any role, so the requirement has no effect",
                 id="apart-from-nothing",
+                subjects=(group.name,),
             )
 
 
@@ -317,6 +325,7 @@ def _unused_disks(cluster: Cluster) -> Iterator[Remark]:
             "dependency to the resource that keeps data there, or name the disk in its "
             "writes_to: " + few_of(list(texts.values()), "; "),
             id="unused-disk",
+            subjects=tuple(disk for group in cluster.groups for disk in unused_disks(group)),
             about=groups_of(texts),
         )
 

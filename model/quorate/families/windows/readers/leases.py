@@ -110,6 +110,6 @@ def lease_notes(cluster: Cluster, values: Table, origin: Origin) -> Iterator[Not
         place = origin.place(("groups", min(groups.values())))
         said = f"in {first_few(list(groups))}, {text}"
         if kind is NoteKind.WARNING:
-            yield Note(kind, place, said, id="lease-too-long")
+            yield Note(kind, place, said, id="lease-too-long", subjects=tuple(groups))
         else:
             yield Note(kind, place, said, id="lease", about=tuple(groups))

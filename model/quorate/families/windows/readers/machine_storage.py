@@ -15,6 +15,7 @@ from quorate.families.windows.readers.unmodelled_resources import RUNS_ONCE
 
 ON_SHARED_VOLUME = re.compile(r"[A-Z]:[\\/]ClusterStorage[\\/][^\\/]+", re.IGNORECASE)
 ON_DRIVE = re.compile(r"[A-Z]:[\\/]", re.IGNORECASE)
+LOCAL_PATH = "VmStoreRootPath = "
 NOT_SHARED = "this path is not on cluster storage, so other nodes may not find the virtual machine"
 
 RUNS_ELSEWHERE = (
@@ -61,7 +62,7 @@ def storage_assumptions(
 ) -> Iterator[Note]:
     """Note what is assumed about files on a file server, or in an unknown location."""
     machines = dict(_machines(cluster)).items()
-    local = {name for setting in settings if setting.why == NOT_SHARED for name in setting.about}
+    local = {name for row in settings if row.setting.startswith(LOCAL_PATH) for name in row.about}
     if unlocated := {i: g.name for i, g in machines if not (g.disks or g.data or g.name in local)}:
         yield Note(
             NoteKind.ASSUMED,

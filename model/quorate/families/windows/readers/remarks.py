@@ -21,9 +21,12 @@ class Remark:
     text: str
     id: str
     about: tuple[str, ...] = ()
+    subjects: tuple[str, ...] = ()
 
     def at(self, place: Place) -> Note:
-        return Note(self.kind, place, self.text, id=self.id, about=self.about)
+        return Note(
+            self.kind, place, self.text, id=self.id, about=self.about, subjects=self.subjects
+        )
 
 
 def first_few(names: Sequence[str]) -> str:
@@ -48,8 +51,9 @@ def gathered(
     """One remark about everything in `items`, which has elements and names; none if it is empty.
     The remark belongs to the first element and names the first few."""
     if items:
-        text = f"{sentence}: {first_few([name for _, name in items])}"
-        yield Remark(kind, items[0][0], text, id=id, about=groups_of(e for e, _ in items))
+        elements, names = zip(*items, strict=True)
+        text = f"{sentence}: {first_few(names)}"
+        yield Remark(kind, elements[0], text, id=id, about=groups_of(elements), subjects=names)
 
 
 def groups_of(elements: Iterable[Element]) -> tuple[str, ...]:

@@ -37,7 +37,7 @@ class Unmodelled:
     `setting` is its name and value as the vendor writes them. `why` is half a sentence about what
     it does. It affects claims of the kind that it `touches`: only those with these names if there
     are `claims`, and only those about these groups if `about` names some. `place` is where it was
-    read.
+    read. Converted files store `setting` and readers use it as a key, so it must not be reworded.
     """
 
     setting: str

@@ -22,6 +22,7 @@ from quorate.families.windows.readers.exports.vendor import (
 from quorate.families.windows.readers.hosted_witness import SHARE, server_of
 from quorate.families.windows.readers.key import Touches
 from quorate.families.windows.readers.machine_storage import (
+    LOCAL_PATH,
     NOT_SHARED,
     ON_DRIVE,
     ON_SHARED_VOLUME,
@@ -243,7 +244,7 @@ def _kept_by_one_node(
     group: ExportedGroup, files: MachineFiles, resource: ExportedResource, draft: Draft
 ) -> None:
     draft.add_unmodelled(
-        f"VmStoreRootPath = {path_of(resource)}",
+        f"{LOCAL_PATH}{path_of(resource)}",
         Touches.GROUPS,
         NOT_SHARED,
         resource.record.place("Parameters"),

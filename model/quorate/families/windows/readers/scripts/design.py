@@ -82,6 +82,7 @@ class Design:
         self.domains: set[str] = set()
         self.machine_commands: list[MachineCommand] = []
         self.doubts: dict[str, Unmodelled] = {}
+        self.unread_assignments: set[Unmodelled] = set()
         self.objects: dict[Kind, dict[str, ClusterObject]] = {kind: {} for kind in Kind}
         self._not_created: set[str] = set()
 
@@ -96,9 +97,9 @@ class Design:
         why: str,
         about: tuple[str, ...] = (),
         claims: tuple[str, ...] = (),
-    ) -> None:
+    ) -> Unmodelled:
         setting = Unmodelled(f"{what} on line {self.line}", touches, why, about, claims, self.place)
-        self.doubts.setdefault(f"{what} {touches}", setting)
+        return self.doubts.setdefault(f"{what} {touches}", setting)
 
     def all(self, kind: Kind) -> list[ClusterObject]:
         return [*self.objects[kind].values()]

@@ -47,8 +47,8 @@ from quorate.families.windows.readers.unmodelled import Unmodelled
 
 _NEW_CLUSTER = re.compile(r"(?im)^[^#\n]*?(?<![\w-])New-Cluster\s")
 _SUFFIXES = {".ps1", ".txt", ".log", ".md", ""}
-_KEEPS_WITNESS = re.compile(r"(?i)the assignment|NodeWeight|\w+-Cluster(Node|FaultDomain)")
-"""Any other unread statement that affects votes may also change the witness."""
+_KEEPS_WITNESS = re.compile(r"(?i)NodeWeight|\w+-Cluster(Node|FaultDomain)")
+"""Any other unread command that affects votes may also change the witness."""
 _DEFAULTS_OF_NEW_CLUSTERS = {
     "default-dynamic-quorum",
     "default-resiliency",
@@ -131,7 +131,8 @@ def read_script(
     ]
     draft.add_all(unread)
     for doubt in unread:
-        if doubt.touches is Touches.VOTES and not _KEEPS_WITNESS.match(doubt.setting):
+        keeps_witness = doubt in design.unread_assignments or _KEEPS_WITNESS.match(doubt.setting)
+        if doubt.touches is Touches.VOTES and not keeps_witness:
             draft.note_unread_witness(doubt.setting, doubt.place)
     if draft.groups:
         # An unread command may also change the role properties that do not depend on votes.

@@ -214,7 +214,8 @@ class Walk:
             kind, setting = SETTINGS[name] if kinds else (Kind.CLUSTER, name)
             touches = Touches.VOTES if affects_votes(kind, setting) else Touches.GROUPS
             claims = ("no-dual-activity",) if setting in OF_LEASES else ()
-            self.design.doubt(f"the assignment to {written[:60]}", touches, str(error), (), claims)
+            what, design = f"the assignment to {written[:60]}", self.design
+            design.unread_assignments.add(design.doubt(what, touches, str(error), (), claims))
 
     def _change(self, value: Value, line: int) -> None:
         """Account for an unknown change to a value, to which several variables may refer."""
