@@ -1,17 +1,19 @@
-"""Every note declares its effect on the verdicts."""
+"""Every note declares its effect on the verdicts, and has that effect on a real property."""
 
 import ast
 import re
+from fnmatch import fnmatchcase
+from importlib import import_module
 from pathlib import Path
 
 import pytest
 
 import quorate
 from quorate.checker.installed import families
-from quorate.checker.note_types import (
-    COMMON_NOTES,
-)
+from quorate.checker.note_types import COMMON_NOTES, InConfig, NoEffect
+from quorate.checker.qualifiers import Effect
 from quorate.families.glossary.notes import tables
+from tests.families.note_cases import CASES
 
 SOURCE = Path(quorate.__file__).parent
 PACKAGES = {
@@ -52,3 +54,68 @@ def test_the_notes_about_the_present_state_are_declared():
     code = "".join(path.read_text(encoding="utf-8") for path in SOURCE.glob("families/**/*.py"))
     declared = {id for _, table in tables() for id in table if table[id].is_present_state}
     assert declared == {*re.findall(r'NoteKind\.NOW,.*?\bid="([\w-]+)"', code, re.DOTALL)}
+
+
+def table_of(package):
+    if package == "common":
+        return COMMON_NOTES
+    return import_module(f"quorate.families.{package}.note_types").NOTES
+
+
+def load(given, folder):
+    path = given.save(folder)
+    return quorate.load(path, next(folder.glob("given.with.toml"), None))
+
+
+def qualifiers(loaded, title):
+    [claim] = (claim for claim in loaded.family.claims(loaded.config) if claim.title == title)
+    return loaded.qualifiers(claim)
+
+
+def test_every_note_that_limits_a_proof_has_a_case():
+    assert [*map(table_of, CASES)] == [table for _, table in tables()]
+    for package, groups in CASES.items():
+        limiting = {
+            id
+            for id, note in table_of(package).items()
+            if not isinstance(note.effect, NoEffect)
+            and not (isinstance(note.effect, InConfig) and note.effect.outcome == "fail")
+        }
+        assert {id for cases in groups.values() for id in cases} == limiting, package
+
+
+@pytest.mark.parametrize(
+    ("package", "id", "expected"),
+    [
+        pytest.param(package, id, expected, id=f"{package}: {id}")
+        for package, groups in CASES.items()
+        for expected, cases in groups.items()
+        for id in cases
+    ],
+)
+def test_a_note_limits_a_real_property(tmp_path, package, id, expected):
+    effect, title = expected
+    given = CASES[package][expected][id]
+    loaded = load(given, tmp_path / "cluster")
+    assert id in {note.id for note in loaded.notes}
+    declared = {**COMMON_NOTES, **loaded.family.note_types}[id].effect
+    assert declared == table_of(package)[id].effect
+    found = qualifiers(loaded, title)
+
+    if isinstance(declared, InConfig):
+        # These qualifiers have no id, so compare with the same input before it caused the note.
+        before = load(given.before, tmp_path / "before")
+        assert id not in {note.id for note in before.notes}
+        known = {limit.text for limit in qualifiers(before, title)}
+        assert effect in {
+            limit.effect for limit in found if not limit.id and limit.text not in known
+        }
+        assert declared.outcome == ("conditional" if effect is Effect.CONDITION else "unknown")
+        name = re.split("[( ]", title)[0]
+        assert any(fnmatchcase(name, pattern) for pattern in declared.properties)
+    else:
+        assert {limit.effect for limit in found if limit.id == id} == {effect}
+        # The property would be provable without the note. An unread witness command is the
+        # exception, because it is always an unmodelled setting too.
+        others = {limit.effect for limit in found if limit.id != id}
+        assert others <= {Effect.CONDITION} or id == "witness-not-read"

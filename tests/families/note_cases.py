@@ -1,0 +1,496 @@
+"""An input for each note that limits a proof, grouped by the expected effect on one property.
+
+The expectations are independent of the tables in `note_types.py`, so that they can test those.
+For an `InConfig` note, the last edit must be the one that causes the note.
+"""
+
+import json
+
+from quorate.checker.qualifiers import Effect
+from tests.families.edited import example, file, fixture
+
+CONDITION, NO_PROOF, NO_VERDICT = Effect.CONDITION, Effect.NO_PROOF, Effect.NO_VERDICT
+CRASH = "survives-crash(1)"
+SITE = "survives-site(1)"
+
+TRIO = example("corosync-three-nodes.conf")
+QDEVICE = example("corosync-qdevice.conf")
+STATUS = """\
+root@node1:~# corosync-quorumtool
+Nodes:            3
+Quorate:          Yes
+
+Votequorum information
+----------------------
+Expected votes:   3
+Highest expected: 3
+Total votes:      3
+Quorum:           2
+Flags:            Quorate
+
+Membership information
+----------------------
+    Nodeid      Votes Name
+         1          1 node1 (local)
+         2          1 node2
+         3          1 node3"""
+RUNNING = TRIO.add("status.txt", STATUS)
+TWO_RUNNING = RUNNING.sub(r" +3 +1 node3").sub("((Total votes|Nodes): +)3", r"\g<1>2")
+SILENT_QDEVICE = (
+    QDEVICE.add("status.txt", STATUS)
+    .sub(" Quorate", " Quorate Qdevice")
+    .sub("((Total votes|Nodes): +)3", r"\g<1>2")
+    .sub("Votes Name", "Votes Qdevice Name")
+    .sub("3 +1 node3", "0 0 Qdevice (votes 1)")
+    .sub("1 node", "1 A,NV,NMW node")
+)
+COROSYNC = {
+    (CONDITION, CRASH): {
+        "needs-corosync-2": TRIO.sub("knet", "udpu\nrrp_mode: passive"),
+        "status-only": file("status.txt", STATUS),
+    },
+    (NO_PROOF, CRASH): {
+        "rejected-config": TRIO.sub("version: 2", "version: 3"),
+        "slow-qdevice": QDEVICE.sub("model: net", "model: net\ntimeout: 60000"),
+        "not-quorate": RUNNING.sub("Yes", "No").sub(" Quorate"),
+        "qdevice-silent": SILENT_QDEVICE,
+        "node-down": TWO_RUNNING,
+        "status-differs": RUNNING.sub(" Quorate", " Quorate WaitForAll"),
+    },
+}
+
+DRBD = example("pacemaker-drbd.crm")
+HANA = example("pacemaker-sap-hana.crm")
+DISKLESS = HANA.sub(r"primitive sbd .*\n.*\n|SBD_DEVICE=.*\n|root@hana1:~# sbd (?s:.*)").sub(
+    "stonith-timeout=150s", "stonith-watchdog-timeout=10s"
+)
+NO_SBD_FILE = DISKLESS.sub("(?s)root@hana1:~# cat /etc/sysconfig/sbd.*")
+PING_RULE = DRBD.sub(
+    "(?=rsc_defaults)", "location up nfs rule -inf: not_defined pingd or pingd lt 2\n"
+)
+SHOP = fixture("../families/pacemaker/testdata/shop.xml")
+ONLINE = "".join(f'<node_state id="{n}" in_ccm="true" crmd="online"/>' for n in (1, 2, 3))
+COMMANDS = """\
+pcs cluster setup web a b c --start --enable
+pcs stonith create pdu fence_apc_snmp ip=192.0.2.100 pcmk_host_map="a:1;b:2;c:3"
+pcs resource create address IPaddr2 ip=192.0.2.10"""
+SCRIPT = file("build.sh", COMMANDS)
+PACEMAKER = {
+    (CONDITION, CRASH): {
+        "no-corosync-conf": DRBD.sub("(?s)root@nfs1:~# cat .*"),
+        "diskless-sbd": NO_SBD_FILE.sub("stonith-watchdog-timeout=10s", "stonith-timeout=150s"),
+        "several-files": SHOP.add("old.crm", "node 1: a\nnode 2: b\nprimitive app Dummy"),
+        "second-status": SHOP.sub("<status ?/>", f"<status>{ONLINE}</status>").add(
+            "status.txt", "Cluster Summary:\n  * Stack: corosync\n\nNode List:\n  * Online: [ a ]"
+        ),
+        "maybe-cut-short": DRBD.sub(r"property .*\n.*\n.*\n"),
+        "build-script": SCRIPT,
+        "build-guide": file(
+            "guide.md", f"# Setup\n\nRun these commands:\n\n```sh\n{COMMANDS}\n```"
+        ),
+        "disabled-at-boot": SCRIPT.add("*", "pcs cluster disable --all"),
+        "bootstrap-defaults": file("build.sh", "crm cluster init -y -n web").add(
+            "given.with.toml", 'nodes = ["a", "b", "c"]'
+        ),
+    },
+    (NO_PROOF, CRASH): {
+        "not-started": SCRIPT.sub(" --start"),
+        "undefined-host": SCRIPT.add("*", "ssh $HOST pcs resource create app Dummy"),
+    },
+    (CONDITION, "comes-back-after-crash of nfs"): {
+        "ipmi-only": DRBD.sub(r"(?<=nfs\d) pdu"),
+        "no-host-list": DRBD.sub(r'pcmk_host_map="\S+'),
+        "no-fence-password": DRBD.sub(r"fence_apc_snmp( \\\s+params)", r"fence_apc\1 username=a"),
+        "ping-score-unknown": PING_RULE.sub(
+            "(?=rsc_defaults)", "primitive p ocf:pacemaker:ping host_list=removed\nclone pings p\n"
+        ),
+        "node-health": DRBD.sub("cluster-name=nfs", "node-health-strategy=migrate-on-red"),
+    },
+    (NO_PROOF, "comes-back-after-crash of nfs"): {"no-ping-resource": PING_RULE},
+    (CONDITION, "comes-back-after-crash of address"): {
+        "no-sbd-devices": HANA.sub("external/sbd", "fence_sbd"),
+        "watchdog-time-unknown": NO_SBD_FILE,
+        "short-fencing-timeout": HANA.sub("stonith-timeout=150s", "stonith-timeout=40s"),
+    },
+    (CONDITION, "comes-back-after-crash of web"): {
+        "pcs-config-only": fixture("../families/pacemaker/testdata/shop.pcs-0.12.txt"),
+    },
+    (CONDITION, "no-dual-activity of nfs"): {
+        "fencing-cycles": DRBD.sub("ip=192.0.2.101", "ip=192.0.2.101 method=cycle"),
+        "fabric-fencing": DRBD.sub(
+            r"fence_apc_snmp.*\n.*",
+            'fence_scsi devices=/dev/sdb pcmk_host_list="nfs1 nfs2" meta provides=unfencing',
+        ),
+        "ticket": DRBD.sub("(?=rsc_defaults)", "rsc_ticket with-ticket site: nfs\n"),
+    },
+    (CONDITION, "no-dual-activity of address"): {
+        "short-watchdog-wait": DISKLESS.sub("watchdog-timeout=10s", "watchdog-timeout=8s"),
+        "short-msgwait": HANA.sub(": 30", ": 20"),
+    },
+    (NO_PROOF, "no-dual-activity of nfs"): {
+        "cloned-mount": DRBD.sub("group nfs mount", "clone mounts mount\ngroup nfs"),
+    },
+}
+
+CEPH = example("proxmox-ceph")
+PAIR = example("proxmox-pair")
+PASTED = file(
+    "terminal.txt",
+    STATUS.replace("corosync-quorumtool", "pvecm status")
+    + """
+root@node1:~# pvecm nodes
+Membership information
+----------------------
+    Nodeid      Votes Name
+         1          1 node1 (local)
+         2          1 node2
+         3          1 node3
+root@node1:~# cat /etc/pve/ha/resources.cfg
+vm: 101
+root@node1:~# cat /etc/pve/ha/rules.cfg
+root@node1:~# cat /etc/pve/storage.cfg
+nfs: nas
+\tserver 192.0.2.9
+\texport /guests
+\tcontent images
+root@node1:~# qm config 101
+scsi0: nas:101/vm-101-disk-0.raw""",
+)
+PROXMOX = {
+    (CONDITION, CRASH): {"no-ha-resources": CEPH.without("ha/*")},
+    (NO_PROOF, CRASH): {
+        "slow-membership": CEPH.sub("config_version: 1", "token: 40000"),
+        "long-qdevice-wait": PAIR.sub(
+            "model: net", "model: net\ntimeout: 50000\nsync_timeout: 90000"
+        ),
+    },
+    (CONDITION, "comes-back-after-crash of vm:101"): {
+        "monitor-outside": CEPH.sub("mon.pve3", "mon.other").sub(
+            "(?<!addr: )192.0.2.3", "203.0.113.1"
+        ),
+        "default-timeouts": PASTED,
+        "no-datacenter-cfg": PASTED,
+        "storage-assumed": CEPH.without("ceph-pools.txt"),
+        "bridge-assumed": CEPH.add("*/101.conf", "net0: virtio,bridge=guests"),
+        "snapshots-not-shown": PAIR.add("*/101.conf", "parent: old"),
+        "file-replaces-output": CEPH.add(
+            "terminal.txt", "root@pve1:~# cat /etc/pve/ha/resources.cfg\nvm: 101"
+        ),
+        "usb-device": CEPH.add("*/101.conf", "usb0: host=1234:5678"),
+        "dropped-rule": CEPH.sub("vm:101,vm:102", "vm:101"),
+        "skipped-entry": CEPH.add("ha/resources.cfg", "\nnonsense"),
+        "osd-hosts": CEPH.without("ceph-osds.txt"),
+    },
+    (NO_PROOF, "comes-back-after-crash of vm:101"): {
+        "agent-silent": CEPH.add("ha/manager_status", '{"node_status": {"pve3": "unknown"}}'),
+    },
+    (NO_VERDICT, "comes-back-after-crash of vm:101"): {
+        "unknown-node-folder": CEPH.sub("name: pve1", "name: pve4"),
+    },
+}
+
+ZONES = example("etcd-three-zones")
+PODS = example("etcd-kubernetes.yaml")
+ETCD = {
+    (CONDITION, CRASH): {
+        "initial-cluster": ZONES.without("member-list.txt"),
+        "members-down": ZONES.sub("cp3    Ready   ", "cp3    NotReady"),
+    },
+    (NO_PROOF, CRASH): {"stale-member": ZONES.sub("cp3 +Ready.*")},
+    (NO_PROOF, SITE): {"no-zone": ZONES.sub("zone-c")},
+}
+
+POSTGRES = example("patroni-synchronous")
+PATRONI = {
+    (CONDITION, CRASH): {
+        "members-from-files": POSTGRES.without("patronictl-list.txt"),
+        "merged-files": POSTGRES.add("db3/tags.yml", "tags:\n  nofailover: false"),
+        "early-automatic-watchdog": POSTGRES.add("show-config.yml", "failsafe_mode: true").add(
+            "*/patroni.yml", "watchdog: {safety_margin: -1}"
+        ),
+        "slow-etcd-election": POSTGRES.add("*/etcd.yml", "election-timeout: 9000"),
+        "watchdog-device": POSTGRES.add("*/patroni.yml", "watchdog: {mode: required}"),
+    },
+    (CONDITION, "no-dual-activity"): {
+        "short-ttl": POSTGRES.sub("mode: true", "mode: false")
+        .sub("Sync Standby", "Replica     ")
+        .sub("ttl: 30", "ttl: 20")
+    },
+    (NO_PROOF, CRASH): {
+        "built-image": fixture("deployments/built-image-one-database")
+        .without("image/*")
+        .sub("build: ./image", "image: example/patroni"),
+    },
+}
+
+REDIS = example("sentinel-three-hosts")
+COMPOSE = fixture("deployments/published-ports")
+SENTINEL = {
+    (CONDITION, CRASH): {
+        "no-member": REDIS.add("cache4/redis.conf", "replicaof other 6379\nappendonly yes"),
+        "unsaved-setting": REDIS.add("cache2/config-get.txt", "appendonly\nno\nsave\n"),
+        "container-names": fixture("formation/container-names"),
+        "redis-version": REDIS.sub(".*change-me").add("*/redis.conf", "bind 0.0.0.0"),
+        "short-down-after": REDIS.sub("10000", "500"),
+        "masterauth": REDIS.sub(r"(?s)(replica-announce-ip cache1.*)masterauth \S+", r"\1"),
+        "hidden-passwords": REDIS.sub("change-me", "hidden"),
+    },
+    (CONDITION, "no-split-brain"): {"file-not-kept": COMPOSE},
+    (NO_PROOF, CRASH): {
+        "not-ready": REDIS.add("ckquorum.txt", "OK 2 usable Sentinels."),
+        "protected-mode": REDIS.sub(".*change-me"),
+        "host-names": REDIS.sub("sentinel resolve-hostnames yes"),
+        "announced-elsewhere": REDIS.add("cache2/redis.conf", "replica-announce-port 7000"),
+    },
+}
+
+KUBESPRAY = fixture("deployments/kubespray-two")
+HOOK = PODS.sub("( +)env:", r"\1lifecycle: {preStop: {exec: {command: [/hook.sh]}}}\n\1env:")
+DATABASES = {
+    (CONDITION, CRASH): {
+        "similar-workloads": PODS.sub(
+            "(?s).+", lambda m: f"{m[0]}---\n{m[0].replace('kv', 'other')}"
+        ).add("given.with.toml", 'name = "kv"'),
+        "stop-hook": HOOK,
+        "unused-files": COMPOSE.add("old/redis.conf", "appendonly yes\nreplicaof other 6379"),
+        "unseen-file": POSTGRES.without("show-config.yml"),
+        "ansible-roles": KUBESPRAY,
+        "compose-hosts": COMPOSE,
+        "unknown-service": COMPOSE.add("*", "  shop: {image: example/shop}"),
+    },
+    (CONDITION, "drain-can-finish"): {"primary-budget": fixture("deployments/zalando-defaults")},
+    (NO_PROOF, CRASH): {
+        "unknown-topology": PODS.sub("kubernetes.io/hostname", "rack"),
+        "unschedulable-pods": PODS.add(
+            "*",
+            "---\napiVersion: v1\nkind: Node\n"
+            "metadata: {name: a, labels: {kubernetes.io/hostname: a}}",
+        ),
+        "pods-not-ready": fixture("deployments/etcd-pods-share-a-node").sub("kv-2   1", "kv-2   0"),
+        "unresolved-pod": fixture("formation/service-misnamed.yaml"),
+        "network-policy": fixture("formation/egress-without-dns.yaml"),
+        "start-hook": HOOK.sub("preStop", "postStart"),
+        "not-read": REDIS.add("cache1/more.conf", "novelty yes"),
+        "outline-only": PODS.sub("replicas: 3", "replicas: 2")
+        .sub(r"- etcd(\s+- --.*)+", "- /generate.sh")
+        .sub("POD", "ETCD_NAME"),
+        "blocked-start": fixture("formation/ordered-ready.yaml"),
+        "ansible-vault": KUBESPRAY.add("group_vars/all.yml", "$ANSIBLE_VAULT;1.1;AES256\n00"),
+        "swarm-placement": fixture("deployments/swarm-placement")
+        .sub("hostname", "labels.side")
+        .sub("side == right", "disk == ssd"),
+        "etcd-in-pods": fixture("deployments/prompt-of-a-container"),
+        "members-in-pods": REDIS.sub(r"cache(\d)", r"cache-\1.cache.default.svc.cluster.local"),
+        "skipped-service": COMPOSE.add(
+            "*", "  setup: {image: redis, command: redis-cli -h main config set appendonly no}"
+        ),
+    },
+}
+
+HYPER_V = example("hyper-v.toml")
+STRETCHED = example("stretched-cluster.toml")
+SQL = example("failover-cluster-instance.toml").sub(r"SQL Server \(MSSQLSERVER\)", "SQL")
+LOOSE_DISK = SQL.sub(r" and \[Log disk\]|writes_to.*")
+SHARE = HYPER_V.sub("and-disk", "and-file-share").sub('"Witness disk"', r"'\\\\files\\witness'")
+EXPORT = fixture("windows/two-node-hyper-v.json")
+LISTS = fixture("windows/file-server.txt")
+TABLES = fixture("windows/printed-tables.txt")
+GROUP = fixture("windows/sql-availability-group.json")
+NEW_CLUSTER = file("build.ps1", "New-Cluster -Name C -Node A,B,D -NoStorage")
+NODE_NAMES = file(
+    "terminal.txt",
+    "PS C:\\> Get-ClusterQuorum | fl *\n\nQuorumType : NodeMajority\nQuorumResource :\n\n"
+    "PS C:\\> Get-ClusterNode | ft Name\n\nName\n----\nEAST\nWEST",
+)
+REPLICA = {
+    "availability_mode_desc": "SYNCHRONOUS_COMMIT",
+    "failover_mode_desc": "AUTOMATIC",
+    "is_failover_ready": 0,
+}
+
+
+def changed(name, export=EXPORT, **values):
+    """Set properties of the objects with this name in a JSON export."""
+
+    def change(row):
+        return row | values if row.get("Name") == name else row
+
+    return export.sub("(?s).+", lambda text: json.dumps(json.loads(text[0], object_hook=change)))
+
+
+def added(listing, export=EXPORT, **values):
+    """Add an object to a listing of a JSON export."""
+    return export.sub(rf'"{listing}": \[', rf"\g<0>{json.dumps(values)},")
+
+
+def omitted(*keys):
+    """Remove properties from all objects of the JSON export."""
+
+    def omit(row):
+        return {key: value for key, value in row.items() if key not in keys}
+
+    return EXPORT.sub("(?s).+", lambda text: json.dumps(json.loads(text[0], object_hook=omit)))
+
+
+def with_resource(kind, group, export=EXPORT):
+    return added("Resources", export, Name="New", ResourceType=kind, OwnerGroup=group)
+
+
+RIVALS = changed("APP01", AntiAffinityClassNames=["domain controllers"])
+RACKS = EXPORT.sub(
+    r'"(HV0\d)",\s+"Type": "Node",\s+"ParentName": null',
+    r'"\1", "Type": "Node", "ParentName": "Rack \1"}, {"Name": "Rack \1", "Type": "Rack"',
+)
+WINDOWS = {
+    (CONDITION, CRASH): {
+        "witness-address": SHARE.sub("files", "192.0.2.9"),
+        "s2d-disk-witness": HYPER_V.sub("volumes =", 'pool = "Pool"\nvolumes ='),
+        "sites-not-checked": fixture("windows/sql-two-subnets.json"),
+        "node-down": changed("HV02", State="Down"),
+        "witness-offline": changed("Cloud Witness", State="Failed"),
+        "current-votes": changed("HV02", DynamicWeight=0),
+        "quorum-forced": changed("HVCLUSTER", FixQuorum=1),
+        "output-not-read": EXPORT.add("quorum.txt", "Ask about the witness."),
+        "unknown-lines": LISTS.add("*", "\nPS C:\\> Get-ClusterNetwork\nsome stray words"),
+        "bare-node-names": NODE_NAMES,
+        "witness-unknown": omitted("QuorumResource", "Resources", "WitnessDynamicWeight"),
+        "witness-owners": LISTS,
+        "lost-list": LISTS.add(
+            "owners.csv", '"ClusterObject","OwnerNodes"\n"Cluster Disk 1","System.Object[]"'
+        ),
+        "lost-sites": LISTS.add(
+            "nodes.csv", "Name,NodeWeight,FaultDomain\nFS1,1,System.Object[]\nFS2,1,System.Object[]"
+        ),
+        "unknown-pool": changed("HVCLUSTER", S2DEnabled=1),
+        "unknown-volume-resiliency": fixture("windows/storage-spaces-direct.json"),
+        "unknown-version": NODE_NAMES,
+        "inferred-version": TABLES,
+        "default-votes": omitted("NodeWeight"),
+        "default-dynamic-quorum": omitted("DynamicQuorum"),
+        "default-quorum-type": LISTS.sub("QuorumType .*"),
+        "powershell-script": NEW_CLUSTER,
+        "script-nodes": NEW_CLUSTER.sub("A,B,D", "(Get-Content nodes.txt)").add(
+            "given.with.toml", 'nodes = ["A", "B", "D"]'
+        ),
+        "racks-not-checked": RACKS,
+        "other-fault-domains": fixture("windows/everything.json"),
+    },
+    (NO_PROOF, CRASH): {"witness-not-read": NEW_CLUSTER.add("*", "Set-ClusterQuorum @options")},
+    (NO_VERDICT, CRASH): {
+        "witness-on-cluster": SHARE.sub("files", "VM1"),
+        "witness-on-dfs": SHARE.sub('"HV1"', '"HV1.example.org"').sub("files", "example.org"),
+        "one-node-listed": NODE_NAMES.sub(
+            "(?s)PS [^\n]*Get-ClusterNode.*", "Name : EAST\nState : Up\nNodeWeight : 1"
+        ),
+    },
+    (CONDITION, SITE): {"witness-site": STRETCHED.sub("and-cloud", "and-file-share")},
+    (CONDITION, "recovers"): {
+        "unreadable-row": NODE_NAMES.add(
+            "*",
+            "\nPS C:\\> Get-ClusterGroup\n\n"
+            "Name OwnerNode State\n---- --------- -----\n"
+            "Web  EAST      Online\nDatabaseEAST   Online",
+        ),
+        "incomplete-roles": omitted("Groups"),
+        "empty-roles": added("Groups", Name="Spare"),
+        "other-roles": with_resource("Physical Disk", "Spare", added("Groups", Name="Spare")),
+        "application-in-core-group": with_resource("Generic Service", "Cluster Group"),
+    },
+    (NO_PROOF, "recovers"): {
+        "script-roles": NEW_CLUSTER.add("*", "Add-ClusterFileServerRole @options"),
+    },
+    (CONDITION, "can-run-without-site of VM1"): {
+        "data-site": STRETCHED.sub(r"\[\[storage\]\].*\n.*\n.*").add(
+            "*", 'possible_owners = ["HV1", "HV3"]'
+        ),
+    },
+    (CONDITION, "offline-in-reverse of SQL"): {
+        "unused-disk": LOOSE_DISK,
+        "disk-of-other-service": LOOSE_DISK.add(
+            "*",
+            '[[groups.resources]]\nname = "DTC"\ndepends_on = "[Log disk]"\n'
+            'kind = "Distributed Transaction Coordinator"',
+        ),
+        "missing-dependency": SQL.sub(r'depends_on = "\[SQL IP Address\]"'),
+    },
+    (CONDITION, "offline-in-reverse of VM1"): {
+        "vm-data-unknown": HYPER_V.sub("live", "quick").add(
+            "*", '[[groups.resources]]\nname = "VM2"\nkind = "Virtual Machine"'
+        ),
+    },
+    (CONDITION, "comes-back-after-crash of DC01"): {
+        "vm-storage-assumed": omitted("DependsOnSharedVolumes"),
+        "copies-complete": with_resource("Storage Replica", "APP01"),
+        "not-online": changed("Virtual Machine DC01", State="Failed"),
+        "misplaced-role": changed("Virtual Machine DC01", PossibleOwners=["HV02"]),
+        "default-dependencies": with_resource("Generic Service", "DC01"),
+        "no-owner-lists": omitted("PossibleOwners", "PreferredOwners"),
+        "no-preferred-owners": omitted("PreferredOwners"),
+        "volume-owners": EXPORT.sub(r'(?<="IsClusterSharedVolume": true,)[^\]]*\],'),
+        "default-anti-affinity": omitted("ClusterEnforcedAntiAffinity"),
+        "default-properties": omitted("RestartAction"),
+        "no-role-rules": omitted("AffinityRules", "GroupSets"),
+        "unknown-type": with_resource("Novelty", "DC01"),
+        "shared-enclosures": with_resource(
+            "Storage Pool", "Cluster Group", changed("HVCLUSTER", S2DEnabled=0)
+        ),
+    },
+    (CONDITION, "completes of Printers"): {
+        "no-possible-owners": fixture("windows/print-server-2008-r2.log"),
+    },
+    (NO_VERDICT, "completes of FILES"): {
+        "cut-value": LISTS.sub(r"(DependencyExpression *: .{5}).*", r"\1..."),
+    },
+    (CONDITION, "anti-affinity of DC01"): {
+        "running-together": RIVALS,
+    },
+    (CONDITION, "failback-happens of DC01"): {
+        "contested-owner": added("Nodes", RIVALS, Name="HV03", NodeWeight=1)
+        .sub(r'"HV02"\]', '"HV02", "HV03"]')
+        .sub('(EnforcedAntiAffinity|AutoFailbackType)": 0', r'\1": 1')
+        .sub(r'(?<="PreferredOwners": )\[\]', '["HV01"]'),
+    },
+    (CONDITION, "planned-keeps-memory of DC01"): {
+        "default-offline-action": omitted("OfflineAction"),
+        "no-drain-on-shutdown": changed("HVCLUSTER", DrainOnShutdown=0),
+    },
+    (CONDITION, "vm-runs-once of DC01"): {
+        "default-resiliency": omitted("ResiliencyDefaultPeriod"),
+        "vm-on-file-server": changed(
+            "Virtual Machine Configuration DC01", Parameters={"VmStoreRootPath": r"\\files\vms"}
+        ),
+    },
+    (CONDITION, "no-dual-activity of AG1"): {"unknown-lease": GROUP},
+    (CONDITION, "comes-back-after-crash of AG1"): {"in-sync": example("availability-group.toml")},
+    (NO_PROOF, "comes-back-after-crash of AG1"): {
+        "replica-not-ready": changed(
+            "AG1",
+            GROUP,
+            Replicas=[
+                REPLICA | {"node_name": n, "replica_server_name": n} for n in ("SQL1", "SQL2")
+            ],
+        ),
+    },
+}
+
+COMMON = {
+    (CONDITION, CRASH): {"unused-supplement": TRIO.add("corosync-three-nodes.with.toml", "")},
+    (CONDITION, SITE): {"no-site": STRETCHED.sub('"HV4", site = "West"', '"HV4"')},
+    (NO_PROOF, CRASH): {
+        "other-cluster": CEPH.add("windows.toml", 'nodes = ["A"]\n[quorum]\nmode = "node-majority"')
+    },
+    (NO_VERDICT, CRASH): {"not-modelled": REDIS.add("*/sentinel.conf", "novelty yes")},
+}
+
+CASES = {
+    "common": COMMON,
+    "windows": WINDOWS,
+    "corosync": COROSYNC,
+    "pacemaker": PACEMAKER,
+    "proxmox": PROXMOX,
+    "deployment": DATABASES,
+    "etcd": ETCD,
+    "patroni": PATRONI,
+    "sentinel": SENTINEL,
+}
+"""The cases by the package that declares their notes. A `given.with.toml` is passed to `--with`."""
