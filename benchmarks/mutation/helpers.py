@@ -46,6 +46,7 @@ MODULES = {
 NOT_RULES = {
     "bundles",
     "initial",
+    "link_failures",
     "ConfiguredGroup.is_ordered",
     "Group.online_at",
     "Group.avoids",
@@ -53,7 +54,7 @@ NOT_RULES = {
     "SpecState.isolated",
 }
 """Functions that choose which groups are modelled together and where a run begins, or
-that only claims and mutants use."""
+that only claims, mutants and `what-if` scripts use."""
 SKIPPED = ("GroupsState.", "Group.has_dependents")
 """The score does not cover the methods of this class, nor the lease, which no target has."""
 

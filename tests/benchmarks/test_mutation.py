@@ -33,7 +33,7 @@ from quorate.system import Action, ActionKind, Bits, Formula, Proved, System, Va
 from quorate.system import ActionLabel as AnyLabel
 from tests.corpus.cases import VOTERS, cluster
 from tests.corpus.toys import counter
-from tests.sweeping import swept
+from tests.sweeping import one_in
 
 
 @pytest.fixture(scope="module")
@@ -220,11 +220,23 @@ def test_a_broken_helper_is_restored():
     assert not window.open_at(hour)
 
 
-@swept
-def test_every_helper_is_used_on_some_target_and_can_be_broken():
-    called = frozenset().union(*(Baseline(target).called for target in targets()))
-    assert {(entry.module, entry.name) for entry in helpers()} <= called
-    for entry in helpers():
+@pytest.mark.slow
+def test_every_helper_is_used_on_some_target():
+    unused = {(entry.module, entry.name) for entry in helpers()}
+    # These clusters use nearly every helper, so the others rarely have to be built.
+    first = ("hyper-v, DC1 and DC2", "two-nodes-cloud", "failback-at-night", "isolated-machines")
+    first += ("small/two-sites-2012-r2", "four-two-sites-third-share", "start-order", "by-site")
+    first += ("five, any two faults", "small/three-nodes-2012-r2", "web-pair, fenced")
+    for target in sorted(targets(), key=lambda t: t.title.rpartition(" ")[0] not in first):
+        if unused:
+            unused -= Baseline(target).called
+    assert not unused
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("part", one_in(20, range(20)))
+def test_every_helper_can_be_broken(part):
+    for entry in helpers()[part::20]:
         with entry.broken():
             pass
 
@@ -268,11 +280,14 @@ def test_equal_systems_and_unreachable_changes_have_no_difference() -> None:
     assert difference(system, system) == difference(system, beyond) == ""
 
 
-@swept
-def test_no_proof_is_missed_on_a_target_before_anything_is_broken():
+@pytest.mark.slow
+@pytest.mark.parametrize("part", one_in(100, range(100)))
+def test_no_proof_is_missed_on_a_target_before_anything_is_broken(part):
     """Otherwise every mutant would count as killed there."""
     discharged, missed = Discharged(), []
-    for target in targets():
+    # Neighbouring targets have many obligations in common.
+    count = len(targets())
+    for target in targets()[count * part // 100 : count * (part + 1) // 100]:
         model = target.scenario.model()
         checker = Checker(model.system, lambda: 600.0, PROVING, discharged)
         for claim in target.claims:

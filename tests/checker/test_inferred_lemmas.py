@@ -23,7 +23,6 @@ from quorate.system.first_order.solver import Solver, Unsatisfiable
 from quorate.system.first_order.terms import Invariant
 from tests.cli.running import quorate
 from tests.spec_examples import FOLDER
-from tests.sweeping import swept
 
 pytestmark = pytest.mark.slow
 
@@ -118,7 +117,6 @@ def test_the_printed_lemmas_of_an_example_compile_to_a_proof_for_any_size(name):
     assert AnySizeChecker(spec.system).check(claim, invariant, lambda: 60.0)
 
 
-@swept
 def test_the_written_lemmas_of_paxos_prove_agreement_for_any_size():
     spec = compile_spec(SpecInstance(load_specs(FOLDER / "paxos.py")[0]))
     claim = spec.properties["agreement"]

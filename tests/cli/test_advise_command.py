@@ -6,7 +6,6 @@ import re
 import pytest
 
 from tests.cli.running import quorate
-from tests.sweeping import swept
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -82,7 +81,6 @@ account full control of it.
     )
 
 
-@swept
 def test_a_witness_that_a_risk_takes_down_with_a_node_is_moved(advised):
     share = PAIR.replace("node-majority", "node-and-file-share-majority")
     host = '[[risks]]\nname = "Host"\nnodes = ["A"]\nwitness = true\n'
@@ -93,23 +91,21 @@ def test_a_witness_that_a_risk_takes_down_with_a_node_is_moved(advised):
     assert "-witness = true" in run.stdout
 
 
-@swept
 def test_a_missing_dependency_is_found(advised):
     [advice] = json.loads(advised(LOST_WRITE, "--json").stdout)["advice"]
-    assert advice["decisions"] == ["let share depend on disk"]
+    assert advice["decisions"] == ["make share depend on disk"]
     before_and_after = advice["verdicts"]["no-lost-write of FS"]
     assert before_and_after["before"].startswith("REFUTED")
     assert before_and_after["after"] == "PROVED"
     assert '+depends_on = "[disk]"' in advice["patch"]
 
 
-@swept
 def test_what_helps_with_one_matter_is_advised_where_nothing_helps_with_another(advised):
     """Even five nodes do not survive three crashes."""
     run = advised(LOST_WRITE + "\n[survives]\ncrash = 3\n", "--json")
     found = json.loads(run.stdout)
     [advice] = found["advice"]
-    assert advice["decisions"] == ["let share depend on disk"]
+    assert advice["decisions"] == ["make share depend on disk"]
     assert "no-lost-write of FS" in advice["repaired"]
     assert set(found["failing"]) - set(advice["repaired"]) == {"survives-crash(3)"}
     assert run.returncode == 1
@@ -121,7 +117,6 @@ def test_a_claim_without_a_repair_is_reported(advised, golden):
     golden(run.stdout)
 
 
-@swept
 def test_a_pair_is_not_offered_a_witness_that_leaves_a_warning(advised):
     """With a cloud or disk witness, the node that is cut off may win and keep running alone."""
     run = advised(PAIR.replace("2008", "2016"), "--json")
@@ -150,14 +145,13 @@ depends_on = "[E]"
 """
 
 
-@swept
 def test_an_unused_disk_is_reported_as_a_forgotten_dependency(advised):
     text = PAIR.replace('"A", "B"', '"A", "B", "C"') + FORGOTTEN
     run = advised(text)
     assert run.returncode == 0, run.stderr
     assert "no failure was found.\n" in run.stdout
     assert (
-        "   Let share depend on F. Every property that holds now was also proved with this change."
+        "   Make share depend on F. Every property that holds now was also proved with this change."
         in run.stdout
     )
     assert '   -depends_on = "[E]"\n   +depends_on = "([E]) and ([F])"' in run.stdout
@@ -180,7 +174,6 @@ def test_undecided_claims_are_reported_with_the_advice(advised):
     assert "cluster: no failure was found.\n" in run.stdout
 
 
-@swept
 def test_a_share_on_a_node_is_moved_to_another_server(advised):
     run = advised(with_share("A"))
     assert run.returncode == 0, run.stderr

@@ -5,7 +5,6 @@ import re
 import pytest
 
 from tests.cli.running import quorate
-from tests.sweeping import swept
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -50,7 +49,6 @@ def said(folder, text, command, *options):
     return " ".join((re.sub("<[^>]*>", "", "".join(pages)) or run.stdout).split())
 
 
-@swept
 def test_what_one_answer_finds_wrong_no_other_calls_fine(tmp_path):
     answers = said(tmp_path, TWO_SITES, "review")
     header = answers.partition("Click a component")[0]

@@ -6,7 +6,6 @@ import pytest
 
 from quorate.families.windows.readers import native_text, read_cluster
 from tests.cli.running import quorate
-from tests.sweeping import swept
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
@@ -33,7 +32,6 @@ def compared(tmp_path):
     return ran
 
 
-@swept
 def test_what_becomes_better_is_shown_with_the_lines_that_did_it(compared):
     run = compared(PAIR, SHARE)
     assert run.returncode == 0, run.stderr
@@ -64,7 +62,6 @@ def test_a_cluster_is_like_itself_in_another_format(tmp_path):
     assert len(data["claims"]) > 5
 
 
-@swept
 def test_a_promise_that_is_lost_with_the_kind_of_witness_is_worse(compared):
     share = SHARE.replace("2008", "2019")
     found = compared(share, share.replace("file-share", "cloud"), "--json")

@@ -180,7 +180,6 @@ def test_claims_about_groups_are_said_to_be_asked_once(file):
     assert "Role properties were checked for Windows Server 2025 only." in told.stdout
 
 
-@swept
 def test_a_cluster_of_two_is_the_same_from_2012_on():
     """It is asked once for all these versions, so the verdicts must be the same."""
     text = TWO.replace("node-majority", "node-and-disk-majority") + '\nwitness.name = "Q:"'

@@ -21,7 +21,6 @@ from quorate.system.first_order.grounding import ground
 from quorate.system.first_order.terms import FirstOrderSystem, Invariant, Symbol, Transition
 from tests.evidence.elections import NODE, election, every
 from tests.evidence.test_laws_in_bits import without_instances
-from tests.sweeping import swept
 
 
 def plenty():
@@ -173,7 +172,7 @@ def test_lemmas_from_few_nodes_prove_an_election_of_five():
     assert verdict.engine == "inference"
 
 
-@swept
+@pytest.mark.slow
 def test_an_election_of_six_in_which_half_suffices_is_still_refuted():
     assert isinstance(decided(6, or_half=True), Refuted)
 

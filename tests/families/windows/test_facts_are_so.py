@@ -16,7 +16,7 @@ from quorate.families.windows.membership.explanation.explanation import (
 )
 from quorate.families.windows.membership.explanation.violations import Violation as OfCluster
 from tests.families.windows.runs import names, recorded
-from tests.sweeping import one_in, swept
+from tests.sweeping import one_in
 
 ACTIVE = {"online", "online pending", "offline pending"}
 OF_CLUSTER = [name for name in names() if "-of-" not in name.partition("--")[0]]
@@ -99,6 +99,10 @@ AT_OWNER = {
     OfGroup.DATA_LOST,
     OfGroup.OWNERS_LOST,
     OfGroup.OUT_OF_TURN,
+    OfGroup.LACKS_REQUIRED,
+    OfGroup.LACKS_USUAL,
+    OfGroup.UNUSABLE_PREFERRED,
+    OfGroup.NO_FAILBACK,
 }
 """What happens where the group is at the end."""
 
@@ -449,7 +453,7 @@ def test_what_is_said_of_clusters_is_so(name: str) -> None:
     assert cluster_is_so(OfCluster(fact["fact"]), explanation, fact), fact
 
 
-@swept
+@pytest.mark.slow
 def test_every_promise_of_the_catalogue_is_in_the_gallery() -> None:
     """So the facts about each of them are checked above."""
     from quorate.families.windows.groups.explanation.violations import Violation as Groups  # noqa: PLC0415
@@ -466,7 +470,7 @@ def test_every_promise_of_the_catalogue_is_in_the_gallery() -> None:
     assert {*Groups, *OfCluster} - shown == exact
 
 
-@swept
+@pytest.mark.slow
 def test_what_is_said_of_another_node_is_not_so() -> None:
     """The checks above can fail: most facts about a node are false of any other."""
     noticed, asked = 0, 0

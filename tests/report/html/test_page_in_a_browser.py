@@ -17,7 +17,6 @@ from quorate.report.html.review import page as page_of
 from tests.cli.running import quorate
 from tests.handmade import with_claim
 from tests.report.html.ready_review import HOSTILE, REVIEW, sections_with
-from tests.sweeping import swept
 
 pytestmark = pytest.mark.external
 
@@ -233,7 +232,6 @@ def large(browser, tmp_path):
     page.close()
 
 
-@swept
 def test_a_large_page_scrolls_smoothly(browser, large):
     """Measures single tasks of the thread that paints, so it does not depend on what else the
     machine does."""
@@ -274,7 +272,6 @@ groups = [{ name = "Files", resources = [{ name = "F:", kind = "disk" }] }]
 """
 
 
-@swept
 def test_three_nodes_and_one_group_print_on_six_pages(page, tmp_path):
     (tmp_path / "c.toml").write_text(THREE_NODES, encoding="utf-8")
     assert quorate("review", tmp_path / "c.toml", "-o", tmp_path / "out").returncode == 1

@@ -13,7 +13,6 @@ from quorate.families.windows.membership.claims.survival import WITNESS_HOST
 from quorate.families.windows.readers import Imported, parse_native
 from quorate.system import Refuted, Trace
 from tests.families.windows.advice.advising import advice_for, decisions_of, of_quorum
-from tests.sweeping import swept
 
 
 def pair(version: str, nodes: str = '"A", "B"') -> Imported:
@@ -70,7 +69,7 @@ OUTSIDE = "move the witness to a server outside the cluster"
 CLOUD = "replace the witness with a cloud witness"
 
 
-@swept
+@pytest.mark.slow
 def test_advice_is_to_put_it_outside():
     [first, *_] = advice_for(pair("2008")).repairs
     assert first.decisions == (OUTSIDE,)
