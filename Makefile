@@ -9,9 +9,13 @@ RUNTIME := $(VENV)/.runtime
 READY := $(VENV)/.ready
 SPHINX := $(VENV)/.sphinx
 
+INSTALL := $(VENV)/bin/python -m pip install --quiet --constraint .ci/constraints.txt
+
 # One process for each core. Tests of the same file share a process, and their fixtures. Files keep
 # their order: xdist would start those with few tests last, and these are often the slowest.
-PYTEST := $(VENV)/bin/python -m pytest -n auto --dist loadfile --no-loadscope-reorder
+# A test that times out ends its process, and a restarted process would run that test again.
+PYTEST := $(VENV)/bin/python -m pytest -n auto --dist loadfile --no-loadscope-reorder \
+	--max-worker-restart 0
 
 export PIP_DISABLE_PIP_VERSION_CHECK := 1
 
@@ -20,7 +24,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo verify recheck recheck-sample test test-slow golden compare test-external types-windows sweep oracles test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
+.PHONY: help demo verify recheck recheck-sample lint test test-slow golden compare test-external types-windows sweep oracles test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
 
 help:
 	@echo 'make demo      find and correct two mistakes in a Windows cluster; writes build/demo/'
@@ -29,6 +33,7 @@ help:
 	@echo '               build/verify.txt has one line for each query'
 	@echo 'make recheck   confirm the certificates of make verify in fresh solvers'
 	@echo 'make recheck-sample  the same for one certificate of each property'
+	@echo 'make lint      ruff and mypy'
 	@echo 'make test      lint, types and the fast tests'
 	@echo 'make test-slow the slow tests'
 	@echo 'make golden    regenerate the golden files and the transcripts in the manual'
@@ -67,10 +72,12 @@ docs: $(SPHINX)
 	$(VENV)/bin/python -m sphinx --quiet --fail-on-warning --fresh-env \
 		--conf-dir docs/_site --doctree-dir build/doctrees . build/site
 
-test: $(READY)
+lint: $(READY)
 	$(VENV)/bin/python -m ruff check .
 	$(VENV)/bin/python -m ruff format --check .
 	$(VENV)/bin/python -m mypy
+
+test: lint
 	$(PYTEST) -m 'not (slow or swept or external)'
 
 test-slow: $(READY)
@@ -95,9 +102,10 @@ sweep: $(READY)
 	QUORATE_SWEEP=10 $(PYTEST) -m 'swept or drawn or hypothesis'
 	QUORATE_START_METHOD=spawn $(PYTEST) -m 'not swept' tests/checker tests/cli
 
-# tests/oracles/README.md has the long runs.
+# tests/oracles/README.md has the long runs. These tests mostly wait, so three processes suit any
+# machine; tests/oracles/conftest.py decides which may overlap.
 oracles: $(READY)
-	$(VENV)/bin/python -m pytest tests/oracles
+	$(PYTEST) -n 3 --dist loadgroup --loadscope-reorder tests/oracles
 
 # Windows and macOS start processes differently, which can be tried on any system.
 test-spawn: $(READY)
@@ -164,10 +172,10 @@ $(RUNTIME): pyproject.toml
 	$(VENV)/bin/python -m pip install --quiet -e .
 	@touch $(RUNTIME)
 
-$(READY): $(RUNTIME)
-	$(VENV)/bin/python -m pip install --quiet -e '.[test,cvc5,distributed]'
+$(READY): $(RUNTIME) .ci/constraints.txt
+	$(INSTALL) -e '.[test,cvc5,distributed]'
 	@touch $(READY)
 
-$(SPHINX): $(RUNTIME)
-	$(VENV)/bin/python -m pip install --quiet -e '.[docs]'
+$(SPHINX): $(RUNTIME) .ci/constraints.txt
+	$(INSTALL) -e '.[docs]'
 	@touch $(SPHINX)

@@ -3,6 +3,7 @@
 import gc
 import importlib
 import math
+import os
 import pkgutil
 import signal
 from collections.abc import Callable, Generator, Iterator, Sequence
@@ -34,7 +35,25 @@ settings.register_profile(
 )
 settings.load_profile("quorate")
 
+# The command line collects garbage this rarely too, which saves a tenth of the time.
+gc.set_threshold(200_000, 10, 20)
+
 QUICK_TESTS = Path(__file__).parent / "system"
+
+SKIPS_ALLOWED_IN_CI = (
+    # These variables name downloads and checkouts that CI does not have.
+    "QUORATE_CHARTS",
+    "QUORATE_IVYBENCH",
+    "QUORATE_PACEMAKER_SUITE",
+    "QUORATE_PVE_HA_MANAGER",
+    "QUORATE_PVE_SOURCES",
+    "QUORATE_TLC",
+    # make newest runs these tests.
+    "needs Python 3.12",
+    # Only make sweep runs these tests with spawned workers.
+    "the workers do not see the patch",
+)
+"""In CI, a skipped test fails unless its reason contains one of these texts."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -43,6 +62,35 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         action="store_true",
         help="write what the code says into text fixtures and derived pages; then read the diff",
     )
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_pycollect_makeitem(name: str) -> Generator[None, object, object]:
+    """Reject a function that CI would never run. This hook sees every case of the function, even
+    if the command line selects only one."""
+    cases = yield
+    if isinstance(cases, list) and cases and all(c.get_closest_marker("swept") for c in cases):
+        raise pytest.Collector.CollectError(f"every case of {name} is swept; keep one for CI")
+    return cases
+
+
+def _fail_unexpected_skip(report: pytest.TestReport | pytest.CollectReport) -> object:
+    if os.environ.get("CI") and report.skipped and not hasattr(report, "wasxfail"):
+        *_, reason = report.longrepr
+        if not any(allowed in reason for allowed in SKIPS_ALLOWED_IN_CI):
+            report.outcome = "failed"
+            report.longrepr = f"{reason}\nThis reason is not in SKIPS_ALLOWED_IN_CI."
+    return report
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, object]:
+    return _fail_unexpected_skip((yield))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report() -> Generator[None, pytest.CollectReport, object]:
+    return _fail_unexpected_skip((yield))
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:

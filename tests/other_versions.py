@@ -106,7 +106,7 @@ def try_each_family(run):
 
 def try_newest(folder):
     run = runner(folder)
-    run(*INSTALL, str(ROOT), "pytest", "hypothesis", "typing-extensions")
+    run(*INSTALL, str(ROOT), "pytest", "pytest-timeout", "hypothesis", "typing-extensions")
     try_each_family(run)
     # The compiler of specs reads syntax trees, code objects and annotations, which change.
     run("pytest", "-p", "no:cacheprovider", "-W", "default", str(ROOT / "tests" / "spec"))

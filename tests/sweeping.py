@@ -15,7 +15,7 @@ TIMES = int(os.environ.get("QUORATE_SWEEP", "1"))
 """`make sweep` uses this many times as many random examples as `make test`."""
 
 swept = pytest.mark.swept
-"""Marks a test, or a row of its table, that runs only in `make sweep`."""
+"""Marks a case that runs only in `make sweep`. Each function must keep an unmarked case."""
 
 
 def examples(usual: int, **more: Any) -> Callable[..., Any]:

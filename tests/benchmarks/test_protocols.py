@@ -66,7 +66,7 @@ def test_both_tools_get_every_property_and_no_broken_variant(protocol, tmp_path)
     assert {method.name.replace("_", "-") for method in methods} == {*protocol.properties}
 
 
-@pytest.mark.skipif("TLC" in missing() or sys.platform == "win32", reason="TLC is not found")
+@pytest.mark.skipif("TLC" in missing() or sys.platform == "win32", reason="needs QUORATE_TLC")
 @each_protocol
 def test_tlc_counts_as_many_states_as_quorate_at_a_small_size(protocol, tmp_path):
     sizes, constants = SMALL[protocol.module]

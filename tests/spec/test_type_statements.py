@@ -7,7 +7,7 @@ import pytest
 from quorate.errors import InputError
 from quorate.spec.instance import SpecInstance
 
-pytestmark = pytest.mark.skipif(sys.version_info < (3, 12), reason="the statement is of 3.12")
+pytestmark = pytest.mark.skipif(sys.version_info < (3, 12), reason="needs Python 3.12")
 
 
 def attribute(aliases, annotation):
