@@ -144,18 +144,13 @@ def _useless_witness(votes: int) -> _Flaw | None:
 
 def _disk_between_sites(cluster: Cluster) -> _Flaw | None:
     sites = {node.site for node in cluster.nodes if node.site is not None}
-    if len(sites) < 2 or _stands_apart(cluster):
+    is_in_own_site = cluster.site_of_witness not in {None, *sites}
+    if len(sites) < 2 or is_in_own_site:
         return None
     return "disk-between-sites", (
         f"the nodes are in {len(sites)} sites, but a witness disk is in only one of them, or is "
         "replicated; Node and File Share Majority is recommended for several sites"
     )
-
-
-def _stands_apart(cluster: Cluster) -> bool:
-    """The witness is in a site without nodes."""
-    site = cluster.site_of_witness
-    return site is not None and not cluster.nodes_in(site)
 
 
 def _witness_doubts(cluster: Cluster) -> Iterator[Remark]:
@@ -200,26 +195,17 @@ def _vote_doubts(cluster: Cluster) -> Iterator[Remark]:
 
 def defaults(values: Table, cluster: Cluster) -> Iterator[Remark]:
     """The remarks about a checked document and the cluster that was made from it."""
-    yield from _version_default(cluster)
+    if cluster.version_source is VersionSource.ASSUMED:
+        yield Remark(
+            NoteKind.DEFAULTED,
+            (Attribute.VERSION,),
+            "the file does not name the Windows version, so the rules of "
+            f'{cluster.version.title} are used; set it with a line such as version = "2019"',
+            id="default-version",
+        )
     yield from _witness_defaults(values, cluster)
     yield from _site_defaults(values, cluster)
     yield from _data_defaults(cluster)
-
-
-def _version_default(cluster: Cluster) -> Iterator[Remark]:
-    match cluster.version_source:
-        case VersionSource.NAMED:
-            return
-        case VersionSource.ASSUMED:
-            yield Remark(
-                NoteKind.DEFAULTED,
-                (Attribute.VERSION,),
-                "the file does not name the Windows version, so the rules of "
-                f'{cluster.version.title} are used; set it with a line such as version = "2019"',
-                id="default-version",
-            )
-        case _:
-            assert_never(cluster.version_source)
 
 
 def _witness_defaults(values: Table, cluster: Cluster) -> Iterator[Remark]:

@@ -31,17 +31,12 @@ from quorate.families.windows.readers.remarks import (
 def group_doubts(cluster: Cluster) -> Iterator[Remark]:
     """The remarks about the groups, whatever format they were read from."""
     for check in _GROUP_CHECKS:
-        yield from gathered(
-            NoteKind.DOUBTFUL,
-            check.sentence,
-            [
-                ((Item(Attribute.GROUPS, index, group.name), check.attribute), group.name)
-                for index, group in enumerate(cluster.groups)
-                if check.applies(cluster, group)
-            ],
-            id=check.id,
-        )
-    yield from _started_by_hand(cluster)
+        items = [
+            ((Item(Attribute.GROUPS, index, group.name), check.attribute), group.name)
+            for index, group in enumerate(cluster.groups)
+            if check.applies(cluster, group)
+        ]
+        yield from gathered(check.kind, check.sentence, items, id=check.id)
     yield from _crowded_classes(cluster)
     yield from _contested_owners(cluster)
     yield from _useless_owners(cluster)
@@ -87,6 +82,7 @@ class _GroupCheck:
     sentence: str
     applies: Callable[[Cluster, Group], bool]
     id: str
+    kind: NoteKind = NoteKind.DOUBTFUL
 
 
 _GROUP_CHECKS = (
@@ -123,23 +119,20 @@ _GROUP_CHECKS = (
         _migrates_no_machine,
         id="migration-without-vm",
     ),
+    _GroupCheck(  # No verdict shows this, unless the file requires the role to come back.
+        Attribute.AUTO_START,
+        "these roles do not start automatically, so they stay offline after a crash until an "
+        "operator starts them",
+        lambda _, group: not group.auto_start,
+        id="manual-start",
+        kind=NoteKind.WARNING,
+    ),
 )
 
 
-def _started_by_hand(cluster: Cluster) -> Iterator[Remark]:
-    """Groups that no node takes over by itself. Unless the file promises their return, no
-    answer mentions that they stay away."""
-    yield from gathered(
-        NoteKind.WARNING,
-        "these roles do not start automatically, so they stay offline after a crash until an "
-        "operator starts them",
-        [
-            ((Item(Attribute.GROUPS, index, group.name), Attribute.AUTO_START), group.name)
-            for index, group in enumerate(cluster.groups)
-            if not group.auto_start
-        ],
-        id="manual-start",
-    )
+def _element(index: int, group: Group, resource: str, attribute: Attribute) -> Element:
+    item = Item(Attribute.RESOURCES, group.resource_names.index(resource), resource)
+    return Item(Attribute.GROUPS, index, group.name), item, attribute
 
 
 def _useless_owners(cluster: Cluster) -> Iterator[Remark]:
@@ -192,12 +185,8 @@ def _kept_away_by_disks(cluster: Cluster) -> Iterator[Remark]:
             kept = wanted.difference(limits.get(disk, wanted))
             if kept:
                 subjects += (group.name, disk.name, *sorted(kept))
-                of_group = Item(Attribute.GROUPS, index, group.name)
-                of_disk = Item(
-                    Attribute.RESOURCES, group.resource_names.index(disk.name), disk.name
-                )
                 nodes = first_few([name for name in cluster.node_names if name in kept])
-                texts[of_group, of_disk, Attribute.POSSIBLE_OWNERS] = (
+                texts[_element(index, group, disk.name, Attribute.POSSIBLE_OWNERS)] = (
                     f"{quoted(group.name)} can never run on {nodes}, which cannot own "
                     f"{quoted(disk.name)}"
                 )
@@ -284,24 +273,13 @@ def _empty_promises(cluster: Cluster) -> Iterator[Remark]:
 def resource_doubts(cluster: Cluster) -> Iterator[Remark]:
     """The remarks about the resources, whatever format they were read from."""
     for check in _RESOURCE_CHECKS:
-        yield from gathered(
-            NoteKind.DOUBTFUL,
-            check.sentence,
-            [
-                (
-                    (
-                        Item(Attribute.GROUPS, index, group.name),
-                        Item(Attribute.RESOURCES, place, resource.name),
-                        check.attribute,
-                    ),
-                    resource.name,
-                )
-                for index, group in enumerate(cluster.groups)
-                for place, resource in enumerate(group.resources)
-                if check.applies(cluster, group, resource)
-            ],
-            id=check.id,
-        )
+        items = [
+            (_element(index, group, resource.name, check.attribute), resource.name)
+            for index, group in enumerate(cluster.groups)
+            for resource in group.resources
+            if check.applies(cluster, group, resource)
+        ]
+        yield from gathered(NoteKind.DOUBTFUL, check.sentence, items, id=check.id)
     yield from _unused_disks(cluster)
 
 
@@ -314,9 +292,7 @@ def _unused_disks(cluster: Cluster) -> Iterator[Remark]:
             f" (probably a forgotten dependency of {quoted(user)})" if user is not None else ""
         )
         for disk in unused_disks(group):
-            of_group = Item(Attribute.GROUPS, index, group.name)
-            of_disk = Item(Attribute.RESOURCES, group.resource_names.index(disk), disk)
-            texts[of_group, of_disk, Attribute.WRITES_TO] = f"{quoted(disk)}{probably}"
+            texts[_element(index, group, disk, Attribute.WRITES_TO)] = f"{quoted(disk)}{probably}"
     if texts:
         yield Remark(
             NoteKind.DOUBTFUL,
