@@ -52,7 +52,10 @@ def in_any_wording(ask):
 
 
 def checked(path):
-    report = quorate.check(path)
+    try:
+        report = quorate.check(path)
+    except quorate.InputError as refusal:
+        return 2, refusal.place
     return report.exit_code, {r.title: (r.verdict, r.condition) for r in report.results}
 
 
