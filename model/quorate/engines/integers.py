@@ -28,7 +28,7 @@ from quorate.system import (
     expanded,
 )
 from quorate.system.connectives import And, Not, concatenated, replaced
-from quorate.system.cpu_time import solved
+from quorate.system.cpu_time import limited, solved
 from quorate.system.terms import TermNode
 
 K_INDUCTION, SPACER = "k-induction", "spacer"
@@ -179,8 +179,11 @@ def _for_all(inputs: Sequence[Term], formula: Formula, remaining_seconds: Remain
     if z3 does not find one in time."""
     if not inputs:
         return formula
-    eliminate = z3.TryFor(z3.Tactic("qe2"), max(1, int(1000 * remaining_seconds())))
-    return Not(eliminate(z3.Exists(inputs, Not(formula))).as_expr())
+    broken = z3.Exists(inputs, Not(formula))
+    goals = limited(broken.ctx, remaining_seconds(), lambda: z3.Tactic("qe2")(broken))
+    if goals is None:
+        raise z3.Z3Exception("quantifier elimination timed out")
+    return Not(goals.as_expr())
 
 
 def _size(formula: Formula) -> float:

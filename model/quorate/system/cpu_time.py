@@ -30,18 +30,23 @@ class _Watcher:
     def reset(self) -> None:
         self._lock = threading.Lock()
         self._checks: dict[Any, Callable[[], float]] = {}
+        self._interrupted = set[Any]()
         self._is_running = self._was_used = False
 
-    def add(self, solver: Any, seconds: float) -> None:
+    def add(self, context: Any, seconds: float) -> None:
         with self._lock:
-            self._checks[solver], self._was_used = countdown(seconds), True
+            self._checks[context], self._was_used = countdown(seconds), True
             if not self._is_running:
                 threading.Thread(target=self._watch, daemon=True).start()
                 self._is_running = True
 
-    def remove(self, solver: Any) -> None:
+    def remove(self, context: Any) -> bool:
+        """Stop watching the context, and return whether it was interrupted."""
         with self._lock:
-            del self._checks[solver]
+            del self._checks[context]
+            was_interrupted = context in self._interrupted
+            self._interrupted.discard(context)
+            return was_interrupted
 
     def _watch(self) -> None:
         while True:
@@ -54,12 +59,14 @@ class _Watcher:
                 self._interrupt_late()
 
     def _interrupt_late(self) -> None:
-        """Interrupts the solvers that are out of time. This is a separate method so that this
-        thread holds no solver afterwards: only the thread that uses a context may free one."""
-        for solver, remaining in self._checks.items():
+        """Interrupts the contexts that are out of time. This is a separate method so that this
+        thread holds no context afterwards: only the thread that uses a context may free it."""
+        for context, remaining in self._checks.items():
             if remaining() <= 0:
+                self._interrupted.add(context)
+                # z3 forgets an interrupt as a check starts, and `Solver.interrupt` works only once.
                 with suppress(z3.Z3Exception):
-                    solver.interrupt()
+                    context.interrupt()
 
 
 _WATCHER = _Watcher()
@@ -67,10 +74,28 @@ if sys.platform != "win32":
     os.register_at_fork(after_in_child=_WATCHER.reset)
 
 
-def solved(solver: Any, seconds: float, *assumed: Any) -> Any:
-    """z3's answer, which is unknown after so many CPU seconds. Its own timeout counts wall time."""
-    _WATCHER.add(solver, seconds)
+def limited(context: Any, seconds: float, operation: Callable[[], Any]) -> Any:
+    """Run a z3 operation, and return None if it is interrupted after so many CPU seconds.
+
+    z3's own timeouts count wall time. A result that arrives despite an interrupt is discarded,
+    because z3 may have left its model or core incomplete.
+    """
+    _WATCHER.add(context, seconds)
     try:
-        return solver.check(*assumed)
+        outcome = operation()
+    except z3.Z3Exception as error:
+        outcome = error
     finally:
-        _WATCHER.remove(solver)
+        if _WATCHER.remove(context):
+            outcome = None
+            # A late interrupt cancels every operation on the context until another check starts.
+            z3.SimpleSolver(context).check()
+    if isinstance(outcome, z3.Z3Exception):
+        raise outcome
+    return outcome
+
+
+def solved(solver: Any, seconds: float, *assumed: Any) -> Any:
+    """z3's answer, which is unknown after so many CPU seconds."""
+    answer = limited(solver.ctx, seconds, lambda: solver.check(*assumed))
+    return z3.unknown if answer is None else answer

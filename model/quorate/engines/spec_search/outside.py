@@ -123,7 +123,12 @@ def watchdog(count: Callable[[], int]) -> Iterator[None]:
     thread = threading.Thread(target=watch, daemon=True)
     thread.start()
     try:
-        yield
+        try:
+            yield
+        finally:
+            # The interrupt can still arrive here, if the call returned at the last moment.
+            done.set()
+            thread.join()
     except _Endless as endless:
         frames = [*traceback.walk_tb(endless.__traceback__)]
         own = [(f, line) for f, line in frames if is_users(f.f_globals.get("__name__", ""))]
@@ -133,6 +138,3 @@ def watchdog(count: Callable[[], int]) -> Iterator[None]:
             "or make each round a step of its own"
         )
         raise InputError(reason, Place(frame.f_code.co_filename, line)) from None
-    finally:
-        done.set()
-        thread.join()
