@@ -81,13 +81,68 @@ def test_a_package_imports_only_from_lower_layers(package):
     assert not {other for other in used - {package} if LEVEL.get(other, -1) >= LEVEL[package]}
 
 
-def test_no_files_import_each_other_in_a_cycle():
-    graph = nx.DiGraph(
+def import_graph():
+    return nx.DiGraph(
         (module, name if name in FILES else name.rpartition(".")[0])
         for module in FILES
         for name in within("quorate", imports_of(module))
     )
-    assert not [cycle for cycle in nx.strongly_connected_components(graph) if len(cycle) > 1]
+
+
+def test_no_files_import_each_other_in_a_cycle():
+    assert not [part for part in nx.strongly_connected_components(import_graph()) if len(part) > 1]
+
+
+def constructs(module, name):
+    source = FILES[module].read_text("utf-8")
+    return name in source and any(
+        (isinstance(node, ast.Call) and ast.unparse(node.func).rpartition(".")[2] == name)
+        or (isinstance(node, ast.alias) and node.name == name and node.asname)
+        for node in ast.walk(ast.parse(source))
+    )
+
+
+@pytest.mark.parametrize(
+    ("name", "modules"),
+    [
+        ("ProofFound", "checker.accept checker.query"),
+        ("NeverHappens", "checker.accept checker.query"),
+        ("Exhausted", "checker.specs.python_model"),
+        # The second module reads a certificate, only to rebuild its obligations.
+        ("AnySizeProof", "evidence.first_order evidence.first_order_data"),
+    ],
+)
+def test_only_trusted_modules_construct_a_proof(name, modules):
+    found = {module.removeprefix("quorate.") for module in FILES if constructs(module, name)}
+    assert found == set(modules.split())
+
+
+INTERPRETER = (
+    "spec.choices spec.debugger spec.diagrams.processes spec.indexes spec.instance "
+    "spec.interpreter spec.language spec.liveness spec.order spec.processes spec.reading "
+    "spec.sources spec.types spec.values errors text"
+)
+TRUSTED = {
+    "evidence.proof_checker evidence.certificates.systems evidence.first_order": (
+        "evidence.certificates.texts evidence.cores evidence.first_order_data evidence.invariants "
+        "evidence.liveness evidence.obligation evidence.wellformed system errors"
+    ),
+    "evidence.replay": "system errors",
+    "engines.spec_search": f"spec.libraries spec.network {INTERPRETER}",
+    "evidence.plain_search": f"evidence.spec_replay {INTERPRETER}",
+}
+"""The checks that docs/soundness.md names as trusted, each with everything that it imports."""
+
+
+@pytest.mark.parametrize("check", TRUSTED)
+def test_a_trusted_check_imports_only_trusted_modules(check):
+    def modules(packages):
+        return {module for name in packages.split() for module in within(f"quorate.{name}", FILES)}
+
+    graph, roots = import_graph(), modules(check)
+    reached = {module for root in roots & set(graph) for module in nx.descendants(graph, root)}
+    assert reached
+    assert not reached - roots - modules(TRUSTED[check])
 
 
 @pytest.mark.parametrize(

@@ -6,13 +6,13 @@ import pytest
 
 from quorate.checker.claim import Expectation, SideCondition
 from quorate.checker.completion import complete_results
-from quorate.checker.query import NeverHappens, ProofFound, Query, QueryKind, answer, queries_about
+from quorate.checker.query import NeverHappens, ProofFound, Query, QueryKind, queries_about
 from quorate.checker.results import Outcome, Result, exit_code
 from quorate.families.windows.membership import Mutant
 from quorate.families.windows.membership.claims.catalogue import split_brain
 from quorate.naming import slug
 from quorate.report.reports import Checked, CheckReport
-from quorate.system import HoldsTo, Lemma, Proved, Refuted, Sometimes, Step, Trace, Unknown
+from quorate.system import HoldsTo, Refuted, Step, Trace, Unknown
 from tests.corpus.cases import cluster
 
 CLAIM = replace(split_brain(cluster(2)), depth_bound=6, mutants=(Mutant.HALF_IS_ENOUGH,))
@@ -75,13 +75,6 @@ def test_a_run_that_loops_is_refuted_for_ever(golden):
     round_trip = replace(refuted(2), trace=replace(refuted(2).trace, loop_start=0))
     result = Result(Query(CLAIM, QueryKind.CLAIM), round_trip, 0.0, {})
     golden(result.verdict_text)
-
-
-def test_an_answer_keeps_what_a_verdict_says_but_for_formulas():
-    lemma = Lemma("a lemma", None)
-    assert answer(Proved((lemma,), "e")) == ProofFound(("a lemma",), "e")
-    for verdict in (holds(3), NO_IDEA, refuted(1)):
-        assert answer(verdict) == verdict
 
 
 def test_a_claim_is_asked_with_its_cover_and_thoroughly_with_its_mutants():
@@ -185,12 +178,6 @@ def test_what_nobody_promised_need_not_be_decided(asked, answered):
         assert result.outcome is outcome
         # The authors of a catalogue want to know.
         assert exit_code([result]) == 3
-
-
-def test_a_proof_for_a_cover_says_what_never_happens():
-    lemma = Lemma("a lemma", None)
-    said = answer(Proved((lemma,), "e"), Sometimes("the moon is up", None))
-    assert said == NeverHappens("the moon is up", ("a lemma",), "e")
 
 
 def test_a_claim_that_is_to_be_refuted_needs_no_cover():

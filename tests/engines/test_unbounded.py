@@ -90,7 +90,7 @@ def test_engines_agree_with_a_search_of_all_states(search, systems):
         expected = system_search.search(system, claim, 2_000, minute)
         verdict = search(system, claim, 0, minute)
         assert type(verdict) is type(expected), seed
-        assert Checker(system, minute)._checked(claim, verdict) == verdict, seed
+        assert Checker(system, minute).confirm(claim, verdict) == verdict, seed
         if isinstance(verdict, Refuted) and search is not abc.search:
             assert (len(verdict.trace), verdict.shortest) == (len(expected.trace), True), seed
         kinds.add(type(verdict))
@@ -105,7 +105,7 @@ def test_k_induction_proves_only_what_is_true():
         verdict = integers.k_induction(system, claim, 0, minute, most_terms=300)
         if isinstance(verdict, Proved):
             assert isinstance(system_search.search(system, claim, 2_000, minute), Proved)
-            assert Checker(system, minute)._checked(claim, verdict) == verdict
+            assert Checker(system, minute).confirm(claim, verdict) == verdict
             proofs += 1
     assert proofs
 
@@ -219,7 +219,7 @@ def crashes(nodes, budget):
 def test_ic3_over_counts_proves_a_majority_in_few_clauses_and_its_certificate_rechecks():
     system, claim = crashes(11, 5)
     checker, verdict = Checker(system, minute), ic3.over_counts(system, claim, 0, minute)
-    assert checker._checked(claim, verdict) == verdict
+    assert checker.confirm(claim, verdict) == verdict
     assert verdict.invariant[-1].formula.num_args() < 20
     stored = lemmas_of(lemmas_data(verdict.invariant), system)
     assert [lemma.in_unary for lemma in stored] == [True]
@@ -238,4 +238,4 @@ def test_a_proof_may_rely_on_a_guard_that_reads_what_its_invariant_does_not(sear
     claim = Always("never held", HELD.term == 0)
     verdict = search(system, claim, 0, minute)
     assert isinstance(verdict, Proved)
-    assert Checker(system, minute)._checked(claim, verdict) == verdict
+    assert Checker(system, minute).confirm(claim, verdict) == verdict

@@ -29,7 +29,7 @@ def grounded(size, **options):
 
 
 def objection(system, claim):
-    return Checker(system, lambda: 60)._error_in_proof(claim, system.offered)
+    return Checker(system, lambda: 60).acceptor.error_in_proof(claim, Proved(system.offered, ""))
 
 
 @pytest.mark.parametrize("rule", Rule)

@@ -71,7 +71,7 @@ def test_an_interrupt_that_z3_forgets_is_repeated(await_interrupt):
     [
         pytest.param(lambda x, *_: z3.simplify(x + 1 - x).eq(z3.IntVal(1)), id="simplify"),
         pytest.param(lambda x, model, _: model.eval(x + 1).eq(z3.IntVal(4)), id="eval"),
-        pytest.param(lambda x, *_: z3.is_false(z3.Tactic("smt")(x < x).as_expr()), id="tactic"),
+        pytest.param(lambda x, *_: z3.is_false(z3.Tactic("smt")(x + 1 < x).as_expr()), id="tactic"),
         pytest.param(lambda _x, _model, solver: solver.push() is None, id="push"),
         pytest.param(lambda x, _, solver: solved(solver, 60, x > 3) == z3.unsat, id="check"),
     ],

@@ -8,16 +8,16 @@ from functools import partial
 from pathlib import Path
 from typing import TypeVar, assert_never
 
+from quorate.checker.accept import for_any_size
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.certify import manifest_path, statement
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
 from quorate.checker.failures import attempted, what_and_where
 from quorate.checker.hints import Hint
-from quorate.checker.inferred import sources
 from quorate.checker.model import Model
 from quorate.checker.portfolio import ChoosesEngines, Engines
-from quorate.checker.query import ProofFound, Query, QueryKind, answer
+from quorate.checker.query import NeverHappens, Query, QueryKind
 from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.bounds import Bounds
 from quorate.checker.specs.explicit_batch import ExplicitBatch, with_small_sizes
@@ -34,6 +34,7 @@ from quorate.system import Always, EachStep, Property, Proved, Refuted, Sometime
 from quorate.system.first_order.terms import Invariant, StepInvariant
 
 _T = TypeVar("_T")
+_NOT_CHECKED = "the property could not be checked"
 
 
 @dataclass
@@ -140,7 +141,6 @@ def _symbolic(
     clock.seconds = seconds
     clock.restart()
     files: Mapping[str, str] = {}
-    asked: Property | Sometimes | None = None
     try:
         asked = _asked(model, query)
         claim = asked.never if isinstance(asked, Sometimes) else asked
@@ -155,20 +155,20 @@ def _symbolic(
             verdict = _spec_verdict(checker, model, query, asked)
         if hint and not recalled:
             attempted(hint.keep, checker, claim, verdict)
+        accept = checker.acceptor.by_invariant
+        answer = accept(asked, verdict) if isinstance(verdict, Proved) else verdict
     except (Exception, SystemExit) as error:
-        verdict = _unknown("the property could not be checked", error)
+        return Result(query, _unknown(_NOT_CHECKED, error), clock.elapsed(), {})
     is_certified = certify and query.kind is not QueryKind.MUTANT
-    if is_certified and isinstance(verdict, Proved) and asked is not None:
+    if is_certified and isinstance(verdict, Proved) and not isinstance(answer, Unknown):
         try:
             about, path = statement(query), manifest_path(query)
             files = certificate(checker.stored, about, claim, verdict, path)
         except (Exception, SystemExit) as error:
-            verdict = _unknown("proved, but its certificate cannot be written", error)
-    is_settled = isinstance(verdict, Proved | Refuted)
-    cover = asked if is_settled and isinstance(asked, Sometimes) else None
-    plain_answer = answer(verdict, cover)
-    situation = "" if cover is None else cover.name
-    return Result(query, plain_answer, clock.elapsed(), files, situation=situation)
+            answer = _unknown("proved, but its certificate cannot be written", error)
+    is_settled_cover = isinstance(asked, Sometimes) and isinstance(answer, NeverHappens | Refuted)
+    situation = asked.name if is_settled_cover else ""
+    return Result(query, answer, clock.elapsed(), files, situation=situation)
 
 
 def _recalled(hint: Hint, checker: Checker, model: Model, claim: Property) -> Verdict:
@@ -201,12 +201,8 @@ def _for_any_size(
             about, path = statement(query), manifest_path(query)
             files = any_size_certificate(prover.model.stored, about, claim, proof, path)
     except (Exception, SystemExit) as error:
-        return Result(
-            query, _unknown("the property could not be checked", error), clock.elapsed(), {}
-        )
-    names = tuple(lemma.name for lemma in proof.invariant)
-    found = ProofFound(names, engine, sources(proof.invariant))
-    return Result(query, found, clock.elapsed(), files)
+        return Result(query, _unknown(_NOT_CHECKED, error), clock.elapsed(), {})
+    return Result(query, for_any_size(proof, engine), clock.elapsed(), files)
 
 
 def _unknown(what: str, error: BaseException) -> Unknown:

@@ -1,20 +1,20 @@
-"""Decides queries about one system: engines propose answers, and `evidence` checks them."""
+"""Chooses which engines to ask about one system, and in which order."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from itertools import chain
 
+from quorate.checker.accept import PROOF_CHECKER, Acceptor
 from quorate.checker.portfolio import Engines, Unbounded, followed, proved, searched, state_bits
 from quorate.engines import bmc, random_walks
 from quorate.engines.contract import Searcher
 from quorate.engines.system_search import Paths
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.systems import StoredSystem
-from quorate.evidence.obligation import Discharged, Obligation
-from quorate.evidence.proof_checker import ProofChecker
-from quorate.evidence.replay import Replayer, first_state
+from quorate.evidence.obligation import Discharged
+from quorate.evidence.replay import first_state
 from quorate.system import (
     Always,
     Ceases,
@@ -31,11 +31,8 @@ from quorate.system import (
     Unknown,
     Verdict,
 )
-from quorate.system.counting.bit_laws import needs_laws
-from quorate.system.transforms.reduction import reduced
 from quorate.workers.race import LOG, announce
 
-PROOF_CHECKER = "judge"
 NEAR = 6
 """Runs up to this length are searched faster than a proof is found."""
 
@@ -63,9 +60,7 @@ class Checker:
     engines: Engines = field(default_factory=Engines)
     discharged: Discharged = field(default_factory=Discharged)
     """Obligations that were already discharged, for this system or another."""
-    _stages: dict[tuple[Lemma, ...], EvidenceError | None] = field(default_factory=dict)
     _known: tuple[Lemma, ...] | None = None
-    _system_error: tuple[EvidenceError | None, ...] = ()
 
     @property
     def known(self) -> tuple[Lemma, ...]:
@@ -73,9 +68,9 @@ class Checker:
         What could not be checked in time is tried again by the next query."""
         if self._known is None:
             lemmas = tuple(self.system.offered)
-            if lemmas not in self._stages or self._stages[lemmas] is not None:
+            if not self.acceptor.has_accepted(lemmas):
                 lemmas = self.engines.invariants(self.system, lemmas, self.remaining_seconds)
-            if self._error_in_lemmas(lemmas) is not None:
+            if self.acceptor.error_in_lemmas(lemmas) is not None:
                 lemmas = ()
             if self.remaining_seconds() <= 0:
                 return ()
@@ -93,8 +88,13 @@ class Checker:
         """The checked verdict, from a proof or from runs of at most `depth_bound` steps. If the
         offered lemmas are no proof, a counterexample along `path`, if there is one, is enough.
         With `search_first`, a brief search precedes IC3, which suits a claim that should fail."""
-        return self._ill_formed(claim) or self._decided(
-            claim, depth_bound, path, search_first=search_first
+        if ill_formed := self.acceptor.ill_formed(claim):
+            return ill_formed
+        offered = self._offered_proof(claim)
+        if isinstance(offered, Proved):
+            return offered
+        return self._followed(claim, path) or self._not_offered(
+            claim, depth_bound, offered, search_first=search_first
         )
 
     def refute(self, claim: Property, depth_bound: int, path: Sequence[str] = ()) -> Verdict:
@@ -104,34 +104,30 @@ class Checker:
         long as most searches. A counterexample along `path` is enough; if it is short, the search
         tries to find a shorter one.
         """
-        ill_formed = self._ill_formed(claim)
-        if ill_formed is not None:
+        if ill_formed := self.acceptor.ill_formed(claim):
             return ill_formed
-        guided = self._followed(claim, path)
-        if guided is not None:
+        if guided := self._followed(claim, path):
             return self._shortest(claim, guided)
         verdict = self._searched(claim, depth_bound, ())
         if isinstance(verdict, Refuted):
-            return self._checked(claim, verdict)
-        return self._decided(claim, depth_bound)
+            return self.acceptor.checked(claim, verdict)
+        return self.decide(claim, depth_bound)
 
     def find_out(self, claim: Property, depth_bound: int, path: Sequence[str] = ()) -> Verdict:
         """Decides a claim that may or may not hold. If the offered lemmas are no proof, `path` is
         tried and short runs are searched, without lemmas, before any engine is asked for a
         proof."""
-        ill_formed = self._ill_formed(claim)
-        if ill_formed is not None:
+        if ill_formed := self.acceptor.ill_formed(claim):
             return ill_formed
         offered = self._offered_proof(claim)
         if isinstance(offered, Proved):
             return offered
-        guided = self._followed(claim, path)
-        if guided is not None:
+        if guided := self._followed(claim, path):
             return self._shortest(claim, guided)
         half = self._share_of_time(1 / 2)
         near = self._searched(claim, min(depth_bound, NEAR), (), remaining_seconds=half)
         if isinstance(near, Refuted | Proved):
-            return self._checked(claim, near)
+            return self.acceptor.checked(claim, near)
         return self._not_offered(claim, depth_bound, offered)
 
     def reach(
@@ -141,28 +137,25 @@ class Checker:
         that follows `path` if possible. Otherwise it is Proved. With `walk`, random runs are tried
         before a solver is asked, so the run may not be a shortest one."""
         never = cover.never
-        ill_formed = self._ill_formed(never)
-        if ill_formed is not None:
+        if ill_formed := self.acceptor.ill_formed(never):
             return ill_formed
-        if path and all(name in self.system.action for name in path):
-            checked = self._checked(never, self._along(never, path))
-            if isinstance(checked, Refuted):
-                return checked
+        if guided := self._followed(never, path):
+            return guided
         if walk and (walked := self._walked(never)):
             return walked
         first = self.engines.searchers[:1]
-        verdict = self._checked(never, self._searched(never, min(depth_bound, _SHALLOW), (), first))
+        shallow = self._searched(never, min(depth_bound, _SHALLOW), (), first)
+        verdict = self.acceptor.checked(never, shallow)
         unbounded = self._unbounded(never)
         if not isinstance(verdict, Refuted):
             searchers = self._brief(5) if unbounded else None
-            verdict = self._checked(
-                never, self._searched(never, depth_bound, self.known, searchers)
-            )
+            deep = self._searched(never, depth_bound, self.known, searchers)
+            verdict = self.acceptor.checked(never, deep)
         if isinstance(verdict, HoldsTo):
             offered = self._offered_proof(never)
             if isinstance(offered, Proved):
                 return offered
-            proof = self._checked(never, self._asked_for_proof(never))
+            proof = self.acceptor.checked(never, self._asked_for_proof(never))
             if isinstance(proof, Proved):
                 return proof
             if unbounded:
@@ -171,58 +164,30 @@ class Checker:
 
     def confirm(self, claim: Property, proposed: Proved | Refuted) -> Verdict:
         """Return an untrusted verdict if its evidence passes the check, and otherwise Unknown."""
-        return self._ill_formed(claim) or self._checked(claim, proposed)
+        return self.acceptor.ill_formed(claim) or self.acceptor.checked(claim, proposed)
 
     def _walked(self, never: Always) -> Refuted | None:
         """A checked random run that ends in a forbidden state, if one is found soon."""
         run = random_walks.search(
             self.system, never, self._start, self._share_of_time(1 / 4), most_tries=_RANDOM_TRIES
         )
-        return run if run and isinstance(self._checked(never, run), Refuted) else None
+        return run if run and isinstance(self.acceptor.checked(never, run), Refuted) else None
 
     def _share_of_time(self, share: float) -> Callable[[], float]:
         """Counts down this share of the seconds that remain now."""
         kept = (1 - share) * self.remaining_seconds()
         return lambda: self.remaining_seconds() - kept
 
-    def _ill_formed(self, claim: Property) -> Unknown | None:
-        """What is wrong with the system or with the claim itself, None if nothing. This is checked
-        first: without an initial state, a search would find no run and a proof would have no case
-        to consider."""
-        if self._error_in_system is not None:
-            return Unknown(str(self._error_in_system), PROOF_CHECKER)
-        try:
-            self.stored.well_formed.check_claim(claim)
-        except EvidenceError as error:
-            return Unknown(str(error), PROOF_CHECKER)
-        return None
-
-    def _decided(
-        self,
-        claim: Property,
-        depth_bound: int,
-        path: Sequence[str] = (),
-        *,
-        search_first: bool = False,
-    ) -> Verdict:
-        """The offered lemmas are tried first; then provers are asked, and then searchers."""
-        offered = self._offered_proof(claim)
-        if isinstance(offered, Proved):
-            return offered
-        return self._followed(claim, path) or self._not_offered(
-            claim, depth_bound, offered, search_first=search_first
-        )
-
     def _followed(self, claim: Property, path: Sequence[str]) -> Refuted | None:
         """A run along `path` that refutes the claim, if there is one."""
         if not path or any(name not in self.system.action for name in path):
             return None
+        guided: Verdict | None = None
         if isinstance(claim, Always):
-            guided = self._checked(claim, self._along(claim, path))
-        else:
-            guided = self._checked(
-                claim, followed(self.system, claim, path, self.remaining_seconds)
-            )
+            guided = self._paths.follow(claim, path, self.remaining_seconds)
+        if not isinstance(guided, Refuted):
+            guided = followed(self.system, claim, path, self.remaining_seconds)
+        guided = self.acceptor.checked(claim, guided)
         return guided if isinstance(guided, Refuted) else None
 
     def _shortest(self, claim: Property, guided: Refuted) -> Refuted:
@@ -242,7 +207,7 @@ class Checker:
         """The checked answer of the first searcher. It gets little time, since a longer
         counterexample is known already."""
         first, soon = self.engines.searchers[:1], self._share_of_time(1 / 4)
-        return self._checked(claim, self._searched(claim, depth_bound, (), first, soon))
+        return self.acceptor.checked(claim, self._searched(claim, depth_bound, (), first, soon))
 
     def _not_offered(
         self,
@@ -260,7 +225,7 @@ class Checker:
             return shortest if isinstance(shortest, Refuted) else at_rest
         proof = self._asked_for_proof(claim)
         if isinstance(proof, Proved):
-            return self._checked(claim, proof)
+            return self.acceptor.checked(claim, proof)
         unbounded, quick = self._unbounded(claim), None
         if unbounded and not search_first:
             # The brief search uses up its time whenever the claim holds. It still runs if there is
@@ -278,7 +243,7 @@ class Checker:
                 return quick
             why = proof.reason if isinstance(claim, Always) else offered
             return Unknown(f"{why}; {searched.reason}", searched.engine)
-        return self._checked(claim, searched)
+        return self.acceptor.checked(claim, searched)
 
     def _unbounded(self, claim: Property) -> Unbounded | None:
         unbounded = self.engines.unbounded
@@ -329,7 +294,7 @@ class Checker:
         best: Verdict = Unknown("no engine found a proof or a counterexample", PROOF_CHECKER)
         with closing(answers):
             for answer in answers:
-                verdict = self._checked(claim, answer)
+                verdict = self.acceptor.checked(claim, answer)
                 if isinstance(verdict, Proved | Refuted):
                     return verdict
                 if isinstance(verdict, Unknown):
@@ -350,7 +315,7 @@ class Checker:
                 lemmas = self.engines.invariants(
                     self.system, (*known, *guessed), self._share_of_time(1 / 2)
                 )
-                if len(lemmas) > len(known) and self._error_in_lemmas(lemmas) is None:
+                if len(lemmas) > len(known) and self.acceptor.error_in_lemmas(lemmas) is None:
                     known = lemmas
                     yield known, False
         yield known, True
@@ -363,7 +328,8 @@ class Checker:
             return refuted
         search = partial(bmc.search, patience=_SECONDS_TO_SIMPLIFY)
         soon = self._share_of_time(1 / 4)
-        match self._checked(claim, self._searched(claim, steps, self.known, [search], soon)):
+        proposed = self._searched(claim, steps, self.known, [search], soon)
+        match self.acceptor.checked(claim, proposed):
             case Refuted() as simplest:
                 return simplest
             case HoldsTo(depth=depth) if depth == steps - 1:
@@ -375,7 +341,7 @@ class Checker:
         """A run that stands still before the goal of the claim, if one is found soon."""
         if isinstance(claim, LeadsTo):
             for search in self.engines.liveness_searchers:
-                verdict = self._checked(
+                verdict = self.acceptor.checked(
                     claim, search(self.system, claim, self._share_of_time(1 / 4))
                 )
                 if isinstance(verdict, Refuted):
@@ -386,10 +352,12 @@ class Checker:
         """A proof made only of what the author of the model offers, lemmas and perhaps a ranking
         function. If the proof checker rejects it, the error with the largest set of lemmas."""
         error: EvidenceError | None = None
+        engine = "induction" if isinstance(claim, Always | EachStep) else "ranking"
         for lemmas in self._candidate_invariants(claim):
-            error = self._error_in_proof(claim, lemmas)
+            proof = Proved(lemmas, engine)
+            error = self.acceptor.error_in_proof(claim, proof)
             if error is None:
-                return Proved(lemmas, _offered(claim))
+                return proof
         return error
 
     def _candidate_invariants(self, claim: Property) -> Iterator[tuple[Lemma, ...]]:
@@ -447,103 +415,6 @@ class Checker:
                     verdict = verdict or answer
         return verdict or Unknown("no counterexample search was run", PROOF_CHECKER)
 
-    def _along(self, never: Always, path: Sequence[str]) -> Verdict:
-        """A run along `path` that ends in a forbidden state, if there is one."""
-        guided = self._paths.follow(never, path, self.remaining_seconds)
-        if isinstance(guided, Refuted):
-            return guided
-        return followed(self.system, never, path, self.remaining_seconds)
-
-    def _checked(self, claim: Property, verdict: Verdict) -> Verdict:
-        """The verdict if its evidence passes the check, otherwise Unknown with the reason."""
-        match verdict:
-            case Proved(reduced=True):
-                checker, asked = self._reduced(claim)
-                failure = checker._error_in_proof(asked, verdict.invariant)
-            case Proved():
-                failure = self._error_in_proof(claim, verdict.invariant)
-            case Refuted(trace=trace):
-                failure = None
-                try:
-                    self._replayer.replay_refutation(trace, claim)
-                except EvidenceError as error:
-                    failure = error
-            case HoldsTo() | Unknown():
-                return verdict
-        if failure is None:
-            return verdict
-        return Unknown(
-            f"the result from {verdict.engine} failed independent validation: {failure}",
-            verdict.engine,
-        )
-
-    def _reduced(self, claim: Property) -> tuple["Checker", Always]:
-        """The same query about the reduced system, which is built again, independently of the
-        engine."""
-        transform = reduced(self.system, claim)
-        checker = Checker(transform.system, self.remaining_seconds, self.engines, self.discharged)
-        return checker, transform.claim
-
-    def _error_in_proof(
-        self, claim: Property, invariant: tuple[Lemma, ...]
-    ) -> EvidenceError | None:
-        """What is wrong with a proof, None if nothing."""
-        failure = self._error_in_system or self._error_in_lemmas(invariant)
-        if failure is not None:
-            return failure
-        return self._error_in_obligations(
-            self.stored.obligations.claim(claim, invariant), invariant
-        )
-
-    @property
-    def _error_in_system(self) -> EvidenceError | None:
-        """What is wrong with the system itself, None if nothing. It is checked
-        once; what could not be checked in time is tried again by the next query."""
-        if not self._system_error:
-            failure: EvidenceError | None
-            try:
-                self.stored.well_formed.check_system()
-            except EvidenceError as error:
-                failure = error
-            else:
-                failure = self._error_in_obligations([self.stored.obligations.start])
-            if failure is not None and self.remaining_seconds() <= 0:
-                return failure
-            self._system_error = (failure,)
-        return self._system_error[0]
-
-    def _error_in_lemmas(self, invariant: tuple[Lemma, ...]) -> EvidenceError | None:
-        """What is wrong with an invariant, None if nothing. Stages that several
-        queries use are checked once."""
-        try:
-            self.stored.well_formed.check_lemmas(invariant)
-        except EvidenceError as error:
-            return error
-        for stage in sorted({lemma.stage for lemma in invariant}):
-            assumed = tuple(lemma for lemma in invariant if lemma.stage <= stage)
-            if assumed not in self._stages:
-                failure = self._error_in_obligations(
-                    self.stored.obligations.stage(assumed), assumed
-                )
-                if failure is not None and self.remaining_seconds() <= 0:
-                    return failure
-                self._stages[assumed] = failure
-            if self._stages[assumed] is not None:
-                return self._stages[assumed]
-        return None
-
-    def _error_in_obligations(
-        self, obligations: Iterable[Obligation], lemmas: Sequence[Lemma] = ()
-    ) -> EvidenceError | None:
-        if self.remaining_seconds() <= 0:
-            return EvidenceError("timed out before the result could be validated")
-        try:
-            by_laws = needs_laws(self.system, lemmas)
-            self._proof_checker.check(obligations, self.remaining_seconds, by_laws=by_laws)
-        except EvidenceError as error:
-            return error
-        return None
-
     @cached_property
     def _start(self) -> State:
         return first_state(self.system, {})
@@ -553,29 +424,16 @@ class Checker:
         return Paths(self.system)
 
     @cached_property
-    def _replayer(self) -> Replayer:
-        return Replayer(self.system)
+    def acceptor(self) -> Acceptor:
+        return Acceptor(self.system, self.remaining_seconds, self.discharged)
 
-    @cached_property
+    @property
     def stored(self) -> StoredSystem:
         """The system, with the obligations of proofs about it."""
-        return StoredSystem(self.system, self.discharged)
-
-    @cached_property
-    def _proof_checker(self) -> ProofChecker:
-        return ProofChecker(self.system.definitions, self.discharged)
+        return self.acceptor.stored
 
 
 def _by_stages(offered: Sequence[Lemma]) -> Iterator[tuple[Lemma, ...]]:
     """The lemmas up to each stage."""
     for stage in sorted({lemma.stage for lemma in offered}):
         yield tuple(lemma for lemma in offered if lemma.stage <= stage)
-
-
-def _offered(claim: Property) -> str:
-    """The name in reports of a proof that only uses what the author of a model offers."""
-    match claim:
-        case Always() | EachStep():
-            return "induction"
-        case LeadsTo() | Ceases():
-            return "ranking"

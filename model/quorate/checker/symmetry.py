@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from quorate._compat import protocol_method
+from quorate.checker.accept import by_equivalence
 from quorate.checker.failures import what_and_where
 from quorate.checker.model import SymmetryClass
 from quorate.checker.query import Answer, Query
@@ -43,12 +44,7 @@ class Representatives:
             query = self.queries[place]
             answer = _in_names_of(query, result)
             yield Result(
-                query,
-                answer,
-                0.0,
-                {},
-                decided_as=result.query,
-                situation=result.situation,
+                query, answer, 0.0, {}, decided_as=result.query, situation=result.situation
             )
 
 
@@ -80,7 +76,7 @@ def _symmetry_class(query: Query) -> SymmetryClass | None:
 
 def _in_names_of(query: Query, result: Result) -> Answer:
     """The answer to `query`, taken from a query that differs only in names."""
-    answer = result.answer
+    answer = by_equivalence(query, result.query, result.answer)
     if not isinstance(answer, Refuted):
         return answer
     try:

@@ -9,10 +9,11 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from quorate.checker.accept import by_exhaustion, for_any_size
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.certify import manifest_path, statement
 from quorate.checker.claim import Expectation
-from quorate.checker.inferred import Safety, sources
+from quorate.checker.inferred import Safety
 from quorate.checker.model import Model
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import MODEL, Result
@@ -255,7 +256,7 @@ class ExplicitBatch:
         if not isinstance(verdict, Exhausted):
             return Result(query, verdict, 0.0, {})
         tried = tuple(self.python.model.tried)
-        proof = ProofFound((), ENGINE, (), verdict.states, verdict.symmetry, tried)
+        proof = by_exhaustion(verdict, tried)
         if not self.certify or query.expectation is Expectation.OPEN:
             return Result(query, proof, 0.0, {})
         about = statement(query)
@@ -313,11 +314,8 @@ def _for_any_size(query: Query) -> AnySizeSpecModel | None:
 
 def _proved(prover: AnySizeProver, query: Query, claim: Safety) -> Result:
     verdict = prover.prove(claim)
-    if isinstance(verdict, Unknown):
-        return Result(query, verdict, 0.0, {})
-    proof, engine = verdict
-    names = tuple(lemma.name for lemma in proof.invariant)
-    return Result(query, ProofFound(names, engine, sources(proof.invariant)), 0.0, {})
+    answer = verdict if isinstance(verdict, Unknown) else for_any_size(*verdict)
+    return Result(query, answer, 0.0, {})
 
 
 def _is_open(result: Result) -> bool:
