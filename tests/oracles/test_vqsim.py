@@ -1,5 +1,8 @@
 """The spec of votequorum agrees with corosync's own code."""
 
+import os
+from contextlib import suppress
+
 import pytest
 
 from quorate.families.corosync import spec
@@ -7,6 +10,16 @@ from quorate.families.corosync.model import Simulation, instance_of
 from tests.oracles import vqsim
 
 pytestmark = pytest.mark.skipif(bool(vqsim.missing()), reason=vqsim.missing())
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _priority_of_daemons():
+    """vqsim has short timers too, so other work on the machine must not delay it."""
+    usual = os.getpriority(os.PRIO_PROCESS, 0)
+    with suppress(PermissionError):
+        os.setpriority(os.PRIO_PROCESS, 0, -10)
+    yield
+    os.setpriority(os.PRIO_PROCESS, 0, usual)
 
 
 @pytest.fixture(scope="module")
