@@ -2,6 +2,7 @@
 # contain spaces.
 
 PYTHON ?= python3
+SWEEP ?= 10
 VENV := .venv
 
 # These files record what is installed: quorate, the development tools and the site generator.
@@ -99,7 +100,7 @@ types-windows: $(READY)
 
 # tests/sweeping.py marks what this runs. tests/cli checks a cluster of each family.
 sweep: $(READY)
-	QUORATE_SWEEP=10 $(PYTEST) -m 'swept or drawn or hypothesis'
+	QUORATE_SWEEP=$(SWEEP) $(PYTEST) -m 'swept or drawn or hypothesis'
 	QUORATE_START_METHOD=spawn $(PYTEST) -m 'not swept' tests/checker tests/cli
 
 # tests/oracles/README.md has the long runs. These tests mostly wait, so three processes suit any

@@ -11,6 +11,8 @@ from tests.cli.test_default_output import height
 from tests.spec_examples import FOLDER
 from tests.sweeping import more
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 DESIGNS = (
     "availability-group",
     "availability-group-dr",

@@ -19,7 +19,7 @@ from quorate.report.text.what_if import FinalStep
 from tests.families.corosync import clusters
 from tests.families.proxmox import configs
 from tests.oracles import databases
-from tests.sweeping import one_in
+from tests.sweeping import TIMES, more
 
 
 def votes(draw):
@@ -133,7 +133,7 @@ def violates(result, steps, outcome):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("asked_once")
-@pytest.mark.parametrize("seed", one_in(250, range(500)))
+@pytest.mark.parametrize("seed", [0, *more(range(1, TIMES))])
 @pytest.mark.parametrize("kind", GENERATORS)
 def test_a_property_is_refuted_exactly_if_some_outcome_violates_it(tmp_path, kind, seed):
     family, config = family_named(kind), GENERATORS[kind](Random(seed), tmp_path)

@@ -10,7 +10,7 @@ import quorate
 from quorate.analysis.loading import load_together
 from tests.cli.running import quorate as run
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 INCIDENTS = Path(__file__).parents[2] / "proofs" / "incidents"
 FAMILIES = Path(quorate.__file__).parent / "families"

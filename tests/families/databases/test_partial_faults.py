@@ -31,6 +31,9 @@ from tests.families.databases.test_placement import (
     running,
     what_if,
 )
+from tests.sweeping import swept
+
+pytestmark = pytest.mark.usefixtures("asked_once")
 
 PAIR, THREE = (cluster(Etcd, map(Host, names)) for names in ("ab", "abc"))
 ZONES = cluster(Etcd, (Host(name, site=site) for name, site in zip("abc", "xyz", strict=True)))
@@ -144,7 +147,14 @@ def test_three_members_have_every_property_and_every_mutant_is_refuted():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("loaded", [PAIR, running(), running(machines="11223")])
+@pytest.mark.parametrize(
+    "loaded",
+    [
+        pytest.param(PAIR, marks=swept),
+        running(),
+        pytest.param(running(machines="11223"), marks=swept),
+    ],
+)
 def test_the_properties_agree_with_what_if(loaded):
     machines = loaded.config.machines or loaded.config.names
     for fault, steps in {
@@ -160,7 +170,10 @@ def test_the_properties_agree_with_what_if(loaded):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", [Etcd, Patroni, Sentinel])
-@pytest.mark.parametrize("steps", [("freeze a", "thaw a", "switchover"), ("cut b c", "crash a")])
+@pytest.mark.parametrize(
+    "steps",
+    [("freeze a", "thaw a", "switchover"), pytest.param(("cut b c", "crash a"), marks=swept)],
+)
 def test_required_steps_agree_with_what_if(kind, steps):
     loaded = cluster(kind, map(Host, "abc"), promises=Promises(what_if=(("s", steps),)))
     expected = "proved" if stays_up(loaded, *steps) else "refuted"

@@ -15,6 +15,7 @@ from tests.families.databases.test_patroni_dcs import (
     consuls,
     members,
 )
+from tests.sweeping import swept
 
 ASYNC = PATRONI | listing("Leader", "Replica", "Replica")
 SYNC = patroni_files(3, SYNCHRONOUS) | listing("Leader", "Sync Standby", "Replica")
@@ -89,12 +90,14 @@ NO_TIMEOUT = added(SYNC, "postgresql: {parameters: {wal_sender_timeout: 0}}", "p
         (watchdog("hardware", -1), "no-dual-activity-after-freeze", "proved"),
         (watchdog("hardware", -1), "no-lost-write-after-freeze", "refuted"),
         (watchdog("software"), "no-dual-activity-after-kill", "proved"),
-        (QUORUM, "no-lost-write-after-cut", "unknown"),
+        pytest.param(QUORUM, "no-lost-write-after-cut", "unknown", marks=swept),
         (ETCD_ON_H3, "survives-rolling-restart", "refuted"),
         (EXTERNAL, "survives-freeze", "proved on condition"),
         (RAFT_PAIR, "survives-kill", "refuted"),
         (RAFT_TRIO, "survives-kill", "proved on condition"),
-        (compose("consul: {host: c1}", **consuls(3)), "survives-kill", "refuted"),
+        pytest.param(
+            compose("consul: {host: c1}", **consuls(3)), "survives-kill", "refuted", marks=swept
+        ),
         (members(ENSEMBLE, ENSEMBLE), "survives-cut", "unknown"),
     ],
 )

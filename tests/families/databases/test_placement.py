@@ -23,6 +23,9 @@ from quorate.families.patroni.family import Patroni
 from quorate.families.sentinel.config import Monitor, SentinelCluster, Server
 from quorate.families.sentinel.family import Sentinel
 from quorate.report.html.faults import single_faults
+from tests.sweeping import one_in
+
+pytestmark = pytest.mark.usefixtures("asked_once")
 
 THREE, FIVE = tuple("abc"), tuple("abcde")
 CRASH, SITE = "survives-crash(1)", "survives-site(1)"
@@ -88,21 +91,24 @@ def placements(count):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "names", "limits", "faults"),
-    [
-        *product([Etcd, Patroni, Sentinel], [THREE], [[], [Limit(THREE)]], [["crash"]]),
-        *product([Patroni, Sentinel], [FIVE], [[Limit(FIVE, 2)]], [["crash"]]),
-        *product(
-            [Etcd],
-            [FIVE],
-            [
-                [Limit(FIVE)],
-                [Limit(FIVE, 2, "zone")],
-                [Limit(THREE)],
-                [Limit(THREE), Limit(("d", "e"))],
-            ],
-            [["crash"], ["isolation"], ["isolation", "crash"]],
-        ),
-    ],
+    one_in(
+        5,
+        [
+            *product([Etcd, Patroni, Sentinel], [THREE], [[], [Limit(THREE)]], [["crash"]]),
+            *product([Patroni, Sentinel], [FIVE], [[Limit(FIVE, 2)]], [["crash"]]),
+            *product(
+                [Etcd],
+                [FIVE],
+                [
+                    [Limit(FIVE)],
+                    [Limit(FIVE, 2, "zone")],
+                    [Limit(THREE)],
+                    [Limit(THREE), Limit(("d", "e"))],
+                ],
+                [["crash"], ["isolation"], ["isolation", "crash"]],
+            ),
+        ],
+    ),
 )
 def test_one_query_agrees_with_simulating_every_placement(kind, names, limits, faults):
     loaded = pods(kind, names, *limits)

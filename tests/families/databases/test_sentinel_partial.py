@@ -22,6 +22,9 @@ from tests.families.databases.test_placement import (
     stays_up,
     what_if,
 )
+from tests.sweeping import swept
+
+pytestmark = pytest.mark.usefixtures("asked_once")
 
 
 def redis(servers="abc", sentinels="abc", quorum=2, **settings):
@@ -130,7 +133,7 @@ def test_the_proofs_and_their_mutants():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("loaded", [PAIR, running(Sentinel)])
+@pytest.mark.parametrize("loaded", [PAIR, pytest.param(running(Sentinel), marks=swept)])
 def test_the_properties_agree_with_what_if(loaded):
     machines = loaded.config.machines or loaded.config.names
     for fault, steps in {

@@ -6,6 +6,8 @@ import pytest
 
 import quorate
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 CASES = Path(__file__).parents[2] / "testdata" / "deployments"
 SURVIVES_A_CRASH = {
     "folders-named-by-address": False,

@@ -5,6 +5,9 @@ import yaml
 
 import quorate
 from tests.families.databases.inputs import unknown
+from tests.sweeping import one_in
+
+pytestmark = pytest.mark.usefixtures("asked_once")
 
 TERM = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "db"}}}
 APART = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [TERM]}}
@@ -56,7 +59,7 @@ def test_two_separated_members_are_too_few_only_if_they_vote(load):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("programs", FAMILIES)
+@pytest.mark.parametrize("programs", one_in(3, FAMILIES))
 def test_advice_separates_the_pods_but_proves_nothing(folder, programs):
     repair = quorate.advise(folder(pods(programs))).repairs[0]
     assert repair.verdicts["survives-crash(1)"] == ("REFUTED in 1 step", "UNKNOWN")

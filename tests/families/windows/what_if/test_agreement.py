@@ -16,7 +16,7 @@ from quorate.families.windows.readers import parse_native
 from tests.families.windows.groups.plain_groups import PlainGroups
 from tests.families.windows.what_if.clusters import answer, cluster_file
 from tests.families.windows.what_if.test_roles import ORDER
-from tests.sweeping import more
+from tests.sweeping import TIMES, more
 
 pytestmark = pytest.mark.slow
 
@@ -137,7 +137,7 @@ def assert_is_an_outcome(text, result):
         assert any(allows(service, role.owner, online=online) for service in services)
 
 
-@pytest.mark.parametrize("seed", [*range(4), *more(range(4, 500))])
+@pytest.mark.parametrize("seed", [*range(4), *more(range(4, 10 * TIMES))])
 def test_what_if_agrees_with_the_verdicts_of_check(seed, tmp_path):
     text, path = generated(seed), tmp_path / "cluster.toml"
     path.write_text(text, encoding="utf-8")
