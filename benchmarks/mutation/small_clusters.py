@@ -42,8 +42,10 @@ REFUTED = {
     "two-providers": (
         *("served-again", "not-left-failed", "comes-back-after-crash", "can-be-drained"),
         "no-dual-activity",
+        # A drain also chooses its target here, for which this claim states no condition.
+        "incident-can-happen(one-drain)",
     ),
-    "two-sets": ("comes-back-after-crash", "no-dual-activity"),
+    "two-sets": ("comes-back-after-crash", "can-be-drained", "no-dual-activity"),
     "two-volumes": ("no-dual-activity",),
 }
 """Claims that these designs do not keep even with the rules unbroken. They notice nothing there."""
