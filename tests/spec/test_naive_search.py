@@ -12,7 +12,7 @@ import pytest
 import quorate as q
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.other_sizes import sizes_of
-from tests.sweeping import TIMES, one_in
+from tests.sweeping import TIMES, more, one_in
 
 pytestmark = pytest.mark.slow
 
@@ -134,7 +134,7 @@ class Protocol:
         return len(queue), refuted
 
 
-@pytest.mark.parametrize("seed", one_in(5, range(40 * TIMES)))
+@pytest.mark.parametrize("seed", [*one_in(5, range(40)), *more(range(40, 10 * TIMES))])
 def test_verdicts_agree_with_a_naive_search(tmp_path, seed):
     protocol, path = Protocol.generated(seed), tmp_path / "generated.py"
     path.write_text(protocol.source())

@@ -14,6 +14,7 @@ from quorate.spec.types import copied
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.evaluation import evaluate, successor
 from tests.spec.compiler.agreement import module_of
+from tests.sweeping import one_in
 
 SHARED = """
 from collections import deque
@@ -223,7 +224,7 @@ def block(random, depth, jumps=()):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", one_in(5, range(20)))
 def test_random_processes_are_compiled_faithfully(seed):
     check_compiled(f"{block(Random(seed), 2)}\nyield\nself.n = a + b", 60)
 

@@ -10,6 +10,8 @@ from quorate.checker.parallel.run import Limits
 from tests.families.windows.what_if.clusters import cluster_file as cluster
 from tests.families.windows.what_if.clusters import summaries
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 DOCS = Path(__file__).parents[3] / "docs"
 RULE = r"\b[A-Z]+\d+\b"
 

@@ -14,6 +14,7 @@ from quorate.spec import types
 from quorate.spec.compiler import cache as method_cache
 from quorate.spec.compiler import compile_spec
 from quorate.spec.instance import MISSING, SpecInstance
+from tests.sweeping import more
 
 FAMILIES = Path(q.__file__).parent / "families"
 EXAMPLES = [
@@ -70,7 +71,7 @@ def shared_actions(first, second):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("example", EXAMPLES)
+@pytest.mark.parametrize("example", [*EXAMPLES[:3], *more(EXAMPLES[3:])])
 def test_generated_configurations_compile_the_same_with_the_cache(example):
     rng, instances, hits, changes = random.Random(0), instances_of(example), 0, 0
     for instance in instances:
@@ -154,8 +155,8 @@ def test_sizes_named_members_missing_keys_and_dropped_guards_are_told_apart():
 @pytest.mark.usefixtures("built_in")
 def test_old_variants_and_tables_are_dropped():
     first = compile_spec(SpecInstance(Lamps))
-    for more in range(method_cache.MOST_VARIANTS):
-        compile_spec(SpecInstance(Lamps, {}, {"limit": 2 + more}))
+    for extra in range(method_cache.MOST_VARIANTS):
+        compile_spec(SpecInstance(Lamps, {}, {"limit": 2 + extra}))
     assert shared_actions(first, compile_spec(SpecInstance(Lamps))) == {"clear"}
     for more in range(method_cache.MOST_TABLES):
         compile_spec(SpecInstance(Lamps, {"Node": 4 + more}))

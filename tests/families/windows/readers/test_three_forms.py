@@ -7,6 +7,8 @@ import pytest
 import quorate
 from quorate.families.windows.readers import read_cluster
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 OUTSIDE, VOLUME = r"\\fs.corp.example\w", r"C:\ClusterStorage\V1"
 MACHINE, CONFIGURATION = "Virtual Machine APP", "Virtual Machine Configuration APP"
 NEW = "New-Cluster LAB -Node A.corp.example,B.corp.example -NoStorage\n"

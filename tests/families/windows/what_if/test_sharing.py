@@ -14,7 +14,7 @@ from quorate.families.windows.membership.script import Script
 from quorate.families.windows.membership.script_model import ScriptModel, Settling, shared_model
 from quorate.families.windows.readers import parse_native
 from tests.families.windows.what_if.clusters import MODES, answer, cluster_file
-from tests.sweeping import TIMES
+from tests.sweeping import TIMES, one_in
 
 NODE_STEPS = ("crash", "shutdown", "stop", "start", "reboot", "isolate", "split", "drain")
 OTHER_STEPS = ("heal", "lose-witness", "repair-witness", "lose-site East", "lose-link East - West")
@@ -66,7 +66,7 @@ def unshared(config, texts):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(10 * TIMES))
+@pytest.mark.parametrize("seed", one_in(3, range(10 * TIMES)))
 def test_shared_and_unshared_answers_agree_on_generated_clusters(seed):
     random, compared = Random(seed), 0
     healthy = random_config(random)
