@@ -158,8 +158,8 @@ def test_old_variants_and_tables_are_dropped():
     for extra in range(method_cache.MOST_VARIANTS):
         compile_spec(SpecInstance(Lamps, {}, {"limit": 2 + extra}))
     assert shared_actions(first, compile_spec(SpecInstance(Lamps))) == {"clear"}
-    for more in range(method_cache.MOST_TABLES):
-        compile_spec(SpecInstance(Lamps, {"Node": 4 + more}))
+    for extra in range(method_cache.MOST_TABLES):
+        compile_spec(SpecInstance(Lamps, {"Node": 4 + extra}))
     assert not shared_actions(first, compile_spec(SpecInstance(Lamps)))
 
 
