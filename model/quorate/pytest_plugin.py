@@ -3,10 +3,12 @@
 A file or cluster folder is collected if it is given on the command line or matches a pattern in the
 `quorate_files` setting. Files that belong to one cluster are collected together.
 
-A test fails if a required property is refuted, and shows the counterexample. It also fails if the
-result is unknown. It is skipped if the property's scenario is unreachable. A property that is not
-required passes, with its verdict in the report. An accepted finding is an expected failure.
+A test fails if its property would make `quorate check` fail, and an accepted finding is an expected
+failure. The warnings and conditions of each cluster follow the test results.
 """
+
+# pytest loads this module in every project, so quorate is imported only when it is needed.
+# ruff: noqa: PLC0415
 
 import os
 import re
@@ -20,13 +22,12 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-import quorate
 from quorate.errors import InputError
 from quorate.text import inert
 
 if TYPE_CHECKING:
     from quorate.checker.family import Loaded
-    from quorate.checker.results import Result
+    from quorate.report.findings import Report
 
 SUFFIXES = {".toml", ".json"}
 """Files that are collected whatever is in them, so that a mistake in one is reported."""
@@ -39,8 +40,11 @@ _CLUSTER = re.compile(
 _LOOKED_AT = 256 * 1024
 _MOST_LEVELS = 4
 
-_SPEC = re.compile(rb"^class \w+\(.*\b(Spec|violates)\b", re.MULTILINE)
-_TESTS = re.compile(rb"^((async )?def test|class Test|CLAIMS\b)", re.MULTILINE)
+_DEFINITIONS = re.compile(rb"^\s*class \S+\s*\(|^CLAIMS\b", re.MULTILINE)
+_TESTS = re.compile(rb"^((async )?def test|class Test\w*:|class .*TestCase)", re.MULTILINE)
+
+_OVERVIEW = "quorate"
+"""The test property that carries a cluster's report, also from a worker of pytest-xdist."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -66,6 +70,20 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
     # pytest gives all files outside its root folder the same empty id.
     nodeid = (shown.relative_to(root) if shown.is_relative_to(root) else shown).as_posix()
     return ClusterFile.from_parent(parent, path=file_path, nodeid=_one_line(nodeid), found=found)
+
+
+def pytest_terminal_summary(terminalreporter: Any) -> None:
+    """Print each cluster's report, because a passing test would hide warnings and conditions."""
+    overviews = {
+        text
+        for reports in terminalreporter.stats.values()
+        for report in reports
+        for name, text in getattr(report, "user_properties", ())
+        if name == _OVERVIEW
+    }
+    if overviews:
+        terminalreporter.section("quorate")
+        terminalreporter.line("\n\n".join(sorted(overviews)))
 
 
 @dataclass(frozen=True)
@@ -95,7 +113,7 @@ class _Finder:
         is_named, is_matched = self.session.isinitpath(path), self._matches(path)
         alone = _Found(path, (path,))
         if path.suffix == ".py":
-            return alone if (is_named or is_matched) and _defines_specs(path) else None
+            return alone if (is_named or is_matched) and self._may_define_specs(path) else None
         if is_named and path in self._named_clusters:
             return self._named_clusters[path]
         if is_named:
@@ -113,6 +131,20 @@ class _Finder:
             )
             warnings.warn(pytest.PytestWarning(_one_line(f"{path}: {reason}")), stacklevel=1)
         return alone if is_matched and path.suffix in SUFFIXES else None
+
+    def _may_define_specs(self, path: Path) -> bool:
+        """Whether to load a Python file as `check` does, which then finds its specs, if any.
+
+        A test module must not run twice, and the specs inside it are fixtures.
+        """
+        source = path.read_bytes()
+        has_test_name = any(map(path.match, self.config.getini("python_files")))
+        if b"quorate" in source:
+            is_test_module = has_test_name and bool(_TESTS.search(source))
+        else:
+            is_test_module = has_test_name or b"def test" in source
+        is_support = path.name in {"conftest.py", "setup.py", "__init__.py"}
+        return bool(_DEFINITIONS.search(source)) and not (is_test_module or is_support)
 
     def _matches(self, path: Path) -> bool:
         return any(fnmatch(path.name, pattern) for pattern in self.patterns)
@@ -135,8 +167,8 @@ class _Finder:
         """Map each command-line path to its cluster, grouping files as `check` does."""
         if not any(_looks_like_cluster(path) for path in self._named if path.suffix != ".toml"):
             return {}
-        from quorate.checker.family import head_of  # noqa: PLC0415
-        from quorate.checker.installed import families  # noqa: PLC0415
+        from quorate.checker.family import head_of
+        from quorate.checker.installed import families
 
         *others, default = families().values()
         rest, clusters = self._named, dict[Path, _Found]()
@@ -182,7 +214,7 @@ class _Finder:
 
     def _clusters_in(self, folder: Path, with_default: bool) -> dict[Path, _Found]:
         """Map each file to its cluster, discovering clusters as `audit` does."""
-        from quorate.checker.installed import families  # noqa: PLC0415
+        from quorate.checker.installed import families
 
         *others, default = families().values()
         rest, clusters = sorted(filter(os.path.isfile, folder.glob("[!.]*"))), dict[Path, _Found]()
@@ -224,15 +256,6 @@ def _looks_like_cluster(path: Path) -> bool:
         return False
 
 
-def _defines_specs(path: Path) -> bool:
-    """Detect specs from the source text, to avoid running a test module twice.
-
-    Specs inside a test module are fixtures.
-    """
-    source = path.read_bytes()
-    return b"quorate" in source and bool(_SPEC.search(source)) and not _TESTS.search(source)
-
-
 class OtherFile(pytest.File):
     """A further file of a cluster. pytest stops at a named file that nothing collects."""
 
@@ -246,17 +269,22 @@ class ClusterFile(pytest.File):
     def __init__(self, *, found: _Found, **arguments: Any) -> None:
         super().__init__(**arguments)
         self.found = found
+        self.has_reported = False
 
     @cached_property
     def loaded(self) -> "Loaded[Any]":
-        from quorate.analysis.loading import load_all  # noqa: PLC0415
+        from quorate.analysis.loading import load_all
 
         [loaded] = load_all(self.found.paths, self.found.supplement)
         return loaded
 
     def collect(self) -> Iterator["ClaimItem"]:
+        from quorate.checker.claim_files import NoClaimsError
+
         try:
             loaded = self.loaded
+        except NoClaimsError:
+            return
         except InputError as error:
             raise self.CollectError(_one_line(str(error))) from None
         for claim in loaded.family.claims(loaded.config):
@@ -267,15 +295,14 @@ class ClusterFile(pytest.File):
             yield item
 
     @cached_property
-    def results(self) -> "Sequence[Result]":
-        """The results of the selected properties and their covers. Unused acceptances warn."""
+    def report(self) -> "Report":
+        """The report of `check` about the properties whose tests were selected."""
+        from quorate.analysis.check import check_titles
+
         items = [item for item in self.session.items if isinstance(item, ClaimItem)]
-        titles = [item.title for item in items if item.parent is self]
-        paths, supplement = self.found.paths, self.found.supplement
-        [checked] = quorate.check(*paths, claims=titles, supplement=supplement).clusters
-        for note in checked.loaded.notes[len(self.loaded.notes) :]:
-            self.warn(pytest.PytestWarning(_one_line(f"{note.where}: {note.text}")))
-        return checked.results
+        return check_titles(
+            self.loaded, {item.title for item in items if item.parent is self}
+        ).report
 
 
 class ClaimItem(pytest.Item):
@@ -287,26 +314,29 @@ class ClaimItem(pytest.Item):
     """The spec and its size; empty for a cluster."""
 
     def runtest(self) -> None:
+        from quorate.checker.results import Mark
+        from quorate.report.text.summary import case_text, overview
+
+        report = self.parent.report
+        if not self.parent.has_reported:
+            self.user_properties.append((_OVERVIEW, inert(overview(report))))
+            self.parent.has_reported = True
         results = [
-            r
-            for r in self.parent.results
-            if r.claim.title == self.title
-            and self.subject in {"", r.claim.subject.name}
-            and not r.is_implied
+            result
+            for result in report.results
+            if result.claim.title == self.title and self.subject in {"", result.claim.subject.name}
         ]
-        if self.subject and not results:
+        if not results:
             pytest.skip("the property is already refuted at a smaller size")
-        if any(not r.is_promised and r.verdict == "never reached" for r in results if r.is_claim):
+        mark, text = Mark.worst(results), inert("\n\n".join(case_text(report, r) for r in results))
+        if mark in {Mark.FAIL, Mark.UNKNOWN}:
+            raise ClaimFailed(text)
+        if mark is Mark.ACCEPTED:
+            pytest.xfail(_one_line(f"accepted: {results[0].accepted}"))
+        if mark is Mark.WARNING and results[0].verdict == "never reached":
             pytest.skip("this can never happen")
-        outcomes = {result.outcome for result in results}
-        if outcomes & {quorate.Outcome.NOT_AS_EXPECTED, quorate.Outcome.UNDECIDED}:
-            raise ClaimFailed("\n\n".join(map(_explanation, results)))
-        for result in (result for result in results if result.accepted):
-            pytest.xfail(_one_line(f"accepted: {result.accepted}"))
-        if quorate.Outcome.NEVER_HAPPENS in outcomes:
-            pytest.skip(_one_line("; ".join(result.reason for result in results)))
-        if quorate.Outcome.OPEN in outcomes:
-            self.add_report_section("call", "found", "\n\n".join(map(_explanation, results)))
+        if mark is not Mark.PASS or results[0].qualifiers:
+            self.add_report_section("call", "found", text)
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], *args: Any) -> Any:
         if isinstance(excinfo.value, ClaimFailed):
@@ -319,15 +349,6 @@ class ClaimItem(pytest.Item):
 
 class ClaimFailed(Exception):
     """Raised with a full explanation when a property's verdict is unexpected or unknown."""
-
-
-def _explanation(result: "Result") -> str:
-    lines = [f"{result.title}: {result.verdict_text}"]
-    lines += [result.reason] if result.reason else []
-    if result.run is not None:
-        lines = [result.run.text]
-        lines += result.run.replay
-    return "\n".join(map(_one_line, "\n".join(lines).split("\n")))
 
 
 def _one_line(text: str) -> str:

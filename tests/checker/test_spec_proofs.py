@@ -111,7 +111,7 @@ def test_a_deadlock_is_found_or_ruled_out_or_reported_as_open(check, guard, warn
     results = check(COUNTER.format(guard=guard))
     warnings = [remark for remark in specs.remarks(results) if "deadlock" in remark]
     assert [remark.startswith(warning) for remark in warnings] == ([True] if warning else [])
-    assert ("(1 warning)" in specs.verdict_line(results)) == bool(warning)
+    assert ("(1 warning)" in specs.tally(results)) == bool(warning)
 
 
 @pytest.mark.parametrize("goal", ["self.n == 2", "not q.enabled(self)"])

@@ -177,11 +177,9 @@ def test_a_folder_without_clusters_is_refused(tmp_path):
 def test_a_cluster_that_passes_shows_the_warnings_of_check(tmp_path):
     file, out = tmp_path / "three.toml", tmp_path / "out"
     _write(file, SOUND.format(name="First", a="A").replace("survives.any_two = false\n", ""))
-    warned = re.findall(r"^warning .*\[(.*)\]", quorate("check", file).stdout, re.M)
-    assert warned == ["survives-two-harmless-faults"]
-    question = "Does the cluster survive two individually harmless faults?"
+    [warning] = re.findall(r"^warning +(.*) \[survives-two", quorate("check", file).stdout, re.M)
     for _ in ("decided", "stored"):
         text = " ".join(quorate("audit", tmp_path, "-o", out).stdout.split())
         assert "1 PASS" in text
         for shown in (text, (out / "index.html").read_text(encoding="utf-8")):
-            assert re.findall(r"Warning: (.*?\?)", shown) == [question]
+            assert re.findall(r"Warning: (.*?\.)", shown) == [warning]

@@ -82,7 +82,7 @@ def test_each_format_has_what_was_found(left):
     ]
     assert failed == refuted
     comment = (folder / "out/comment.md").read_text(encoding="utf-8")
-    assert comment.count("| **NO** |") == len(refuted)
+    assert comment.count("**Fail:**") == len(refuted)
     assert run.stderr.count("::error file=cluster.toml,line=") == len(refuted)
 
 

@@ -12,10 +12,10 @@ import pytest
 import quorate as api
 from quorate.checker.results import Result
 from quorate.checker.selection import Selection
+from quorate.report.builder import questions
 from quorate.report.formats.annotations import annotations
 from quorate.report.formats.schema import results_schema
 from quorate.report.reports import Checked, CheckReport
-from quorate.report.text.questions import questions
 from quorate.report.text.summary import verdict_line
 from quorate.system import Unknown
 from tests.cli.running import CLUSTERS, quorate, refused
@@ -106,7 +106,7 @@ def test_undecided_claims_that_a_plain_check_leaves_out_fail_nothing(path):
     results = [result for result in results if result.is_modelled]
     report = CheckReport([Checked(loaded, results)])
     assert (report.exit_code, questions(results)) == (0, [])
-    assert verdict_line(report).startswith("PASS")
+    assert verdict_line(report.reports).startswith("PASS")
 
 
 @pytest.mark.parametrize(
@@ -146,13 +146,13 @@ def test_accepted_finding_passes_and_is_shown_in_every_format(check, tmp_path):
     assert ET.parse(tmp_path / "j.xml").find(".//skipped").get("message") == f"accepted: {reason}"
     results = json.loads((tmp_path / "s.json").read_text())["runs"][0]["results"]
     assert [s["justification"] for r in results for s in r.get("suppressions", ())] == [reason]
-    assert f"Accepted: {reason}" in (tmp_path / "m.md").read_text()
+    assert f"Reason: {reason}" in (tmp_path / "m.md").read_text()
     report = api.check(tmp_path / "c.toml", claims=["survives-crash(2)"])
     finding = report.to_json()[0]["findings"][0]
     assert (finding["verdict"], finding["accepted"]) == ("refuted", reason)
     jsonschema.validate(report.to_json(), results_schema())
     assert any(
-        line.startswith("::notice") and reason in line for line in annotations(report.suites)
+        line.startswith("::notice") and reason in line for line in annotations(report.reports)
     )
 
 
@@ -277,6 +277,6 @@ def test_named_claim_that_is_refuted_as_expected_is_in_the_last_line(check, gold
 
 def test_named_claim_that_is_proved_is_quoted(check, golden):
     run = check(THREE.replace('"C"', '"C", "D", "E"'), "--claim", "survives-crash(2)")
-    assert "survives-crash(2) means: the cluster runs " in run.stdout
+    assert "proved    survives-crash(2): the cluster runs " in run.stdout
     assert "one after another" in run.stdout
     golden(last_line(run))

@@ -44,13 +44,9 @@ def test_a_full_device_is_one_sentence(command: str) -> None:
 
 @posix_only
 @pytest.mark.parametrize("command", ["schema", "--help", CHECK])
-def test_a_closed_pipe_is_one_sentence(command: str) -> None:
+def test_a_closed_pipe_ends_the_command_without_a_message(command: str) -> None:
     run = shell(f"{QUORATE} {command} | true; exit ${{PIPESTATUS[0]}}")
-    assert run.returncode == 2
-    assert (
-        sentence(run.stderr)
-        == "the output cannot be written: the program that reads it has closed it"
-    )
+    assert (run.returncode, run.stderr) == (2, "")
 
 
 @posix_only
@@ -67,11 +63,7 @@ def test_files_are_written_although_the_pipe_is_closed(
 ) -> None:
     (tmp_path / "alone.toml").write_text(ALONE, encoding="utf-8")
     run = shell(f"cd '{tmp_path}' && {QUORATE} {command} | true; exit ${{PIPESTATUS[0]}}")
-    assert run.returncode == 2
-    assert (
-        sentence(run.stderr)
-        == "the output cannot be written: the program that reads it has closed it"
-    )
+    assert (run.returncode, run.stderr) == (2, "")
     assert list(tmp_path.glob(file))
 
 

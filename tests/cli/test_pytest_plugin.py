@@ -61,9 +61,9 @@ def test_a_claim_that_does_not_hold_fails_with_its_run_explained(collected):
     assert counted(result) == (1, 2, 0)
 
 
-def test_what_never_happens_is_skipped_with_the_reason(collected):
-    result = collected("two.toml", "-rs", "-k", "planned-stop or minority", two=TWO)
-    assert counted(result) == (0, 1, 1)
+def test_a_vacuous_requirement_fails_as_in_check(collected):
+    result = collected("two.toml", "-k", "planned-stop or minority", two=TWO)
+    assert counted(result) == (1, 1, 0)
     result.stdout.fnmatch_lines(["*the cluster refuses every planned stop*"])
 
 
@@ -98,6 +98,51 @@ def test_an_accepted_finding_is_an_expected_failure_and_an_unmatched_one_a_warni
     assert (result.ret, result.parseoutcomes()["xfailed"]) == (0, 1)
     assert "accepted: we know" in result.stdout.str()
     assert "'no-such-claim' matches no finding" in result.stdout.str()
+
+
+SPEC = """\
+import quorate as q
+
+
+class Node(q.Sort):
+    pass
+
+
+class Counter({base}):
+    n: int = 0
+
+    @q.action
+    def count(self):
+        self.n = 1
+
+    @q.always
+    def stays_zero(self):
+        return self.n == 0
+"""
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        SPEC.format(base="q.Crashes, nodes=Node, max_crashes=1, shared=['n']"),
+        SPEC.format(base="\n    q.Spec,\n"),
+        SPEC.format(base="q.Spec") + "def test_own(): pass\n",
+        "from base import Counter\nclass Derived(Counter): pass\n",
+    ],
+    ids=["mixin", "wrapped", "with a test", "imported base"],
+)
+@pytest.mark.parametrize("arguments", [["my_spec.py"], ["-o", "quorate_files=my_*.py"]])
+def test_every_spec_that_check_finds_is_collected(pytester, text, arguments):
+    pytester.makepyfile(
+        base=SPEC.format(base="q.Spec"), my_spec=text, my_helper="class A(int): ..."
+    )
+    _, _, failed = pytester.inline_run(*PLUGIN, *arguments).listoutcomes()
+    assert {one.nodeid.partition("[")[0] for one in failed} == {"my_spec.py::stays-zero"}
+
+
+def test_a_spec_in_a_test_module_is_a_fixture(pytester):
+    pytester.makepyfile(test_own=SPEC.format(base="q.Spec") + "def test_own(): pass\n")
+    pytester.inline_run(*PLUGIN, "test_own.py").assertoutcome(passed=1)
 
 
 COROSYNC = """\
@@ -176,6 +221,11 @@ def test_two_files_are_checked_together_with_the_supplement_beside_them(collecte
     result = collected("pair/corosync.conf", "pair/cluster.crm", "-k", "no-split-brain")
     assert counted(result) == (0, 1, 0)
     assert "'no-split-brain' matches no finding" in result.stdout.str()
+
+
+@pytest.mark.usefixtures("linux")
+def test_selecting_an_optional_property_does_not_require_it(pytester):
+    pytester.inline_run(*PLUGIN, "pve", "-k", "after-freeze").assertoutcome(passed=1)
 
 
 def test_an_ordinary_project_does_not_import_the_families(collected, pytester):

@@ -10,7 +10,6 @@ from quorate.checker.claim import Expectation, SideCondition
 from quorate.checker.family import Edit, Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Selection, solve
-from quorate.report.findings import Findings, tally
 from quorate.report.reports import Checked
 from quorate.system import Ceases, Sometimes, Unknown
 from tests.families.store import Store, StoreFamily
@@ -57,7 +56,7 @@ def repairs(family, config=STALE):
 
 
 def answer(results):
-    return tally([Findings(Checked(Loaded(Altered(), GOOD, "store.ini"), results))])
+    return Checked(Loaded(Altered(), GOOD, "store.ini"), results).report.tally
 
 
 def results_with(**changes):

@@ -3,8 +3,6 @@
 import pytest
 
 import quorate as api
-from quorate.report.findings import Findings
-from quorate.report.reports import CheckReport
 from quorate.report.text import check, summary
 
 pytestmark = pytest.mark.slow
@@ -33,22 +31,22 @@ def checked(path, name):
 
 def test_one_reason_for_unknown_is_one_finding(file):
     setting = '[[unmodelled]]\nsetting = "X = 1"\ntouches = "survival"\nwhy = "it matters"\n'
-    [problem] = Findings(api.check(file(THREE + setting)).clusters[0]).problems
+    [problem] = api.check(file(THREE + setting)).reports[0].findings
     assert {result.is_promised for result in problem.results} == {True, False}
 
 
 def test_accepting_one_role_does_not_hide_identical_roles(file):
     accept = '[[accept]]\nclaim = "comes-back-after-crash"\ngroup = "G0"\nreason = "test role"\n'
     roles = "".join(map(ROLE.format, range(5)))
-    found = Findings(checked(file(THREE + roles + accept), "comes-back-after-crash"))
-    failed = [r.claim.about for p in found.problems if p.mark.value == "fail" for r in p.results]
+    found = checked(file(THREE + roles + accept), "comes-back-after-crash").report
+    failed = [r.claim.about for p in found.findings if p.mark.value == "fail" for r in p.results]
     assert sorted(failed) == ["G1", "G2", "G3", "G4"]
 
 
 def test_ticket_is_a_condition_in_every_form_of_the_report(file):
     own = checked(file(TICKET, "c.sh"), "comes-back-after-crash")
-    quiet = [summary.verdict_line(CheckReport([own]), quiet=True)]
-    for lines in (summary.lines(own), check.lines(own), check.change_lines(own, own), quiet):
+    quiet = [summary.verdict_line([own.report], quiet=True)]
+    for lines in (summary.lines(own.report), check.lines(own), check.change_lines(own, own), quiet):
         assert "this site has the ticket T" in "\n".join(lines)
 
 
@@ -72,6 +70,6 @@ def test_short_fencing_delay_is_a_condition(file, delay, conditions):
 pcs stonith create fa fence_xvm pcmk_host_list=a pcmk_delay_base={delay}
 pcs stonith create fb fence_xvm pcmk_host_list=b
 """
-    found = Findings(checked(file(text, "c.sh"), "survives-partition(1)"))
+    found = checked(file(text, "c.sh"), "survives-partition(1)").report
     assert found.proved
     assert sum("fencing delay" in own for own in found.conditions) == conditions

@@ -11,16 +11,17 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Any, TypeAlias
 
-from quorate.analysis.check import Show, ignore
+from quorate.analysis.check import Show, ignore, placed
 from quorate.analysis.loading import AnyPath
 from quorate.checker.causes import replay_query
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import ConfigFile, Family, Loaded
 from quorate.checker.installed import families
+from quorate.checker.model import Causes
 from quorate.checker.notes import Note
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query
-from quorate.checker.results import Outcome, Result
+from quorate.checker.results import Mark, Outcome, Result
 from quorate.checker.selection import Progress, Selection
 from quorate.errors import InputError, Place, QuorateError
 from quorate.report.files.writing import (
@@ -30,7 +31,7 @@ from quorate.report.files.writing import (
     write,
     write_sealed,
 )
-from quorate.report.findings import Findings
+from quorate.report.findings import Report, conditions_sentence
 from quorate.report.html.audit import (
     AuditedClaim,
     AuditedCluster,
@@ -41,9 +42,7 @@ from quorate.report.html.audit import (
 )
 from quorate.report.html.pages import today
 from quorate.report.reports import Checked
-from quorate.report.text.questions import Mark, conditions_sentence, questions
 from quorate.system import Unknown
-from quorate.text import capital
 from quorate.version import __version__
 
 Key: TypeAlias = Mapping[str, object]
@@ -265,16 +264,17 @@ def _decide(
     known: dict[Query, Result] = {}
     runs: dict[Query, tuple[str, str]] = {}
 
-    def claims(index: int, results: Sequence[Result]) -> Iterator[AuditedClaim]:
-        first = next((r for r in results if r.outcome is Outcome.NOT_AS_EXPECTED), None)
-        for result in (result for result in results if not result.is_implied):
+    def claims(index: int, report: Report) -> Iterator[AuditedClaim]:
+        for result in report.results:
+            finding = report.finding_of(result)
             claim = AuditedClaim(
                 result.title,
                 result.sentence,
                 result.verdict_text,
                 result.outcome,
                 result.accepted or result.reason,
-                problem=_problem(result, is_first=result is first),
+                problem=finding.text if finding else "",
+                label=result.mark.value,
                 is_refuted=result.verdict == "refuted",
             )
             if result.counterexample is not None and result.outcome is not Outcome.AS_EXPECTED:
@@ -291,18 +291,20 @@ def _decide(
     def audited(index: int) -> tuple[_Member, AuditedCluster, bool]:
         member, pairs = members[index], fleet.representatives[index].items()
         results = member.selection.completed(known[other].answering(own) for own, other in pairs)
-        checked = Checked(member.selection.noted(member.loaded, results), results)
+        results = placed(member.loaded, [*map(_without_causes, results)])
+        report = Checked(member.selection.noted(member.loaded, results), results).report
         cluster = AuditedCluster(
             member.file,
-            checked.name,
-            checked.description,
-            tuple(map(_note, checked.notes)),
-            tuple(claims(index, results)),
+            report.name,
+            report.description,
+            tuple(map(_note, report.notes)),
+            tuple(claims(index, report)),
             facts=dict(member.loaded.family.facts(member.loaded.config)),
-            warnings=tuple(_warnings(results)),
+            warnings=tuple(finding.text for finding in report.marked(Mark.WARNING)),
             family=member.loaded.family.name,
-            file_warning=next((_note(note) for note in checked.notes if note.is_warning), ""),
-            conditions=conditions_sentence(Findings(checked).conditions),
+            file_warning=next((_note(note) for note in report.notes if note.is_warning), ""),
+            conditions=conditions_sentence(report.conditions),
+            report=report.to_json(),
         )
         is_final = not any(isinstance(r.answer, Unknown) and r.is_modelled for r in results)
         return member, cluster, is_final
@@ -320,39 +322,20 @@ def _note(note: Note) -> str:
     return f"{note.kind.value}: {note.where}: {note.text}{note.suffix}"
 
 
-def _warnings(results: Sequence[Result]) -> Iterator[str]:
-    """The questions that `check` marks with a warning, each with a short answer."""
-    for question in questions(results):
-        if question.mark is Mark.WARNING:
-            marked = question.marked(Mark.WARNING)
-            if any(result.counterexample is not None for result in marked):
-                yield f"{question.text} Not always."
-            elif all(result.verdict == "proved" for result in marked):
-                yield f"{question.text} Only under a condition."
-            else:
-                yield f"{question.text} Not proved."
+def _without_causes(result: Result) -> Result:
+    """Skip the search for a counterexample's causes, which would take as long as the whole audit.
+
+    A trace that was found for another cluster is explained only if it is valid for this cluster.
+    """
+    trace = result.counterexample
+    if trace is None or result.mark is Mark.LIMIT:
+        return result
+    is_valid = result.decided_as is None or attempted(replay_query, result.query, trace) is None
+    return replace(result, because=Causes((), ())) if is_valid else result
 
 
 def _run(result: Result) -> tuple[str, str]:
-    """The counterexample without its heading, which the page has already, and its trace line.
-    Searching for its causes would take as long as the whole audit."""
+    """The counterexample without its heading, which the page has already, and its trace line."""
     assert result.run is not None
     brief = replace(result.run, with_causes=False)
     return "\n".join(brief.outline.lines()) if brief.outline else brief.text, brief.line or ""
-
-
-def _problem(result: Result, *, is_first: bool) -> str:
-    """What goes wrong, or why it is not known; empty if nothing does. A run that was found in
-    other names is explained only for the first failure, because that needs another model."""
-    if result.outcome is Outcome.AS_EXPECTED:
-        return ""
-    if result.run is None:
-        if result.outcome is Outcome.NOT_AS_EXPECTED:
-            return f"{result.title} should be refuted, but is {result.verdict}."
-        return f"Unknown ({result.title}): {result.reason}."
-    run = replace(result.run, with_causes=False)
-    is_own = result.decided_as is None
-    is_own = is_own or (is_first and attempted(replay_query, result.query, run.trace) is None)
-    if is_own and run.outline:
-        return run.outline.conclusion[0]
-    return f"{capital(result.claim.violation)} ({result.title})."

@@ -1,6 +1,6 @@
 """Checks the properties of clusters and specs."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
 from typing import Any, TypeAlias
 
@@ -97,6 +97,16 @@ def check_each(  # noqa: PLR0917 - those of `check`
             yield checked
 
 
+def check_titles(loaded: Loaded[Any], titles: Set[str]) -> Checked:
+    """Check some properties as a complete check would. Selecting one does not require it."""
+    selection = Selection.of(loaded)
+    if any(claim.title not in titles for claim in selection.claims()):
+        selection = replace(selection, only=frozenset(titles))
+    with renderer(wanted=False) as render:
+        writer = ArtifactWriter(None, render)
+        return check_loaded(loaded, selection, None, Progress(), writer, always(""))
+
+
 def check_loaded(  # noqa: PLR0917 - what, how far, where to
     loaded: Loaded[Any],
     selection: Selection,
@@ -109,7 +119,7 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
 ) -> Checked:
     """Check the selected properties, including under other versions, and write the output."""
     family, config, limits = loaded.family, loaded.config, limits or Limits()
-    writes, complete = writer.folder is not None, not selection.names
+    writes, complete = writer.folder is not None, not (selection.names or selection.only)
     variants = [*family.variants(config)]
     others = [
         VariantSelection(
@@ -119,6 +129,7 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
             index=index,
             plain=selection.plain,
             doubts=selection.doubts,
+            only=selection.only,
         )
         for index in range(len(variants))
     ]

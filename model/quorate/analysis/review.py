@@ -154,7 +154,7 @@ def _review(
         write(
             data, json_text([{**checked.to_json(), **({} if isinstance(more, Failed) else more)}])
         )
-        for error in Formats(junit, sarif).write(checked.suites):
+        for error in Formats(junit, sarif).write([checked.report]):
             raise error
 
     written = as_far_as_possible(write_page, write_data)

@@ -81,4 +81,4 @@ def verify(
     notes = (
         [] if source.is_dir() else unneeded_guards(selection, results, limits, Progress(progress))
     )
-    return VerifyReport(placed(loaded, results), written, notes)
+    return VerifyReport(placed(loaded, results), written, replace(loaded, notes=tuple(notes)))

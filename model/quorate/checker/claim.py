@@ -62,9 +62,8 @@ class SideCondition:
 class Topic(str):
     """A check's question, together with the sentence that reports it as proved.
 
-    That sentence has two parts, such as "The cluster survives" and "a node crash", so that a
-    report can join the checks that have the same `opening`. Faults have the `conjunction` "or",
-    because surviving each of them does not mean surviving them together.
+    That sentence has an `opening` and an `ending`, such as "The cluster survives" and "a node
+    crash". `conjunction` is kept for earlier releases, whose reports joined several endings.
     """
 
     __slots__ = ("conjunction", "ending", "opening")
@@ -127,6 +126,11 @@ class ClaimWording:
     is_assumption_checked: bool = field(default=False, compare=False)
     """Whether the values in the files support the assumption, so that `advise` may suggest a change
     that relies on it."""
+    limit: str = field(default="", compare=False)
+    """A short sentence, if every design of this kind and size violates the claim.
+
+    Unless the claim is required, reports then show its refutation as a limit, not as a warning.
+    """
     sources: tuple[str, ...] = ()
     """Where the rule comes from."""
     label: str = ""

@@ -41,6 +41,10 @@ SPECS = "specs"
 """The subfolder whose files belong to a folder of claim files."""
 
 
+class NoClaimsError(InputError):
+    """Raised for a Python file that defines neither a spec nor CLAIMS."""
+
+
 @dataclass(frozen=True)
 class ClaimFiles:
     """The claims of `path`, each with its file. Another process loads them again."""
@@ -232,7 +236,7 @@ def _claims_in(file: Path, settings: Settings) -> tuple[Claim, ...]:
         # The claims of the first release are of another class, in `quorate._compat`.
         claims = tuple(c.upgraded() if hasattr(c, "upgraded") else c for c in claims)
     if not isinstance(claims, tuple) or not all(isinstance(c, Claim) for c in claims):
-        raise InputError(
+        raise (InputError if "CLAIMS" in scope else NoClaimsError)(
             "a claim file defines CLAIMS, a tuple of claims, or a class derived from q.Spec",
             str(file),
         )

@@ -129,6 +129,18 @@ class Waiver(str):
     __slots__ = ()
 
 
+class OnRequest(str):
+    """The description of a skipped check that the user can request by its `name`."""
+
+    name: str
+
+    @classmethod
+    def of(cls, what: str, name: str) -> "OnRequest":
+        text = cls(f"{what} (use --property {name})")
+        text.name = name
+        return text
+
+
 @dataclass(frozen=True)
 class Variant:
     """The `claims` about a configuration under the rules of other `versions`, which sentences call

@@ -52,6 +52,44 @@ class Outcome(enum.Enum):
     """The claim is vacuous: the situation that it describes is unreachable."""
 
 
+class Mark(enum.Enum):
+    """The label of a result or a finding, worst first. Only the first two affect the exit code."""
+
+    FAIL = "fail"
+    UNKNOWN = "unknown"
+    WARNING = "warning"
+    ACCEPTED = "accepted"
+    LIMIT = "limit"
+    """Every design of this kind and size has the weakness."""
+    NOTE = "note"
+    """The result is not a proof, but needs no action, such as an expected refutation."""
+    PASS = "pass"
+
+    @classmethod
+    def of_exit_code(cls, code: int) -> "Mark":
+        marks = {ALL_AS_EXPECTED: cls.PASS, UNDECIDED: cls.UNKNOWN, SAYS_NOTHING: cls.UNKNOWN}
+        return marks.get(code, cls.FAIL)
+
+    @classmethod
+    def of(cls, outcome: Outcome) -> "Mark":
+        """Return the usual mark of an outcome, which `Result.mark` refines."""
+        return {
+            Outcome.AS_EXPECTED: cls.PASS,
+            Outcome.OPEN: cls.WARNING,
+            Outcome.ACCEPTED: cls.ACCEPTED,
+            Outcome.NOT_AS_EXPECTED: cls.FAIL,
+        }.get(outcome, cls.UNKNOWN)
+
+    @staticmethod
+    def worst(results: Iterable["Result"]) -> "Mark":
+        return min((result.mark for result in results), key=lambda mark: mark.rank)
+
+    @property
+    def rank(self) -> int:
+        """A sort key that puts the worst first."""
+        return list(Mark).index(self)
+
+
 @dataclass(frozen=True)
 class InductionCounterexample:
     """A step that breaks an inductive proof, from a state that may be unreachable.
@@ -282,6 +320,23 @@ class Result:
             return Outcome.AS_EXPECTED
         return Outcome.UNDECIDED if self.is_undecided else Outcome.NEVER_HAPPENS
 
+    @cached_property
+    def mark(self) -> Mark:
+        """The label that every report gives to the result. A conditional proof is a pass."""
+        usual, claim = Mark.of(self.outcome), self.claim
+        if usual not in {Mark.PASS, Mark.WARNING} or (usual is Mark.PASS and not self.is_claim):
+            return usual
+        if self.counterexample is not None:
+            if claim.is_generic or claim.limit:
+                return Mark.LIMIT
+            return Mark.NOTE if self.is_promised else Mark.WARNING
+        if self.verdict not in {"proved", "proved on condition", "reached"}:
+            # A claim file may expect a vacuous claim, but a cluster's check would promise nothing.
+            is_intended = self.is_promised and not claim.topic
+            return Mark.NOTE if self.is_optional or is_intended else Mark.WARNING
+        is_weak = self.refused or (claim.provided and claim.provided.is_chance)
+        return Mark.WARNING if is_weak and not self.is_optional else Mark.PASS
+
     @property
     def trace(self) -> Trace | None:
         return self.answer.trace if isinstance(self.answer, Refuted) else None
@@ -452,6 +507,12 @@ def object_schema(required: Mapping[str, Any], **optional: Any) -> dict[str, Any
     }
 
 
+def place_json(place: Place) -> dict[str, Any]:
+    return {"file": place.source, "line": place.line, "key": place.key}
+
+
+MARK: dict[str, Any] = {"enum": [mark.value for mark in Mark]}
+PLACE = object_schema({"file": TEXT, "line": _MAYBE_COUNT, "key": TEXT})
 _STEP = object_schema({"action": TEXT, "inputs": _STATE, "state": _STATE})
 TRACE = object_schema(
     {"initial": _STATE, "steps": {"type": "array", "items": _STEP}, "loop_start": _MAYBE_COUNT}
@@ -495,6 +556,17 @@ JSON_KEYS = (
     ),
     JsonKey("verdict_text", TEXT, lambda r: r.verdict_text),
     JsonKey("condition", MAYBE_TEXT, lambda r: r.condition or None, "An unproved side condition."),
+    # Results of earlier releases lack these three keys, so the schema must not require them.
+    JsonKey(
+        "conditions",
+        TEXTS,
+        lambda r: [*dict.fromkeys(q.text for q in r.qualifiers)],
+        present=lambda _: True,
+    ),
+    JsonKey("mark", MARK, lambda r: r.mark.value, "The label in reports.", lambda _: True),
+    JsonKey(
+        "place", PLACE, lambda r: r.place and place_json(r.place), present=lambda r: bool(r.place)
+    ),
     JsonKey("refused", MAYBE_TEXT, lambda r: r.refused or None, "Steps that the cluster refuses."),
     JsonKey(
         "expected",

@@ -27,7 +27,7 @@ PATIENCE = 1.0
 """Seconds before any progress is reported."""
 
 _MANY = re.compile(r"(?P<name>\S+) of (all )?\d+ groups")
-_UNKNOWN = re.compile(r"\d+ claims( of (\d+ groups|(?P<group>.+)))?")
+_UNKNOWN = re.compile(r"\d+ (claims|properties)( of (\d+ groups|(?P<group>.+)))?")
 
 
 @dataclass(frozen=True)
@@ -44,6 +44,8 @@ class Selection:
     doubts: tuple[Doubt, ...] = field(default=(), kw_only=True)
     by_user: bool = field(default=False, kw_only=True)
     """Whether the user chose the names, rather than a search such as `advise`."""
+    only: frozenset[str] | None = field(default=None, kw_only=True)
+    """The titles to decide. Unlike `names`, they do not change what is required or optional."""
 
     @classmethod
     def of(cls, loaded: Loaded[Any], names: tuple[str, ...] = (), *, plain: bool = False) -> Self:
@@ -65,6 +67,8 @@ class Selection:
                 raise InputError(
                     f"there is no property {_bare(name)!r} here; use one of {', '.join(known)}"
                 )
+        if self.only is not None:
+            return [claim for claim in claims if claim.title in self.only]
         if names:
             names += [name for c in claims if is_called(c, names) for name in c.selected_with]
         return [self._as_requested(claim) for claim in claims if is_called(claim, names)]
@@ -173,7 +177,7 @@ class VariantSelection(Selection):
 
     def claims(self) -> Sequence[Claim]:
         claims = self._with_promises(lambda c: [*self.family.variants(c)][self.index].claims)
-        return [claim for claim in claims if is_called(claim, self.names)]
+        return [claim for claim in claims if is_called(claim, [*(self.only or self.names)])]
 
 
 def _unused(acceptance: Acceptance, notes: Sequence[Note]) -> Note:

@@ -97,7 +97,7 @@ def check(
         raise click.UsageError("--lemmas only applies to specs; give Python files, or remove it")
     is_published = formats.wanted or is_annotated()
     detailed = verbose or bool(claims)
-    plain = not (detailed or as_json or is_published or output)
+    plain = not (detailed or as_json or formats.junit or formats.sarif or output)
     previous: dict[str, Checked] = {}
 
     def lines(checked: Checked) -> Iterator[str]:
@@ -106,12 +106,14 @@ def check(
         is_spec = spec_text.are_of_specs(checked.results)
         if is_spec:
             yield from spec_text.lines(
-                checked.results, checked.notes, quiet=quiet, every_run=detailed, lemmas=lemmas
+                checked.report, quiet=quiet, every_run=detailed, lemmas=lemmas
             )
-        elif before is None:
-            yield from (check_text.lines if detailed else summary.lines)(checked, quiet=quiet)
-        else:
+        elif before is not None:
             yield from check_text.change_lines(before, checked)
+        elif detailed:
+            yield from check_text.lines(checked, quiet=quiet)
+        else:
+            yield from summary.lines(checked.report, quiet=quiet)
         ranked = () if is_spec or claims else checked.results
         yield from check_text.file_lines(checked.written, output, quiet=quiet, results=ranked)
         if len(files) > 1 and not quiet:
@@ -121,7 +123,6 @@ def check(
         formats.ready(inputs)
         printer, clusters = Printer(leaves_files=output is not None or is_published), []
         status = StatusLine(shown=not (as_json or quiet)).write
-        explain = as_json or is_published
         with publishing_errors(formats):
             for checked in check_each(
                 files,
@@ -130,7 +131,7 @@ def check(
                 output,
                 limits,
                 status,
-                explain=explain,
+                explain=as_json,
                 plain=plain,
                 settings=settings,
                 mutants=mutants,
@@ -142,10 +143,10 @@ def check(
         report = CheckReport(clusters)
         if as_json:
             printer.lines(json_output(report.to_json()))
-        errors = [*report.errors, *publish(report.suites, report.exit_code, formats)]
+        errors = [*report.errors, *publish(report.reports, formats)]
         # With errors the exit code is 2, which no verdict agrees with.
         if not (as_json or errors):
-            printer.lines([verdict_line(report, quiet=quiet, detailed=detailed)])
+            printer.lines([summary.verdict_line(report.reports, quiet=quiet, detailed=detailed)])
         printer.end(errors)
         return report.exit_code
 
@@ -154,9 +155,3 @@ def check(
     with temporary_hints() as hints:
         limits = replace(limits, hints=hints)
         raise SystemExit(watch(run, inputs))
-
-
-def verdict_line(report: CheckReport, *, quiet: bool, detailed: bool) -> str:
-    if spec_text.are_of_specs(report.results):
-        return summary.coloured(spec_text.verdict_line(report.results))
-    return summary.coloured(summary.verdict_line(report, quiet=quiet, detailed=detailed))

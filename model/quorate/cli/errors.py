@@ -54,7 +54,9 @@ def exit_code(work: Callable[[], object]) -> int:
     except Ended as end:
         return _ended(end.number)
     except (Closed, BrokenPipeError):
-        return _not_written("the program that reads it has closed it")
+        # A reader such as `head` has seen enough, which needs no message.
+        give_up_output()
+        return NOT_USABLE
     except OSError as error:
         return _failed(error)
     except Exception as error:

@@ -9,7 +9,6 @@ from quorate.analysis.audit import audit as audit_folder
 from quorate.analysis.review import ReviewReport, review_each
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.files import Settings
-from quorate.cli.check_command import verdict_line
 from quorate.cli.shared import (
     PATH,
     files_argument,
@@ -62,9 +61,9 @@ def review(
             complain(problem)
         checked = reviewed.checked
         if spec_text.are_of_specs(checked.results):
-            printer.lines(spec_text.lines(checked.results, checked.notes))
+            printer.lines(spec_text.lines(checked.report))
         else:
-            printer.lines(summary.lines(checked))
+            printer.lines(summary.lines(checked.report))
         if reviewed.page:
             printer.lines([f"Page: {Place.of(reviewed.page)}"])
         if files[1:]:
@@ -72,7 +71,7 @@ def review(
     report = ReviewReport.of(reviews)
     if not report.errors:
         # This command has no -v to suggest, because the page has the details.
-        printer.lines([verdict_line(report, quiet=False, detailed=True)])
+        printer.lines([summary.verdict_line(report.reports, detailed=True)])
     printer.end(report.errors)
     raise SystemExit(report.exit_code)
 

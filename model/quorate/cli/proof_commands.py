@@ -70,16 +70,16 @@ def verify(
     if as_json:
         printer.lines(json_output(report.to_json()))
     elif spec_text.are_of_specs(report.results):
-        printer.lines(spec_text.lines(report.results, report.notes, quiet=quiet))
+        printer.lines(spec_text.lines(report.report, quiet=quiet))
         if not (quiet or report.errors):
-            printer.lines([spec_text.verdict_line(report.results)])
+            printer.lines([f"{report.report.verdict}."])
     else:
         outputs = {name: options[name] for name in ("gallery", "certificates", "table")}
         files = [(name, path) for name, path in outputs.items() if path and not report.errors]
         printer.lines(verify_text.lines(report.results, quiet=quiet, files=files))
     for why in report.written.failed:
         complain(why)
-    printer.end([*report.errors, *publish(report.suites, report.exit_code, formats)])
+    printer.end([*report.errors, *publish([report.report], formats)])
     raise SystemExit(report.exit_code)
 
 

@@ -1,7 +1,7 @@
 """Gives the answers of `check` and `verify` to other programs, as files and annotations."""
 
 import os
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import wraps
 from pathlib import Path
@@ -13,10 +13,10 @@ from quorate.cli.shared import (
     path_option,
 )
 from quorate.cli.streams import announce
-from quorate.errors import NOT_USABLE, InputError, Place
+from quorate.errors import InputError, Place
+from quorate.report.findings import Report
 from quorate.report.formats import Formats
 from quorate.report.formats.annotations import annotations
-from quorate.report.reports import Suite
 
 
 def with_formats(command: Callable[..., Any]) -> Callable[..., Any]:
@@ -36,15 +36,12 @@ def is_annotated() -> bool:
     return os.environ.get("GITHUB_ACTIONS") == "true"
 
 
-def publish(suites: Iterable[Suite], exit_code: int, formats: Formats) -> list[InputError]:
+def publish(reports: Sequence[Report], formats: Formats) -> list[InputError]:
     """Writes the files for other programs, and the annotations if quorate runs in GitHub Actions.
     Returns the errors of the files that could not be written."""
-    if not (formats.wanted or is_annotated()):
-        return []
-    every = list(suites)
-    errors = formats.write(every, exit_code)
+    errors = formats.write(reports) if formats.wanted else []
     if is_annotated():
-        for line in annotations(every):
+        for line in annotations(reports):
             announce(line)
     return errors
 
@@ -56,5 +53,5 @@ def publishing_errors(formats: Formats) -> Iterator[None]:
     except InputError as error:
         for picture in error.pictures:
             click.echo(f"Diagram: {Place.of(picture)}")
-        publish([Suite.of_error(error)], NOT_USABLE, formats)
+        publish([Report.of_error(error)], formats)
         raise

@@ -1,28 +1,29 @@
 """The reports that `check` and `verify` return."""
 
-from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from pathlib import Path
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any
 
 from quorate.checker.comparison import Differences
 from quorate.checker.family import Loaded
 from quorate.checker.installed import families
 from quorate.checker.layout import Placed, placement_of
-from quorate.checker.model import Subject
 from quorate.checker.notes import Note, NoteKind, worst_first
 from quorate.checker.results import (
     MAYBE_TEXT,
     TEXT,
     TEXTS,
-    Outcome,
     Result,
     exit_code,
     object_schema,
 )
-from quorate.checker.specs.files import SpecScenario
 from quorate.errors import NOT_USABLE, InputError, Place
+from quorate.report.builder import ReportBuilder, check_exit_code
+from quorate.report.findings import Report, report_schema
+from quorate.report.text.results import summary
+from quorate.report.text.specs import are_of_specs
 from quorate.text import escaped
 
 
@@ -37,58 +38,6 @@ class Written:
     proofs: int = 0
     failed: list[str] = field(default_factory=list)
     error: InputError | None = None
-
-
-class _Rule(NamedTuple):
-    name: str
-    why: str
-    sources: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True)
-class InputFailure:
-    """An input error, presented as a failed test case.
-
-    Without this case, a CI server would show no results or stale ones.
-    """
-
-    place: Place
-    reason: str
-
-    claim = _Rule("usable-input", "nothing can be checked until the input is readable")
-    sentence = "the file can be read"
-    verdict_text = "NOT USABLE"
-    outcome = Outcome.NOT_AS_EXPECTED
-    seconds = 0.0
-    accepted = ""
-    run = None
-    picture = None
-
-    @property
-    def title(self) -> str:
-        return str(self.place)
-
-
-Case: TypeAlias = Result | InputFailure
-
-
-@dataclass(frozen=True)
-class Suite:
-    """The test cases for one cluster or spec, as used in JUnit, SARIF and other CI formats.
-
-    `description` is a one-line summary of the subject, and `place` is where it was read from.
-    """
-
-    name: str
-    description: str
-    place: Place | None
-    notes: Sequence[Note]
-    cases: Sequence[Case]
-
-    @classmethod
-    def of_error(cls, error: InputError) -> "Suite":
-        cases = [InputFailure(e.place.relative(), e.reason) for e in (error, *error.others)]
-        return cls("input", "The input cannot be used", None, (), cases)
 
 
 @dataclass(frozen=True)
@@ -118,19 +67,10 @@ class Checked:
     def notes(self) -> list[Note]:
         return worst_first(self.loaded.notes)
 
-    @property
-    def suite(self) -> Suite:
-        cases = [result for result in self.results if not result.is_implied]
-        place = Place(self.loaded.source).relative()
-        return Suite(self.name, self.description, place, self.notes, cases)
-
-    @property
-    def suites(self) -> list[Suite]:
-        """The test suites, with one per size for specs because property titles omit the size."""
-        if not all(isinstance(result.claim.scenario, SpecScenario) for result in self.results):
-            return [self.suite]
-        first, *others = [*_by_subject(self.results)] or [self.suite]
-        return [replace(first, notes=self.notes), *others]
+    @cached_property
+    def report(self) -> Report:
+        """The findings, proofs and conditions, which every output format renders."""
+        return ReportBuilder(self.loaded, self.results, self.differences, self.complete).report()
 
     def to_json(self) -> dict[str, Any]:
         placement = placement_of(self.loaded.family, self.loaded.config)
@@ -138,6 +78,7 @@ class Checked:
             "cluster": self.name,
             **self.loaded.family.json_keys(self.loaded.config),
             **({"placement": [*map(_placed, placement)]} if placement else {}),
+            "report": self.report.to_json(),
             "notes": [*map(_note, self.loaded.notes)],
             "findings": [result.to_json() for result in self.results],
             "asked_by_name": [
@@ -202,7 +143,14 @@ def checked_schemas() -> dict[str, Any]:
     fact = {"$ref": "#/$defs/fact"}
     figures = {"anyOf": [own.get("reliability", {}), {"type": "null"}]}
     return {
-        "cluster": object_schema(keys, not_drawn=TEXTS, placement=array("placed"), **own),
+        "cluster": object_schema(
+            keys,
+            report={"$ref": "#/$defs/report"},
+            not_drawn=TEXTS,
+            placement=array("placed"),
+            **own,
+        ),
+        "report": report_schema(),
         "placed": object_schema(
             {"node": TEXT, "program": fact, "machine": fact}, zone=fact, storage=fact
         ),
@@ -237,12 +185,11 @@ class CheckReport:
     def exit_code(self) -> int:
         """The command's exit code. An unknown result counts only if the property is required."""
         results = (result for checked in self.clusters for result in checked.results)
-        counted = (result for result in results if result.outcome is not Outcome.OPEN)
-        return NOT_USABLE if self.errors else exit_code(counted)
+        return NOT_USABLE if self.errors else check_exit_code(results)
 
     @property
-    def suites(self) -> list[Suite]:
-        return [suite for checked in self.clusters for suite in checked.suites]
+    def reports(self) -> list[Report]:
+        return [checked.report for checked in self.clusters]
 
     def to_json(self) -> list[dict[str, Any]]:
         return [checked.to_json() for checked in self.clusters]
@@ -250,14 +197,16 @@ class CheckReport:
 
 @dataclass(frozen=True)
 class VerifyReport:
-    """The result of `verify`, covering properties, their mutants and their covers.
-
-    `notes` lists the spec guards that no property depends on.
-    """
+    """The result of `verify`, covering properties, their mutants and their covers."""
 
     results: Sequence[Result]
     written: Written
-    notes: Sequence[Note] = ()
+    loaded: Loaded[Any]
+
+    @property
+    def notes(self) -> Sequence[Note]:
+        """The spec guards that no property depends on."""
+        return self.loaded.notes
 
     @property
     def errors(self) -> list[InputError]:
@@ -266,33 +215,19 @@ class VerifyReport:
 
     @property
     def exit_code(self) -> int:
-        counted = (r for r in self.results if r.is_promised or not r.claim.is_sometimes)
-        return NOT_USABLE if self.errors else exit_code(counted)
+        return NOT_USABLE if self.errors else self._verdict_code
 
     @property
-    def suites(self) -> Iterator[Suite]:
-        return _by_subject(self.results)
+    def _verdict_code(self) -> int:
+        return exit_code(r for r in self.results if r.is_promised or not r.claim.is_sometimes)
+
+    @cached_property
+    def report(self) -> Report:
+        """The report for the output formats. Unlike `check`, `verify` has no optional results."""
+        results = [replace(r, is_optional=False) if r.is_optional else r for r in self.results]
+        report = ReportBuilder(self.loaded, results).report()
+        tally = report.tally if are_of_specs(results) else summary(results)
+        return replace(report, exit_code=self._verdict_code, tally=tally, is_by_subject=True)
 
     def to_json(self) -> list[dict[str, Any]]:
         return [result.to_json() for result in self.results]
-
-
-def _by_subject(results: Iterable[Result]) -> Iterator[Suite]:
-    subjects: dict[Subject, list[Result]] = {}
-    for result in results:
-        if not result.is_implied:
-            subjects.setdefault(result.claim.subject, []).append(result)
-    for subject, own in subjects.items():
-        yield Suite(subject.name, subject.name, own[0].place, (), own)
-
-
-def cases_of(suites: Iterable[Suite]) -> list[Case]:
-    return [case for suite in suites for case in suite.cases]
-
-
-def numbered(names: Iterable[str]) -> Iterator[str]:
-    """Add a number to each repeated name, because CI tools merge entries with equal names."""
-    seen = Counter[str]()
-    for name in names:
-        seen[name] += 1
-        yield name if seen[name] == 1 else f"{name} (#{seen[name]})"

@@ -37,7 +37,9 @@ def compose(services):
 
 @pytest.mark.slow
 def test_the_verdict_counts_conditional_proofs_as_proofs(folder):
-    line = verdict_line(quorate.check(folder(compose(etcd_services("a", "b", "c")))), quiet=True)
+    line = verdict_line(
+        quorate.check(folder(compose(etcd_services("a", "b", "c")))).reports, quiet=True
+    )
     assert line.startswith("PASS: 4 checks proved on ")
     assert "only if the containers fail independently" in line
 

@@ -15,4 +15,6 @@ def test_many_equal_guests_that_fail_are_counted(tmp_path):
     files["ha/resources.cfg"] = "".join(f"vm: {number}\n\n" for number in ids)
     claims, limits = ["comes-back-after-crash"], Limits(seconds=300, processes=1)
     [checked] = check(write(tmp_path, files), claims=claims, limits=limits).clusters
-    assert "The same applies to vm:401, vm:402, vm:403 and 5 others." in "\n".join(lines(checked))
+    assert "The same applies to vm:401, vm:402, vm:403 and 5 others." in "\n".join(
+        lines(checked.report)
+    )

@@ -1,12 +1,13 @@
 """A report with one result of each outcome, and names that try to inject markup."""
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 
+from quorate.checker.family import ClaimSource, Loaded, Reporter
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Outcome, Result
 from quorate.errors import Place
-from quorate.report.reports import Suite
+from quorate.report.reports import Checked
 from tests import handmade
 from tests.handmade import WrittenRun, outline
 
@@ -22,6 +23,24 @@ SEVERITIES = [kind for kind in NoteKind if kind is not NoteKind.ASSUMED]
 """Other programs get an assumption as a default."""
 
 
+@dataclass(frozen=True)
+class Subject:
+    name: str
+
+
+@dataclass(frozen=True)
+class Scenario:
+    subject: Subject
+
+
+class Plain(Reporter, ClaimSource):
+    def describe(self, config):
+        return f"{config.name}: 3 nodes"
+
+    def dump(self, config):
+        return ""
+
+
 def result(outcome: Outcome, about: str = "", run: WrittenRun | None = None) -> Result:
     """A result with this outcome, named after it."""
     made = handmade.result(
@@ -29,6 +48,7 @@ def result(outcome: Outcome, about: str = "", run: WrittenRun | None = None) -> 
         outcome,
         run,
         about=about or "SQL",
+        scenario=Scenario(Subject("Berlin")),
         sentence="all is well",
         why="somebody has to know",
         sources=("Q1: more than half",),
@@ -37,16 +57,14 @@ def result(outcome: Outcome, about: str = "", run: WrittenRun | None = None) -> 
     return replace(made, place=place, picture=run and Path("out/one.svg"))
 
 
-def report(name: str = "Berlin", about: str = "") -> list[Suite]:
-    """One cluster with a result of each outcome and a remark of each severity."""
+def report_of(results, notes=(), name="Berlin", source="sites/my cluster.toml"):
+    return Checked(Loaded(Plain(), Subject(name), source, tuple(notes)), results).report
+
+
+def report(name="Berlin", about="", source="sites/my cluster.toml"):
+    """One cluster with a result of each outcome and a note of each severity."""
     runs = {Outcome.OPEN: RUN, Outcome.ACCEPTED: RUN, Outcome.NOT_AS_EXPECTED: RUN}
     place = Place("sites/my cluster.toml", 3, "quorum.mode")
-    return [
-        Suite(
-            name,
-            f"{name}: 3 nodes",
-            Place("sites/my cluster.toml"),
-            tuple(Note(kind, place, f"{name} is {kind.value}") for kind in reversed(SEVERITIES)),
-            tuple(result(outcome, about, runs.get(outcome)) for outcome in Outcome),
-        )
-    ]
+    notes = [Note(kind, place, f"{name} is {kind.value}") for kind in reversed(SEVERITIES)]
+    results = [result(outcome, about, runs.get(outcome)) for outcome in Outcome]
+    return [report_of(results, notes, name, source)]

@@ -9,16 +9,16 @@ from pathlib import Path
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from markdown_it import MarkdownIt
 
 from quorate.checker.results import Outcome
 from quorate.errors import Place
 from quorate.report.formats.annotations import annotations
 from quorate.report.formats.junit import junit_text as junit
-from quorate.report.formats.markdown import markdown_text
+from quorate.report.formats.markdown import markdown_text as markdown
 from quorate.report.formats.sarif import sarif_text as sarif
-from quorate.report.reports import Suite
 from tests.handmade import with_claim
-from tests.report.formats.reports import HOSTILE, RUN, SEVERITIES, report, result
+from tests.report.formats.reports import HOSTILE, RUN, SEVERITIES, report, report_of, result
 
 JUNIT = {
     Outcome.AS_EXPECTED: [],
@@ -47,11 +47,10 @@ ANNOTATED = {
 }
 
 
-def only(outcome: Outcome) -> list[Suite]:
+def only(outcome: Outcome):
     """The report with only the result of one outcome."""
     [subject] = report()
-    kept = tuple(one for one in subject.cases if one.outcome is outcome)
-    return [replace(subject, notes=(), cases=kept)]
+    return [report_of([one for one in subject.results if one.outcome is outcome])]
 
 
 @pytest.mark.parametrize("outcome", Outcome)
@@ -73,7 +72,8 @@ def test_junit_distinguishes_failures_from_undecided_claims(outcome):
 def test_junit_has_the_run_and_the_line_that_replays_it():
     [case] = ET.fromstring(junit(only(Outcome.NOT_AS_EXPECTED))).iter("testcase")
     told = case.findtext("failure") or ""
-    assert RUN.text in told
+    assert "Nothing runs." in told
+    assert "Start: All run.\n1. N1 crashes." in told
     assert 'Replay: quorate show "quorate1:abc"' in told
     assert "Diagram: out/one.svg" in told
 
@@ -93,17 +93,22 @@ def sarif_run(*subjects):
     return json.loads(sarif(subjects))["runs"][0]
 
 
-def test_sarif_leaves_out_passes_and_undecided_open_queries():
-    [subject] = report()
-    results = (result(Outcome.AS_EXPECTED, run=RUN), result(Outcome.OPEN))
-    assert sarif_run(replace(subject, notes=(), cases=results))["results"] == []
+def test_proofs_limits_and_expected_refutations_raise_no_alert():
+    limit = with_claim(result(Outcome.OPEN, run=RUN), limit="Any pair can stop.")
+    clean = report_of([result(Outcome.AS_EXPECTED), result(Outcome.AS_EXPECTED, "B", RUN), limit])
+    assert clean.verdict == "PASS: 1 check proved, 1 limit, 1 expected result"
+    assert sarif_run(clean)["results"] == [*annotations([clean])] == []
+
+
+def test_a_limit_that_is_required_is_a_failure():
+    limit = with_claim(result(Outcome.NOT_AS_EXPECTED, run=RUN), limit="Any pair can stop.")
+    assert report_of([limit]).verdict == "FAIL: 1 failure"
 
 
 @pytest.mark.parametrize("place", [None, Place(""), Place("export.json")])
 def test_sarif_without_lines_or_sources_still_has_regions_and_help(place):
-    [subject] = report()
     bare = with_claim(replace(result(Outcome.NOT_AS_EXPECTED), place=place), sources=(), why="")
-    run = sarif_run(replace(subject, place=place, cases=(bare,)))
+    run = sarif_run(report_of([bare], source=place.source if place else ""))
     where = run["results"][0]["locations"][0]["physicalLocation"]
     assert where["region"] == {"startLine": 1}
     assert where["artifactLocation"]["uri"]
@@ -147,8 +152,7 @@ def test_sarif_steps_through_a_run_that_is_news():
 def test_sarif_says_the_same_query_with_the_same_fingerprint_whatever_was_found():
     def fingerprints(outcome: Outcome) -> object:
         changed = with_claim(result(outcome), name="no-split-brain")
-        [subject] = report()
-        one = [replace(subject, notes=(), cases=(changed,))]
+        one = [report_of([changed])]
         return json.loads(sarif(one))["runs"][0]["results"][0]["partialFingerprints"]
 
     assert fingerprints(Outcome.UNDECIDED) == fingerprints(Outcome.NOT_AS_EXPECTED)
@@ -158,7 +162,7 @@ def test_an_absolute_path_is_a_file_address():
     root = Path.cwd().anchor
     [subject] = report()
     place = Place(str(Path(root, "srv", "c.toml")), 1)
-    moved = replace(subject, notes=(), cases=(replace(subject.cases[2], place=place),))
+    moved = report_of([replace(subject.results[2], place=place)])
     [found] = json.loads(sarif([moved]))["runs"][0]["results"]
     uri = found["locations"][0]["physicalLocation"]["artifactLocation"]["uri"]
     assert uri == f"{Path(root).as_uri()}srv/c.toml"
@@ -175,51 +179,43 @@ def test_annotations_stand_at_the_line_of_the_file(outcome):
     assert line.startswith(f"::{level} file=sites/my cluster.toml,line=7,title=Berlin%3A ")
 
 
-def test_notes_appear_in_each_format():
+def test_only_the_notes_that_the_terminal_shows_appear_in_each_format():
     whole = report()
-    assert f"{len(SEVERITIES)} configuration notes" in markdown(whole)
-    assert sum("is unsupported" in line for line in annotations(whole)) == 1
-    levels = [one["level"] for one in json.loads(sarif(whole))["runs"][0]["results"]]
-    assert levels[-len(SEVERITIES) :] == ["note", "note", "warning", "warning", "warning"]
-
-
-def markdown(suites, **options):
-    return markdown_text(suites, 1, **options)
+    for text in (markdown(whole), junit(whole), sarif(whole)):
+        shown = [kind.value for kind in SEVERITIES if f"Berlin is {kind.value}" in text]
+        assert shown == ["warning", "now"]
+    assert sum("Berlin is" in line for line in annotations(whole)) == 1
+    notes = [one for one in sarif_run(*whole)["results"] if one["ruleId"].startswith("note-")]
+    assert [(one["ruleId"], one["level"]) for one in notes] == [("note-warning", "warning")]
 
 
 @pytest.mark.parametrize(
     ("code", "word"), [(0, "PASS"), (1, "FAIL"), (2, "FAIL"), (3, "UNKNOWN"), (4, "UNKNOWN")]
 )
 def test_the_comment_opens_with_what_the_exit_code_says(code, word):
-    assert markdown_text(report(), code).startswith(f"## {word}: quorate\n")
+    assert markdown([replace(report()[0], exit_code=code)]).startswith(f"## {word}: ")
 
 
-def test_the_comment_begins_with_the_sum_and_what_is_not_as_expected(golden):
-    head, _, rest = markdown(report()).partition("<details>")
-    golden(head)
-    assert "N1 crashes." in rest
+def test_the_comment_has_the_failures_first_and_folds_the_rest(golden):
+    golden(markdown(report()))
 
 
-@pytest.mark.slow
-def test_a_comment_has_at_most_as_many_characters_as_a_host_takes():
+def test_a_long_comment_loses_its_folded_parts_first_and_always_fits():
     [subject] = report()
-    many = tuple(
-        with_claim(subject.cases[1], about=f"G{number}", name=f"c{number}") for number in range(400)
-    )
-    full = markdown([replace(subject, cases=many)], most=10**9)
-    assert "Replay" in full
-    short = markdown([replace(subject, cases=many)], most=len(full) - 1)
-    assert len(short) < len(full)
-    assert "The counterexamples are too long" in short
-    assert "Replay" not in short
+    many = [replace(subject, findings=subject.findings[:1] * 50)]
+    full = markdown(many)
+    short, shortest = markdown(many, len(full) - 1), markdown(many, 1000)
+    assert (full.count("N1 crashes"), short.count("N1 crashes")) == (50, 0)
+    assert short.count("**Fail:**") == 50
+    assert len(shortest) <= 1000
+    assert all("was shortened" in text for text in (short, shortest))
 
 
-def test_many_of_which_the_same_was_found_are_one_row():
-    [subject] = report()
-    many = tuple(with_claim(subject.cases[0], name="ok", about=f"G{number}") for number in range(9))
-    text = markdown([replace(subject, cases=many)])
-    assert "ok of G0 and 8 more like it" in text
-    assert "ok of G1" not in text
+def test_one_failure_of_many_roles_is_reported_once_and_keeps_an_alert_for_each_role():
+    many = [report_of([result(Outcome.NOT_AS_EXPECTED, f"G{n}", RUN) for n in range(9)])]
+    assert markdown(many).count("**Fail:**") == len([*annotations(many)]) == 1
+    assert "The same applies to G1, G2, G3 and 5 others." in markdown(many)
+    assert len({str(one["partialFingerprints"]) for one in sarif_run(*many)["results"]}) == 9
 
 
 def test_no_name_is_more_than_a_name():
@@ -227,9 +223,9 @@ def test_no_name_is_more_than_a_name():
     root = ET.fromstring(junit(hostile))
     assert [case.tag for case in root.iter("testcase")] == ["testcase"] * len(Outcome)
     assert all(line.isprintable() for line in annotations(hostile))
-    assert all(line.count("::") == 2 for line in annotations(hostile) if "NEVER" in line)
+    assert all(line.split("::")[1].count("=") == 3 for line in annotations(hostile))
     text = markdown(hostile)
-    assert "<script>" not in text
+    assert "<script>" not in MarkdownIt().render(text)
     assert "\x1b" not in text
     json.loads(sarif(hostile))
 

@@ -6,7 +6,7 @@ from datetime import date
 from quorate.checker.advice import Advice, Repair
 from quorate.checker.family import Command, Commands, Loaded, Shell
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.results import Outcome
+from quorate.checker.results import Mark, Outcome
 from quorate.drawing.dot import Area, Cutout
 from quorate.errors import Place
 from quorate.families.windows.availability.figures import Reliability
@@ -14,12 +14,10 @@ from quorate.families.windows.membership.fault_simulator import Impact
 from quorate.families.windows.review.builder import sections
 from quorate.families.windows.review.matrix import Matrix, MatrixCell, MatrixRow, PairCell
 from quorate.families.windows.review.placements import Placement
-from quorate.report.findings import Finding
+from quorate.report.findings import Finding, Report
 from quorate.report.html.answers import Answer, Link
 from quorate.report.html.pages import Picture
 from quorate.report.html.review import Reliance, Review, ShownRun, Simplification, StepDetail
-from quorate.report.html.summary import Problem, Summary
-from quorate.report.text.questions import Mark
 from quorate.report.text.table import Table
 from tests.handmade import WrittenRun, outline, result
 
@@ -98,7 +96,7 @@ _CHANGE = Repair(
 
 _ADVICE = Advice(
     Loaded(None, None, HOSTILE),
-    (HOSTILE, f"{HOSTILE} 2", f"{HOSTILE} 3"),
+    (HOSTILE, RESULT.title, f"{HOSTILE} 3"),
     repairs=(_CHANGE, _CHANGE),
     tried=HOSTILE,
     not_finished=(f"{HOSTILE} 3",),
@@ -109,17 +107,17 @@ REVIEW = Review(
     name=HOSTILE,
     description=HOSTILE,
     source=HOSTILE,
-    summary=Summary(
-        "1 failure",
-        [
-            Problem(
-                Finding(Mark.FAIL, HOSTILE, [RESULT]), "run-1", HOSTILE, [HOSTILE, f" {HOSTILE}"]
-            )
-        ],
-        [HOSTILE],
-        {HOSTILE: HOSTILE},
-        [HOSTILE],
+    report=Report(
         HOSTILE,
+        HOSTILE,
+        Place(HOSTILE),
+        1,
+        "1 failure",
+        [Finding(Mark.FAIL, HOSTILE, Place(HOSTILE), [RESULT], remedies=[HOSTILE, f" {HOSTILE}"])],
+        proved=[HOSTILE],
+        conditions={HOSTILE: HOSTILE},
+        skipped=[HOSTILE],
+        caveat=HOSTILE,
     ),
     answers=tuple(
         Answer(f"{HOSTILE}?", HOSTILE, outcome, HOSTILE, Link("run-1", HOSTILE), (HOSTILE,) * place)

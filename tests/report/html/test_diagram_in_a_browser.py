@@ -10,10 +10,10 @@ import pytest
 
 import quorate
 from quorate.checker.layout import Layout, PlacedNode, PlacedWitness
+from quorate.report.findings import Report
 from quorate.report.html.cluster_map import ClusterMap
 from quorate.report.html.faults import Survey, present_state, single_faults
 from quorate.report.html.review import page as page_of
-from quorate.report.html.summary import Summary
 from quorate.report.text.what_if import WhatIf, WhatIfOutcome
 from tests.report.html.ready_review import REVIEW
 from tests.report.html.test_map_in_a_browser import opened, part
@@ -56,7 +56,11 @@ def page_with(path, *steps):
 def page_for(layout, answers, present=None):
     survey = Survey(layout, [*single_faults(layout)], answers, "")
     return page_of(
-        replace(REVIEW, summary=Summary(""), map=ClusterMap(survey, None, "", [], "", present))
+        replace(
+            REVIEW,
+            report=Report("", "", None, 0),
+            map=ClusterMap(survey, None, "", [], "", present),
+        )
     )
 
 

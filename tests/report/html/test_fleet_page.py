@@ -14,12 +14,15 @@ PROVED = AuditedClaim("acyclic of A", "A can be put in order", "PROVED", Outcome
     [
         ((), "PASS", ""),
         ((Outcome.OPEN,), "PASS", ""),
-        ((Outcome.NOT_AS_EXPECTED,), "FAIL", "It stops."),
-        ((Outcome.NOT_AS_EXPECTED,) * 3, "FAIL", "It stops. (2 more)"),
+        ((Outcome.NOT_AS_EXPECTED,), "FAIL", "A stops."),
+        ((Outcome.NOT_AS_EXPECTED,) * 3, "FAIL", "A stops. (2 more)"),
     ],
 )
 def test_the_first_problem_is_reported_and_the_others_are_counted(outcomes, word, why):
-    claims = (AuditedClaim("site", "it runs", "REFUTED", o, problem="It stops.") for o in outcomes)
+    claims = (
+        AuditedClaim("site", "it runs", "REFUTED", o, problem=f"{n} stops.")
+        for n, o in zip("ABC", outcomes, strict=False)
+    )
     cluster = AuditedCluster("a.toml", "A", "", (), (PROVED, *claims))
     assert (cluster.standing.word, cluster.why) == (word, why)
 

@@ -14,7 +14,6 @@ from quorate.report.html import faults
 from quorate.report.html.cluster_map import Verdict
 from quorate.report.html.faults import Fate, single_faults, survey
 from quorate.report.html.review import ReviewBuilder
-from quorate.report.reports import CheckReport
 from quorate.report.text import check, summary
 from quorate.report.text.what_if import Service, WhatIf, WhatIfOutcome
 from tests.report.html.mapped import EXAMPLES, ROOMS, reviewed
@@ -124,11 +123,9 @@ def test_the_advised_change_is_asked_too_and_each_counterexample_is_played():
 
 
 def assert_agrees_with_terminal(done, text):
-    word, _, counts = summary.verdict_line(CheckReport([done.checked]), detailed=True).partition(
-        ":"
-    )
+    word, _, counts = summary.verdict_line([done.checked.report], detailed=True).partition(":")
     assert f"<strong>{word}</strong>{counts}</p>" in text
-    short, verbose = [*summary.lines(done.checked)], [*check.lines(done.checked)]
+    short, verbose = [*summary.lines(done.checked.report)], [*check.lines(done.checked)]
     for label in ("fail", "unknown", "warning", "only if", "skipped", "advice", "default"):
         printed = short if label == "skipped" else verbose
         count = sum(line.lower().startswith(f"{label} ") for line in printed)
@@ -144,7 +141,7 @@ def test_the_map_opens_on_a_failure_even_if_it_cannot_draw_it(monkeypatch):
     for review, is_drawn in ((done.review, True), (undrawn, False)):
         first = review.map.replays[0]
         assert (first.anchor, first.is_drawn) == (review.map.opening, is_drawn)
-        assert first.headline == review.summary.problems[0].finding.text
+        assert first.headline == review.report.findings[0].text
 
 
 @pytest.mark.slow

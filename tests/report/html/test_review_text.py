@@ -9,19 +9,17 @@ from quorate.checker.advice import Advice, Repair
 from quorate.checker.claim import SideCondition
 from quorate.checker.family import Commands, Loaded
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.results import Outcome
+from quorate.checker.results import Mark, Outcome
 from quorate.errors import InputError, Place
 from quorate.families.windows.family import Windows
 from quorate.families.windows.readers import parse_native
-from quorate.report.findings import Findings
+from quorate.report.findings import Finding
 from quorate.report.html.answers import Answer
 from quorate.report.html.audit import AuditedCluster, FleetAudit, cluster_page, fleet_page
 from quorate.report.html.pages import today
 from quorate.report.html.review import page
-from quorate.report.html.summary import Summary, fix_for
-from quorate.report.reports import Checked, CheckReport
+from quorate.report.reports import Checked
 from quorate.report.text.notes import LABELS
-from quorate.report.text.questions import Mark
 from tests.handmade import WrittenRun, result
 from tests.report.html.ready_review import REVIEW
 
@@ -58,9 +56,8 @@ def test_a_source_date_epoch_that_is_no_time_is_refused(monkeypatch, value):
 def header_and_body(*results):
     text = 'name = "node-majority of 2"\nnodes = ["A", "B"]\nquorum.mode = "node-majority"'
     loaded = Windows().loaded(parse_native(text, "c.toml"))
-    checked = Checked(replace(loaded, notes=()), results)
-    summary = Summary.of(Findings(checked), Advice(loaded, ()), lambda _: None)
-    review = replace(REVIEW, summary=summary, exit_code=CheckReport([checked]).exit_code)
+    report = Checked(replace(loaded, notes=()), results).report
+    review = replace(REVIEW, report=report, advice=Advice(loaded, ()), exit_code=report.exit_code)
     return page(review).split("</header>")
 
 
@@ -109,7 +106,8 @@ def test_a_fix_promises_no_more_than_was_verified(titles, text):
         Repair(None, ("require less",), frozenset("b"), {}, Commands(), "", changes_promise=True),
     )
     advice = Advice(Loaded(None, None, "c.toml"), (*"abcd",), repairs=repairs, not_finished=("d",))
-    assert fix_for({*titles}, advice) == text
+    results = [result(title, Outcome.NOT_AS_EXPECTED) for title in titles]
+    assert replace(REVIEW, advice=advice).fix(Finding(Mark.FAIL, "", Place(""), results)) == text
 
 
 @pytest.mark.parametrize(("family", "count"), [("windows", 1), ("corosync", 0), ("gone", 0)])

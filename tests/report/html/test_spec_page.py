@@ -8,9 +8,9 @@ import pytest
 
 import quorate as q
 from quorate.checker.claim_files import load_specs
+from quorate.checker.results import Mark
 from quorate.checker.specs import stored_states
 from quorate.checker.specs.stored_states import StoredStates
-from quorate.report.text.questions import Mark
 from quorate.spec.debugger import Debugger
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter

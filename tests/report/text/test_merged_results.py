@@ -108,5 +108,5 @@ def test_the_last_line_names_three_that_are_not_as_expected(two_apart, golden):
     first = "never-together of G1, never-together of G2, never-together of G3"
     open_too = replace(found[0], answer=Unknown("no time", "bmc"))
     assert summary([*found, refuted, open_too]) == (
-        f"7 properties: 1 of 7 as expected, 5 unexpected: {first} and 2 others; 1 unknown."
+        f"7 properties: 1 of 7 as expected, 5 unexpected: {first} and 2 others; 1 unknown"
     )

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import groupby
 
 import pytest
 
@@ -11,7 +12,7 @@ from quorate.checker.query import NeverHappens, ProofFound, QueryKind
 from quorate.checker.results import Result
 from quorate.families.windows.family import Windows
 from quorate.families.windows.readers import Imported, parse_native
-from quorate.report.findings import distinct_problems, ending
+from quorate.report.builder import distinct_problems, ending
 from quorate.report.reports import Checked
 from quorate.report.text import check as check_report
 from quorate.system import Refuted, Trace, Unknown
@@ -68,7 +69,7 @@ def said(shop: tuple[Imported, Sequence[Result]], *, tell_all: bool = False) -> 
 def test_the_worst_comes_first_then_what_nobody_promised_then_what_holds(shop):
     labels = (line.partition("  ")[0] for line in said(shop))
     wanted = ["fail", "warning", "proved", "property"]
-    assert [label for label in labels if label in wanted] == wanted
+    assert [label for label, _ in groupby(labels) if label in wanted] == wanted
 
 
 def test_the_table_and_the_runs_are_in_the_same_order(shop):
@@ -87,8 +88,11 @@ def test_the_table_and_the_runs_are_in_the_same_order(shop):
     assert "one-answers of Web: REFUTED" not in text
 
 
-def test_what_is_asked_for_by_name_needs_no_summary(shop):
-    assert not any(line.startswith("fail ") for line in said(shop, tell_all=True))
+def test_chosen_properties_have_the_same_failures_and_claim_no_whole_check(shop):
+    whole, chosen = said(shop), said(shop, tell_all=True)
+    [failure] = (line for line in whole if line.startswith("fail "))
+    assert failure in chosen
+    assert "proved    Roles start and stop in order." in {*whole} - {*chosen}
 
 
 def test_what_is_not_decided_or_never_happens_is_no_promise(shop):

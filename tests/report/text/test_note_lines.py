@@ -38,7 +38,7 @@ def test_warnings_come_first_with_the_lines_that_settle_them(golden):
     first = list(notes.warnings(read(note(NoteKind.NOW), sites)))
     golden(first[0])
     assert "--with sites.toml" in first[1]
-    assert first[2:7] == ["", "    sites = []", "    nodes = [", "    ]", ""]
+    assert first[2:7] == ["    sites = []", "    nodes = [", "    ]"]
 
 
 def test_a_note_without_a_hint_says_nothing_of_sites(golden):
@@ -54,7 +54,7 @@ def test_the_hint_names_an_existing_supplement():
 
 def test_what_was_wrong_at_that_moment_is_one_line(golden):
     several = [note(NoteKind.NOW, "'A' is down"), note(NoteKind.NOW, "'F:' is offline")]
-    [line] = notes.state_lines(read(*several))
+    [line] = notes.state_sentences(read(*several))
     golden(line)
 
 

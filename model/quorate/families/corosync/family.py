@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.checker.claim import Claim
-from quorate.checker.family import C, Chapter, Edit, Loaded
+from quorate.checker.family import C, Chapter, Edit, Loaded, OnRequest
 from quorate.checker.layout import Layout, PlacedNode
 from quorate.checker.model import Scenario
 from quorate.checker.notes import Note
@@ -94,7 +94,7 @@ class QuorumFamily(ClusterFamily[C]):
         accepted = {entry.claim for entry in self.cluster_of(config).accepted}
         for claim in self.partial_claims(config):
             if claim.is_generic and claim.name not in accepted:
-                yield f"a frozen node with a software watchdog (use --property {claim.name})"
+                yield OnRequest.of("a frozen node with a software watchdog", claim.name)
 
     def _partial_remedies(self, config: C) -> Iterator[tuple[str, Edit[C], str]]:
         cluster, failover = self.cluster_of(config), self.failover(config)

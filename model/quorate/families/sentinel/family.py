@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.checker.claim import Claim
-from quorate.checker.family import Edit, Loaded
+from quorate.checker.family import Edit, Loaded, OnRequest
 from quorate.checker.layout import Layout
 from quorate.checker.notes import Note
 from quorate.families.deployment.export import Via
@@ -144,9 +144,9 @@ class Sentinel(SentinelFiles, DatabaseFamily[SentinelCluster]):
         yield from super().not_checked(config)
         name = "no-dual-activity-after-freeze"
         if config.max_lag and not config.promises.requires(name):
-            yield f"a frozen master (use --property {name})"
+            yield OnRequest.of("a frozen master", name)
         if claims.skips_lost_writes(config):
-            yield "recent writes, which any failover can lose (use --property no-lost-write)"
+            yield OnRequest.of("recent writes, which any failover can lose", "no-lost-write")
 
     def describe(self, config: SentinelCluster) -> str:
         if config.is_outline:

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from quorate.checker.claim import Claim, Expectation, Topic
-from quorate.checker.family import Waiver
+from quorate.checker.family import OnRequest, Waiver
 from quorate.families.windows.claims import after_freeze
 from quorate.families.windows.config import COUNTED, Cluster, Fault
 from quorate.families.windows.config.missing_dependencies import (
@@ -177,6 +177,7 @@ def with_topics(cluster: Cluster, claims: Iterable[Claim]) -> tuple[Claim, ...]:
             topic=joined.get(topic, topic),
             topic_rank=_rank(claim, topic),
             is_generic=_is_generic(claim),
+            limit=_limit(cluster, claim),
         )
         for claim, topic in every
     )
@@ -201,6 +202,11 @@ def _topic(claim: Claim) -> str:
 
 def _is_generic(claim: Claim) -> bool:
     return claim.expectation is Expectation.REFUTED or in_any_reading(claim.name) in _GENERIC
+
+
+def _limit(cluster: Cluster, claim: Claim) -> str:
+    is_of_pair = len(cluster.nodes) == 2 and claim.name.startswith(TWO_HARMLESS)
+    return "Two faults can stop any two-node cluster." if is_of_pair else ""
 
 
 def _without(cluster: Cluster, claims: Sequence[tuple[Claim, str]], *names: str) -> str:
@@ -276,7 +282,7 @@ def not_checked(config: Imported) -> Iterator[str]:
         yield "stopping a node for patching, because only one node has a path to the quorum disk"
     leased = [group.name for group in cluster.groups if cluster.leases(group)]
     if leased and not cluster.fencing and AFTER_FREEZE not in requirements.properties:
-        yield f"a frozen primary replica of {some(leased)} (use --property {AFTER_FREEZE})"
+        yield OnRequest.of(f"a frozen primary replica of {some(leased)}", AFTER_FREEZE)
     if AFTER_FREEZE in requirements.properties and not any(after_freeze(cluster)):
         yield f"{AFTER_FREEZE}, because no role has both data and a second possible owner"
     if unsaved := [

@@ -7,58 +7,23 @@ percent-encoded.
 """
 
 from collections.abc import Iterator, Sequence
-from typing import assert_never
 
-from quorate.checker.notes import Note, NoteKind
-from quorate.checker.results import Outcome
 from quorate.errors import Place
-from quorate.report.reports import Case, Suite
+from quorate.report.findings import Report
+from quorate.report.formats.cases import alerts
+from quorate.report.text.summary import details, overview
 from quorate.text import escaped, inert
 
 
-def annotations(suites: Sequence[Suite]) -> Iterator[str]:
-    """A line for each result that a reviewer should see, and for each note."""
-    for suite in suites:
-        for result in suite.cases:
-            yield from _of_result(suite.name, result)
-        for note in suite.notes:
-            yield _of_note(suite.name, note)
-
-
-def _of_result(name: str, result: Case) -> Iterator[str]:
-    match result.outcome:
-        case Outcome.AS_EXPECTED:
-            return
-        case Outcome.OPEN | Outcome.ACCEPTED:
-            level = "notice"
-        case Outcome.NOT_AS_EXPECTED:
-            level = "error"
-        case Outcome.UNDECIDED | Outcome.NEVER_HAPPENS:
-            level = "warning"
-        case _:
-            assert_never(result.outcome)
-    message = result.run.text if result.run is not None else result.reason or result.sentence
-    title = f"{name}: {result.title}: {result.verdict_text}"
-    if result.accepted:
-        title, message = f"{title}, accepted", f"Accepted: {escaped(result.accepted)}\n\n{message}"
-    yield _command(level, result.place, title, message)
-
-
-def _of_note(name: str, note: Note) -> str:
-    match note.severity:
-        case NoteKind.DEFAULTED | NoteKind.ASSUMED | NoteKind.DOUBTFUL:
-            level = "notice"
-        case NoteKind.UNSUPPORTED | NoteKind.NOW | NoteKind.WARNING:
-            level = "warning"
-        case _:
-            assert_never(note.severity)
-    title = f"{name}: {note.severity.value}"
-    return _command(
-        "notice" if note.accepted else level,
-        note.place.relative(),
-        title,
-        note.text + escaped(note.suffix),
-    )
+def annotations(reports: Sequence[Report]) -> Iterator[str]:
+    """Yield a line for each finding that needs attention, and one for a report's conditions."""
+    for report in reports:
+        for finding, level in alerts(report):
+            title = f"{report.name}: {finding.mark.value}{finding.tag}"
+            command = "notice" if level == "note" else level
+            yield _command(command, finding.place, title, details(report, finding))
+        if report.conditions:
+            yield _command("notice", report.place, f"{report.name}: conditions", overview(report))
 
 
 def _command(level: str, place: Place | None, title: str, message: str) -> str:

@@ -1,146 +1,84 @@
-"""Writes results as Markdown, for a comment on a pull request or the summary of a job.
+"""Writes reports as Markdown, for a comment on a pull request or the summary of a job.
 
-The answer comes first. Runs, notes and everything that is as expected are folded. Hosts limit the
-length of a comment (GitHub: 65,536 characters). If there is too little room, runs are left out
-first.
+The verdict and the failures come first. Counterexamples, warnings and proofs are folded.
 """
 
-import html
 import re
-from collections.abc import Iterator, Sequence
-from typing import assert_never
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import groupby
 
-from quorate.checker.results import Outcome
-from quorate.errors import NOT_USABLE
-from quorate.report.reports import Case, Suite, cases_of
-from quorate.report.text.questions import Mark
-from quorate.text import escaped
+from quorate.checker.results import Mark
+from quorate.report.findings import NOUNS, Finding, Report
+from quorate.report.text.summary import verdict
+from quorate.text import capital, escaped, number_of
 
 MOST_CHARACTERS = 60_000
-"""The limit for a comment, with some room for what a host adds."""
+"""GitHub's limit of 65,536 characters for a comment, less some room for what a host adds."""
 
-FEW = 2
-"""If more claims than this have the same result, the first is named and the others are counted."""
-
-_SIGN = re.compile(r"([\\`*_{}\[\]<>()#+!|~&$@])")
+_SIGN = re.compile(r"([\\`*_\[\]<>#|~&$@]|^[-+])")
+_SHORTENED = "_This summary was shortened to fit; run `quorate check` for the whole report._\n"
 
 
-def markdown_text(suites: Sequence[Suite], exit_code: int, most: int = MOST_CHARACTERS) -> str:
-    """The text, with at most `most` characters unless the summary alone is longer."""
-    mark = Mark.FAIL if exit_code == NOT_USABLE else Mark.of_exit_code(exit_code)
-    full = _written(suites, mark, runs=True, table=True)
-    if len(full) <= most:
-        return full
-    shorter = _written(suites, mark, runs=False, table=True)
-    return shorter if len(shorter) <= most else _written(suites, mark, runs=False, table=False)
+def markdown_text(reports: Sequence[Report], most: int = MOST_CHARACTERS) -> str:
+    """Return at most `most` characters. The folded parts are left out first, and then the end."""
+    text = "\n\n".join(_blocks(reports, folds=True)) + "\n"
+    if len(text) <= most:
+        return text
+    text = ""
+    for block in _blocks(reports, folds=False):
+        if text and len(text) + len(block) + 2 + len(_SHORTENED) > most:
+            break
+        text += f"{block}\n\n"
+    return text + _SHORTENED
 
 
-def _written(suites: Sequence[Suite], mark: Mark, *, runs: bool, table: bool) -> str:
-    lines = [f"## {mark.name}: quorate", "", _sum(cases_of(suites)), ""]
-    for suite in suites:
-        lines += _subject(suite, runs=runs, table=table)
-    if not runs:
-        lines += [
-            "_The counterexamples are too long for this summary; run `quorate check` to see them._",
-            "",
-        ]
-    return "\n".join(lines).rstrip() + "\n"
+def _blocks(reports: Sequence[Report], *, folds: bool) -> Iterator[str]:
+    yield f"## {_plain(verdict(reports))}"
+    for report in sorted(reports, key=lambda report: report.mark.rank):
+        if len(reports) > 1:
+            yield f"### {_code(str(report.place))} {_plain(report.verdict)}"
+        yield _plain(report.description)
+        for finding in report.marked(Mark.FAIL, Mark.UNKNOWN):
+            yield from _finding(finding, folds=folds)
+        if folds:
+            for mark, noun in NOUNS.items():
+                if same := report.marked(mark):
+                    blocks = (block for own in same for block in _finding(own, folds=False))
+                    yield _folded(number_of(len(same), noun), blocks)
+            if statements := [f"- {_plain(statement)}" for statement in report.proved]:
+                title = f"{number_of(len(statements), 'check')} proved"
+                yield _folded(title, ["\n".join(statements)])
+        for label, text in report.remarks():
+            yield f"**{capital(label)}:** {_plain(text)}" if label else _plain(text)
 
 
-def _subject(suite: Suite, *, runs: bool, table: bool) -> Iterator[str]:
-    yield f"### {_plain(suite.description)}"
-    yield ""
-    shown = [result for result in suite.cases if result.outcome is not Outcome.AS_EXPECTED]
-    if shown:
-        yield from _table(shown)
-    for result in shown:
-        if runs and result.run is not None:
-            body = ["```text", *_fenced(result.run.text)]
-            body += result.run.replay
-            yield from _folded(f"{result.title}: {result.verdict_text}", [*body, "```"])
-    if suite.notes:
-        remarks = [
-            f"- {note.severity.value}: `{_code(str(note.place.relative()))}`: "
-            + _plain(note.text + note.suffix)
-            for note in suite.notes
-        ]
-        yield from _folded(f"{len(remarks)} configuration notes", remarks)
-    others = [result for result in suite.cases if result.outcome is Outcome.AS_EXPECTED]
-    if others and table:
-        yield from _folded(f"{len(others)} as expected", list(_table(others)))
-    elif others:
-        yield f"{len(others)} as expected."
-        yield ""
+def _finding(finding: Finding, *, folds: bool) -> Iterator[str]:
+    headline = f"**{capital(finding.mark.value)}:** {_plain(finding.text)}"
+    yield f"{headline}<br>\n{_code(str(finding.place))} {_code(finding.tag.strip())}"
+    for is_verbatim, lines in groupby(finding.fixes, lambda line: line.startswith(" ")):
+        if is_verbatim:
+            yield _fenced(line.removeprefix("  ") for line in lines)
+        else:
+            yield from map(_plain, lines)
+    if folds and finding.steps:
+        yield _folded("Counterexample", [_fenced((*finding.steps, *finding.why))])
 
 
-def _table(results: Sequence[Case]) -> Iterator[str]:
-    """A row for each result; one row for many that are the same."""
-    yield "| | property | verdict | |"
-    yield "| --- | --- | --- | --- |"
-    alike: dict[tuple[str, str, Outcome, str], list[Case]] = {}
-    for result in results:
-        same = (
-            result.claim.name,
-            result.verdict_text,
-            result.outcome,
-            result.reason + result.accepted,
-        )
-        alike.setdefault(same, []).append(result)
-    for many in alike.values():
-        for result in many if len(many) <= FEW else many[:1]:
-            others = f" and {len(many) - 1} more like it" if len(many) > FEW else ""
-            title, text = _plain(result.title), _plain(result.reason or result.sentence)
-            text += f". Accepted: {_plain(result.accepted)}" if result.accepted else ""
-            mark = _mark(result.outcome)
-            yield f"| {mark} | {title}{others} | {result.verdict_text} | {text} |"
-    yield ""
-
-
-def _mark(outcome: Outcome) -> str:
-    """The outcome in words, because readers skip a lone symbol."""
-    match outcome:
-        case Outcome.AS_EXPECTED:
-            return "yes"
-        case Outcome.OPEN:
-            return "open"
-        case Outcome.ACCEPTED:
-            return "accepted"
-        case Outcome.NOT_AS_EXPECTED:
-            return "**NO**"
-        case Outcome.UNDECIDED:
-            return "unknown"
-        case Outcome.NEVER_HAPPENS:
-            return "vacuous"
-        case _:
-            assert_never(outcome)
-
-
-def _sum(results: Sequence[Case]) -> str:
-    outcomes = [result.outcome for result in results]
-    words = {Outcome.UNDECIDED: "unknown", Outcome.NEVER_HAPPENS: "vacuous"}
-    counts = [(outcomes.count(outcome), words.get(outcome, outcome.value)) for outcome in Outcome]
-    return ", ".join(f"{count} {text}" for count, text in counts if count) + "."
-
-
-def _folded(title: str, body: Sequence[str]) -> Iterator[str]:
-    yield f"<details><summary>{html.escape(escaped(title))}</summary>"
-    yield ""
-    yield from body
-    yield ""
-    yield "</details>"
-    yield ""
+def _folded(title: str, blocks: Iterable[str]) -> str:
+    return "\n\n".join((f"<details><summary>{title}</summary>", *blocks, "</details>"))
 
 
 def _plain(text: str) -> str:
-    """The text with everything escaped that Markdown would interpret, so that a name cannot start a
-    tag, a table or a mention."""
+    """Escape what Markdown would interpret, so that a name cannot start a tag or a mention."""
     return _SIGN.sub(r"\\\1", escaped(text))
 
 
 def _code(text: str) -> str:
-    return escaped(text).replace("`", "'").replace("|", "\\|")
+    return "`" + escaped(text).replace("`", "'") + "`" if text else ""
 
 
-def _fenced(text: str) -> list[str]:
-    """Lines for a block of code. None of them ends the block."""
-    return [escaped(line).replace("```", "'''") for line in text.split("\n")]
+def _fenced(lines: Iterable[str]) -> str:
+    """Return a block of code, with a fence that is longer than any run of backticks in it."""
+    text = "\n".join(map(escaped, lines))
+    fence = max(("``", *re.findall("`+", text)), key=len) + "`"
+    return f"{fence}text\n{text}\n{fence}"

@@ -1,24 +1,28 @@
 """Writes results as SARIF 2.1.0, which code hosts show at the lines of a file.
 
 The format is OASIS, *Static Analysis Results Interchange Format (SARIF) Version 2.1.0*. Claims are
-rules, and queries are results; notes are results too. A run that refutes a claim is a code flow.
-Its steps are locations, so that a viewer can step through them.
+rules, and findings are results. A counterexample is a code flow, so that a viewer can step through
+it.
 
 GitHub ignores the `kind` of a result and makes an alert of each, so only what needs attention is
-written. It also requires a full description and help for each rule, and a region for each result.
+a result. The conditions and counts of a report are a notification. GitHub also requires a full
+description and help for each rule, and a region for each result.
 """
 
 import hashlib
 import json
 import pathlib
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, assert_never
+from typing import Any
 from urllib.parse import quote
 
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.results import Outcome, Result
-from quorate.errors import Place
-from quorate.report.reports import Case, Suite, cases_of, numbered
+from quorate.checker.query import Query
+from quorate.checker.results import Mark, Result
+from quorate.errors import NOT_USABLE, Place
+from quorate.report.findings import Report
+from quorate.report.formats.cases import alerts, numbered, subjects
+from quorate.report.text.summary import details, overview
 from quorate.text import inert
 from quorate.version import __version__
 
@@ -37,30 +41,37 @@ _NOTE_RULES = {
 
 _NOTE_HELP = "This is a note about the input, not a verdict. Check the setting that it names."
 
+_INPUT_RULE = "usable-input"
+
 _LONGEST_DESCRIPTION = 1024
 """GitHub's limit."""
 
 
-def sarif_text(suites: Sequence[Suite]) -> str:
-    """The text of the file."""
-    rules = _rules(suites)
-    numbers = {rule["id"]: number for number, rule in enumerate(rules)}
+def sarif_text(reports: Sequence[Report]) -> str:
+    """Return the text of the file."""
+    rules: dict[str, dict[str, Any]] = {}
+    for rule in (rule for report in reports for rule in _rules(report)):
+        rules.setdefault(rule["id"], rule)
     identities = numbered(
-        json.dumps([suite.name, suite.place and suite.place.source]) for suite in suites
+        json.dumps([name, place and place.source])
+        for report in reports
+        for name, place, _ in subjects(report)
     )
     results = [
-        {**result, "ruleIndex": numbers[result["ruleId"]]}
-        for suite, identity in zip(suites, identities, strict=True)
-        for result in _results(suite, identity)
+        {**result, "ruleIndex": [*rules].index(result["ruleId"])}
+        for report in reports
+        for result in _results(report, [next(identities) for _ in subjects(report)])
     ]
+    overviews = [{"level": "note", "message": _text(overview(report))} for report in reports]
     driver = {
         "name": "quorate",
         "semanticVersion": __version__,
         "version": __version__,
-        "rules": rules,
+        "rules": [*rules.values()],
     }
     run = {
         "tool": {"driver": driver},
+        "invocations": [{"executionSuccessful": True, "toolExecutionNotifications": overviews}],
         "columnKind": "unicodeCodePoints",
         "results": results,
     }
@@ -69,19 +80,18 @@ def sarif_text(suites: Sequence[Suite]) -> str:
     return json.dumps(document, indent=2) + "\n"
 
 
-def _rules(suites: Sequence[Suite]) -> list[dict[str, Any]]:
-    """A rule for each claim, in the order in which they appear, and rules for the notes."""
-    rules: dict[str, dict[str, Any]] = {}
-    for result in cases_of(suites):
-        rules.setdefault(result.claim.name, _claim_rule(result))
-    for suite in suites:
-        for note in suite.notes:
-            name, text = _NOTE_RULES[note.severity]
-            rules.setdefault(name, _rule(name, text, text, _NOTE_HELP))
-    return list(rules.values())
+def _rules(report: Report) -> Iterator[dict[str, Any]]:
+    """Yield a rule for each claim and for each kind of note."""
+    yield from map(_claim_rule, report.results)
+    for note in filter(None, (*report.notes, *(finding.note for finding in report.findings))):
+        name, text = _NOTE_RULES[note.severity]
+        yield _rule(name, text, text, _NOTE_HELP)
+    if report.exit_code == NOT_USABLE:
+        why = "nothing can be checked until the input is readable"
+        yield _rule(_INPUT_RULE, _INPUT_RULE, why, why)
 
 
-def _claim_rule(result: Case) -> dict[str, Any]:
+def _claim_rule(result: Result) -> dict[str, Any]:
     description = result.claim.why or result.sentence or result.claim.name
     lines = [f"Why it matters: {description}"]
     lines += [f"Sources: {'; '.join(result.claim.sources)}"] if result.claim.sources else []
@@ -97,31 +107,43 @@ def _rule(name: str, short: str, full: str, help_text: str) -> dict[str, Any]:
     }
 
 
-def _results(suite: Suite, identity: str) -> Iterator[dict[str, Any]]:
-    titles = numbered(
-        case.query.stored_title if isinstance(case, Result) else case.title for case in suite.cases
-    )
-    for result, title in zip(suite.cases, titles, strict=True):
-        level = _level(result)
-        if level is None:
-            continue
-        locations = _locations(result.place or suite.place, result.title)
-        yield {
-            "ruleId": result.claim.name,
-            # Only this kind may have a level (3.27.9).
-            "kind": "fail",
-            "level": level,
-            "message": _text(_message(suite, result)),
-            "locations": locations,
-            "partialFingerprints": {"question/v1": _digest(identity, title)},
-            **_code_flow(result, locations),
-            **_suppression(result),
+def _results(report: Report, identities: Sequence[str]) -> Iterator[dict[str, Any]]:
+    """Yield the alerts of a report, given an identity for each of its subjects."""
+    fingerprints: dict[Query, str] = {}
+    for identity, (_, _, results) in zip(identities, subjects(report), strict=True):
+        titles = numbered(result.query.stored_title for result in results)
+        fingerprints |= {
+            r.query: _digest(identity, t) for r, t in zip(results, titles, strict=True)
         }
-    for note in suite.notes:
-        yield _note(suite, identity, note)
+    error_titles = numbered(str(finding.place) for finding in report.findings)
+    for finding, level in alerts(report):
+        message = _text(f"{report.name}: {details(report, finding)}")
+        locations = _locations(finding.place, report.name)
+        # Only this kind may have a level (3.27.9).
+        alert = {"kind": "fail", "level": level, "message": message, "locations": locations}
+        if note := finding.note:
+            name, _ = _NOTE_RULES[note.severity]
+            digest = _digest(identities[0], name, note.place.key, note.text)
+            alert |= {"ruleId": name, "partialFingerprints": {"remark/v1": digest}}
+            yield {**alert, "properties": {"note": note.id}, **_suppression(note)}
+        elif not finding.results:
+            digest = _digest(identities[0], next(error_titles))
+            yield {**alert, "ruleId": _INPUT_RULE, "partialFingerprints": {"question/v1": digest}}
+        else:
+            # Each violated requirement has an alert, so that dismissing one cannot hide another.
+            for result in finding.results if finding.mark is Mark.FAIL else finding.results[:1]:
+                locations = _locations(result.place or finding.place, result.title)
+                yield {
+                    **alert,
+                    "ruleId": result.claim.name,
+                    "locations": locations,
+                    "partialFingerprints": {"question/v1": fingerprints[result.query]},
+                    **_code_flow(result, locations),
+                    **_suppression(result),
+                }
 
 
-def _suppression(result: Case | Note) -> dict[str, Any]:
+def _suppression(result: Result | Note) -> dict[str, Any]:
     suppression = {
         "kind": "inSource",
         "status": "accepted",
@@ -130,34 +152,7 @@ def _suppression(result: Case | Note) -> dict[str, Any]:
     return {"suppressions": [suppression]} if result.accepted else {}
 
 
-def _level(result: Case) -> str | None:
-    """The result's SARIF level, or None if it needs no attention."""
-    match result.outcome:
-        case Outcome.AS_EXPECTED:
-            return None
-        case Outcome.OPEN | Outcome.ACCEPTED:
-            return None if result.run is None else "note"
-        case Outcome.NOT_AS_EXPECTED:
-            return "error"
-        case Outcome.UNDECIDED | Outcome.NEVER_HAPPENS:
-            return "warning"
-        case _:
-            assert_never(result.outcome)
-
-
-def _message(suite: Suite, result: Case) -> str:
-    text = f"{suite.name}: {result.title}: {result.verdict_text}. Property: {result.sentence}."
-    if result.accepted:
-        text += f" Accepted: {result.accepted}"
-    if result.reason:
-        text += f" {result.reason}."
-    if result.run is not None:
-        text += f"\n\n{result.run.text}"
-        text += "".join(f"\n\n{line}" for line in result.run.replay)
-    return text
-
-
-def _code_flow(result: Case, locations: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+def _code_flow(result: Result, locations: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     run = result.run
     if run is None or run.outline is None:
         return {}
@@ -170,24 +165,8 @@ def _step(number: int, text: str, locations: Sequence[Mapping[str, Any]]) -> dic
     return {"executionOrder": number, "location": {**locations[0], "message": _text(text)}}
 
 
-def _note(suite: Suite, identity: str, note: Note) -> dict[str, Any]:
-    name, _ = _NOTE_RULES[note.severity]
-    level = "note" if note.severity in {NoteKind.DEFAULTED, NoteKind.DOUBTFUL} else "warning"
-    return {
-        "ruleId": name,
-        "kind": "fail",
-        "level": level,
-        "message": _text(f"{suite.name}: {note.text}"),
-        "locations": _locations(note.place.relative(), suite.name),
-        "partialFingerprints": {"remark/v1": _digest(identity, name, note.place.key, note.text)},
-        "properties": {"note": note.id},
-        **_suppression(note),
-    }
-
-
-def _locations(place: Place | None, name: str) -> list[dict[str, Any]]:
+def _locations(place: Place, name: str) -> list[dict[str, Any]]:
     """What has no line is at the first line, and what has no file at the current folder."""
-    place = place or Place("")
     region = {"region": {"startLine": place.line or 1}}
     logical = [{"fullyQualifiedName": place.key, "kind": "member"}] if place.key else []
     return [

@@ -3,8 +3,8 @@
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from quorate.checker.results import Outcome, Result
-from quorate.report.text.questions import Mark, Question
+from quorate.checker.results import Mark, Outcome, Result
+from quorate.report.builder import Question
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ class Answer:
         """Whether `check` has bad news about the same question that this answer leaves out."""
         reported = {result.query for result in self.results if self.mark is Mark.WARNING}
         return any(
-            Mark.in_check(result) is not Mark.PASS and result.query not in reported
+            result.mark is not Mark.PASS and result.query not in reported
             for check in checks
             if check.text == self.question
             for result in check.results

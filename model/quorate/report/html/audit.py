@@ -11,10 +11,10 @@ from urllib.parse import quote
 
 from quorate.checker.installed import families
 from quorate.checker.notes import NoteKind
-from quorate.checker.results import TEXT, TEXTS, Outcome, object_schema
+from quorate.checker.results import TEXT, TEXTS, Mark, Outcome, object_schema
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, NOT_USABLE, SAYS_NOTHING, UNDECIDED
+from quorate.report.findings import report_schema
 from quorate.report.html.pages import render_page, today
-from quorate.report.text.questions import Mark
 from quorate.report.text.table import flowing, plain_columns
 from quorate.text import capital, number_of, written
 
@@ -42,7 +42,7 @@ class AuditedClaim:
     """A claim about a cluster and its result. `reason` says why it was not decided. If it was
     refuted unexpectedly, there is the text of the `run` and the `line` that replays it. The run may
     use the names of another cluster; `in_names_of` is the file of that one. `problem` says what
-    goes wrong, in the names of this cluster."""
+    goes wrong, in the names of this cluster. `label` is its mark, which earlier releases lack."""
 
     title: str
     sentence: str
@@ -54,9 +54,12 @@ class AuditedClaim:
     in_names_of: str = ""
     problem: str = ""
     is_refuted: bool = False
+    label: str = ""
 
     @property
     def mark(self) -> Mark:
+        if self.label:
+            return Mark(self.label)
         is_limit = self.outcome is Outcome.AS_EXPECTED and self.is_refuted
         return Mark.NOTE if is_limit else Mark.of(self.outcome)
 
@@ -65,9 +68,9 @@ class AuditedClaim:
 class AuditedCluster:
     """A cluster with all claims about it, safety first. `file` is its path below the audited
     folder. If it could not be read, it has an `objection` and no claims. `facts` are the columns
-    that its family adds to the list. `warnings` are the questions that `check` marks so, each with
-    its answer. `file_warning` is the first of the `notes` that is a warning. `conditions` is a
-    sentence about the conditions of its proofs."""
+    that its family adds to the list. `warnings` are those of `check`, and `file_warning` is the
+    first of the `notes` that is a warning. `conditions` is a sentence about the conditions of its
+    proofs. `report` is the report of `check` as JSON, which earlier releases lack."""
 
     file: str
     name: str
@@ -80,6 +83,7 @@ class AuditedCluster:
     family: str = ""
     file_warning: str = ""
     conditions: str = ""
+    report: Mapping[str, Any] | None = field(default=None, hash=False)
 
     def to_json(self) -> dict[str, Any]:
         claims = [{**asdict(claim), "outcome": claim.outcome.value} for claim in self.claims]
@@ -124,18 +128,31 @@ class AuditedCluster:
 
     @property
     def why(self) -> str:
-        """What goes wrong first, and how many other claims are as bad. Of a cluster that
-        passes, the accepted findings, the warnings, and the first warning about its file."""
+        """The first problem, and how many others are as bad.
+
+        For a cluster that passes, these are its conditions, accepted findings and warnings.
+        """
         if self.standing is ClusterStanding.HOLDS:
-            accepted = sum(claim.outcome is Outcome.ACCEPTED for claim in self.claims)
+            marks = (
+                [finding["mark"] for finding in self.report["findings"]]
+                if self.report
+                else [claim.mark.value for claim in self.claims]
+            )
+            accepted = marks.count(Mark.ACCEPTED.value)
             counted = f"{number_of(accepted, 'accepted finding')}." if accepted else ""
             asked = (f"Warning: {warning}" for warning in self.warnings)
-            parts = (self.conditions, counted, *asked, capital(self.file_warning))
+            parts = (
+                self.conditions,
+                counted,
+                *asked,
+                "" if self.report else capital(self.file_warning),
+            )
             return " ".join(filter(None, parts))
         if self.objection or not self.worst:
             return self.objection
-        first, *others = self.worst
-        problem = first.problem or f"{first.title}: {first.verdict}."
+        problem, *others = dict.fromkeys(
+            c.problem or f"{c.title}: {c.verdict}." for c in self.worst
+        )
         return f"{problem} ({len(others)} more)" if others else problem
 
     @property
@@ -164,14 +181,14 @@ def audited_schema() -> dict[str, Any]:
     claim, cluster = ({f.name: TEXT for f in fields(c)} for c in (AuditedClaim, AuditedCluster))
     outcome = {"enum": [outcome.value for outcome in Outcome]}
     # Results of earlier releases lack some keys.
-    del claim["problem"], claim["is_refuted"]
+    del claim["problem"], claim["is_refuted"], claim["label"]
     items = object_schema(
-        {**claim, "outcome": outcome}, problem=TEXT, is_refuted={"type": "boolean"}
+        {**claim, "outcome": outcome}, problem=TEXT, label=TEXT, is_refuted={"type": "boolean"}
     )
     claims = {"type": "array", "items": items}
     standing = {"enum": [standing.value for standing in ClusterStanding]}
     del cluster["facts"], cluster["warnings"], cluster["family"], cluster["file_warning"]
-    del cluster["conditions"]
+    del cluster["conditions"], cluster["report"]
     return object_schema(
         {**cluster, "standing": standing, "notes": TEXTS, "claims": claims},
         facts={"type": "object", "additionalProperties": TEXT},
@@ -179,6 +196,7 @@ def audited_schema() -> dict[str, Any]:
         family=TEXT,
         file_warning=TEXT,
         conditions=TEXT,
+        report={"anyOf": [report_schema(), {"type": "null"}]},
     )
 
 

@@ -13,20 +13,19 @@ from quorate.checker.explanation import Outline
 from quorate.checker.failures import Failed, Parts, attempted
 from quorate.checker.layout import Mappable
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.query import ProofFound, Query
-from quorate.checker.results import Outcome, Result, Run
+from quorate.checker.query import Query
+from quorate.checker.results import Mark, Outcome, Result, Run
 from quorate.drawing.dot import Cutout
+from quorate.report.builder import questions
 from quorate.report.files.renderer import Render
-from quorate.report.findings import Findings
+from quorate.report.findings import Finding, Report
 from quorate.report.html.answers import Answer
 from quorate.report.html.cluster_map import ClusterMap, Replay
 from quorate.report.html.faults import Survey, present_state, survey
 from quorate.report.html.pages import Picture, render, render_page, today
-from quorate.report.html.summary import Summary
-from quorate.report.reports import Checked, CheckReport, Written
+from quorate.report.reports import Checked
 from quorate.report.text.availability import Estimator
 from quorate.report.text.check import variant_lines
-from quorate.report.text.questions import Mark, is_part_of_check
 from quorate.report.text.results import Folded, listed
 from quorate.report.text.table import Table
 from quorate.report.text.what_if import Simulator
@@ -106,7 +105,7 @@ class Review:
     name: str
     description: str
     source: str
-    summary: Summary
+    report: Report
     answers: Sequence[Answer]
     plan: Picture | None
     configuration: Sequence[Table]
@@ -133,23 +132,46 @@ class Review:
     @property
     def why(self) -> str:
         """The counts on the last line of `check`."""
-        return f"{self.summary.tally}."
+        return f"{self.report.tally}."
 
     @property
     def has_changes(self) -> bool:
         return bool(self.advice.failing or self.advice.forgotten)
 
+    def anchor(self, finding: Finding) -> str | None:
+        """Return where the page shows the counterexample of a finding."""
+        first = finding.results[0] if finding.results else None
+        return next((run.anchor for run in self.runs if run.result is first), None)
 
-def _mark_of(result: Result) -> Mark:
-    """Return the mark of a property, which is a warning only if `check` counts it as one."""
-    if is_part_of_check(result):
-        return Mark.in_check(result)
-    return Mark.PASS if isinstance(result.answer, ProofFound) else Mark.NOTE
+    def fix(self, finding: Finding) -> str:
+        """Describe the best verified fix for a failure, or why there is none."""
+        if finding.mark is not Mark.FAIL:
+            return ""
+        advice = self.advice
+        failing = {result.title for result in finding.results}.intersection(advice.failing)
+        repair = max(advice.repairs, key=lambda own: len(own.repaired & failing), default=None)
+        if repair and repair.repaired & failing:
+            label = "Fix" if failing <= repair.repaired else "Partial fix"
+            cost = " This relaxes the requirements." if repair.changes_promise else ""
+            return f"{label}: {listed(repair.phrases)}.{cost}"
+        if failing.intersection(advice.not_finished):
+            return "The search for a fix did not finish; run quorate advise for a full search."
+        return "No verified fix was found."
+
+    def shared_fix(self, findings: Sequence[Finding]) -> str:
+        """Return the fix that several failures have in common, if they have only that one."""
+        fixes = [*filter(None, map(self.fix, findings))]
+        return fixes[0] if len(fixes) > 1 and len({*fixes}) == 1 else ""
+
+    def remedies(self, finding: Finding) -> Sequence[str]:
+        """Return the family's general advice on a failure that has no verified fix."""
+        is_left = any(result.title in self.advice.not_helped for result in finding.results)
+        return replace(finding, advise="").fixes if is_left else ()
 
 
 def page(review: Review) -> str:
     """The text of the file."""
-    values = {"review": review, "version": __version__, "Mark": Mark, "mark_of": _mark_of}
+    values = {"review": review, "version": __version__, "Mark": Mark}
     return render_page("page.html.j2", "player.js", "wires.js", "map.js", **values)
 
 
@@ -173,18 +195,21 @@ class ReviewBuilder:
             answer
             for what, make in self.answers().items()
             for answer in self.parts.listed(what, make)
-            if not answer.contradicts(self._findings.questions)
+            if not answer.contradicts(questions(checked.results))
         ]
         review = Review(
             name=checked.name,
             description=checked.description,
             source=checked.loaded.source,
-            summary=Summary.of(self._findings, self.advice, self.anchor),
+            report=checked.report,
             answers=[*map(self._worded, answers)],
             plan=made("the cluster diagram", self.plan, None),
             configuration=self.parts.listed("the configuration", self.configuration),
             drawings=[*self.drawings()],
-            notes=[*(n for n in checked.notes if n.kind is NoteKind.NOW), *self._findings.notes],
+            notes=[
+                *(n for n in checked.notes if n.kind is NoteKind.NOW),
+                *checked.report.other_notes,
+            ],
             versions=[*variant_lines(checked.differences)],
             sections=self.parts.listed("the product-specific sections", self.sections),
             advice=self.advice,
@@ -193,7 +218,7 @@ class ReviewBuilder:
             reliances=[*reliances(self.results, self.anchor)],
             assumptions=assumptions(self.results),
             simplifications=[*self.simplifications()],
-            exit_code=CheckReport([replace(checked, written=Written())]).exit_code,
+            exit_code=checked.report.exit_code,
             date=today(),
         )
         review = replace(review, map=made("the map", partial(self._map, review), None))
@@ -272,8 +297,8 @@ class ReviewBuilder:
             layout, seconds = family.layout(config), min(self.seconds, MAP_SECONDS)
             return survey(replace(loaded, config=config), layout, seconds, self.processes)
 
-        failures = review.summary.marked(Mark.FAIL)
-        headlines = {problem.anchor: problem.finding.text for problem in review.summary.problems}
+        failures = review.report.marked(Mark.FAIL)
+        headlines = {review.anchor(own): own.text for own in review.report.findings if own.steps}
         replays = []
         for run in review.runs:
             if run.outline is None or run.result.run is None:
@@ -282,13 +307,13 @@ class ReviewBuilder:
                 steps = [*zip((step.text for step in run.outline.steps), states, strict=True)]
                 wrong, *why = run.outline.conclusion
                 wrong = headlines.get(run.anchor, wrong)
-                mark = _mark_of(run.result).value
+                mark = run.result.mark.value
                 replays.append(
                     Replay(run.anchor, run.result.title, steps, wrong, " ".join(why), mark)
                 )
-        opening = (failures[0].anchor or "failure") if failures else ""
+        opening = (review.anchor(failures[0]) or "failure") if failures else ""
         if opening and all(replay.anchor != opening for replay in replays):
-            first = failures[0].finding
+            first = failures[0]
             replays.insert(0, Replay(opening, first.results[0].title, (), first.text))
         of_cluster = (r for r in self.advice.repairs if r.commands.make or not r.changes_promise)
         repair = next(of_cluster, None)
@@ -301,10 +326,6 @@ class ReviewBuilder:
             present_state(loaded),
             opening,
         )
-
-    @cached_property
-    def _findings(self) -> Findings:
-        return Findings(self.checked)
 
     def _worded(self, answer: Answer) -> Answer:
         """The answer in the words of the family's users, as `check` has them."""
@@ -324,7 +345,7 @@ class ReviewBuilder:
         prominent.sort(key=lambda r: (bool(r.as_expected), r.outcome is Outcome.AS_EXPECTED))
         found = [
             problem.results[0]
-            for problem in self._findings.problems
+            for problem in self.checked.report.findings
             if problem.results and problem.results[0].counterexample is not None
         ]
         failed = [result for result in found if result.as_expected is False]

@@ -10,15 +10,14 @@ from typing import Any, TypeVar
 
 from quorate.checker.failures import Failed, Parts, attempted
 from quorate.checker.notes import Note
-from quorate.checker.results import InductionCounterexample, Result, Run
+from quorate.checker.results import InductionCounterexample, Mark, Result, Run
 from quorate.checker.specs.explanation import ShownMethod, SpecExplanation, subject_of
 from quorate.checker.specs.stored_states import MOST_STARTS, StoredStates
 from quorate.errors import InputError
 from quorate.report.files.renderer import Render
 from quorate.report.html.pages import Picture, render_page, today
-from quorate.report.reports import Checked, CheckReport, Written
+from quorate.report.reports import Checked
 from quorate.report.text import specs as text
-from quorate.report.text.questions import Mark
 from quorate.spec.diagrams.cells import cell, changing, paths, visible
 from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.interpreter import SpecError
@@ -105,8 +104,7 @@ def spec_review(checked: Checked, render: Render, parts: Parts) -> SpecReview:
         _part(f"spec-{number}", results, render, parts)
         for number, results in enumerate(text.by_spec(checked.results).values(), 1)
     ]
-    mark = Mark.of_exit_code(CheckReport([replace(checked, written=Written())]).exit_code)
-    why = text.verdict_line(checked.results).removeprefix(f"{mark.name}: ")
+    mark, why = checked.report.mark, f"{checked.report.tally}."
     if mark is Mark.FAIL and (headline := _what_fails(specs)):
         why = f"{headline} — {why}"
     source = checked.loaded.source
@@ -133,9 +131,7 @@ def _part(anchor: str, results: Sequence[Result], render: Render, parts: Parts) 
         return None
 
     for sizes in text.properties(results):
-        mark = min((Mark.of(result.outcome) for result in sizes), key=list(Mark).index)
-        # A violation is never green, even if it is intended.
-        mark = Mark.NOTE if spec.__violates__ and mark is Mark.PASS else mark
+        mark = Mark.worst(sizes)
         claim, verdict = sizes[0].claim, text.answer(sizes)
         code = _code(spec, claim.shown)
         rows.append(PropertyRow(claim.name, claim.sentence, verdict, mark, code, show(sizes)))

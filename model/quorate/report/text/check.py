@@ -1,20 +1,20 @@
 """The text that `quorate check` prints about a cluster with -v, --property or --watch."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from quorate.checker.claim import Expectation
 from quorate.checker.comparison import Differences
+from quorate.checker.family import OnRequest
 from quorate.checker.query import ProofFound
-from quorate.checker.results import Outcome, Result
+from quorate.checker.results import Mark, Outcome, Result
 from quorate.errors import Place
 from quorate.report.files.output import CERTIFICATES
-from quorate.report.findings import Findings
 from quorate.report.reports import Checked, Written
 from quorate.report.text import summary
-from quorate.report.text.notes import note_line, state_lines, warnings
+from quorate.report.text.notes import note_line
 from quorate.report.text.placement import placement_lines
-from quorate.report.text.questions import Mark, is_part_of_check
 from quorate.report.text.results import (
     Folded,
     also_lines,
@@ -34,40 +34,33 @@ from quorate.text import escaped, number_of
 def lines(checked: Checked, *, quiet: bool = False) -> Iterator[str]:
     """Yield the default report without its limits, and then every verdict and assumption.
 
-    If the user has selected the properties, their verdicts replace the default report.
+    If the user has selected the properties, their counterexamples follow the table in full.
     """
-    loaded, complete, findings = checked.loaded, checked.complete, Findings(checked)
-    shown = [r for r in checked.results if not r.is_implied and not (quiet and r.as_expected)]
+    loaded, complete, report = checked.loaded, checked.complete, checked.report
+    shown = [r for r in report.results if not quiet or r.mark in {Mark.FAIL, Mark.UNKNOWN}]
     if quiet and not shown:
         return
-    shown.sort(key=_severity)
-    if complete:
-        yield from summary.lines(checked, quiet=quiet, verbose=True)
-    else:
-        yield flowing(checked.description)
-    if complete and not quiet:
-        yield from _paragraph(map(note_line, findings.notes))
-        yield from _paragraph(placement_lines(loaded))
-    elif not quiet:
-        notes = (note for note in findings.notes if not note.is_reason)
-        yield from _paragraph((*warnings(loaded), *state_lines(loaded), *map(note_line, notes)))
-    yield from _table(shown, checked)
-    if complete:
-        for problem in findings.problems:
-            if problem.mark is Mark.WARNING and problem.results and not quiet:
-                yield from run_lines(problem.results[0])
-        yield from reason_lines([result for result in shown if not is_part_of_check(result)])
-    else:
-        yield from _paragraph(map(flowing, _proved(shown)))
-        yield from _every_run(shown)
-        yield from reason_lines(shown)
-        yield from (
-            flowing(escaped(f"Accepted: {r.title}: {r.accepted}")) for r in shown if r.accepted
+    shown.sort(key=lambda result: result.mark.rank)
+    in_table = {result.claim.name for result in shown}
+    skipped = [s for s in report.skipped if not (isinstance(s, OnRequest) and s.name in in_table)]
+    report = replace(report, skipped=skipped)
+    yield from summary.lines(report, quiet=quiet, verbose=True, steps=complete)
+    if not quiet:
+        yield from _paragraph(
+            note_line(n) for n in report.other_notes if complete or not n.is_reason
         )
+        yield from _paragraph(placement_lines(loaded) if complete else ())
+    yield from _table(shown, checked)
+    if not complete:
+        yield from _every_run(shown)
+    elif not quiet:
+        for finding in report.marked(Mark.WARNING, Mark.LIMIT):
+            yield from run_lines(finding.results[0]) if finding.results else ()
+        yield from reason_lines([r for r in shown if r.reason and not report.finding_of(r)])
     if not quiet:
         claims = [result.claim for result in shown]
         remarks = (
-            *(_common_limits(checked) if complete else filter(None, [loaded.family.caveat])),
+            *(_common_limits(checked) if complete else ()),
             *variant_lines(checked.differences),
             *Folded(checked.results).symmetry_classes(),
             *loaded.family.remarks(loaded.config, claims, complete=complete),
@@ -76,28 +69,10 @@ def lines(checked: Checked, *, quiet: bool = False) -> Iterator[str]:
         yield from ("", *map(flowing, remarks))
 
 
-def _proved(shown: Sequence[Result]) -> Iterator[str]:
-    """What the proved claims say, because a name such as survives-crash(3) suggests more."""
-    proved = [r for r in shown if r.is_claim and isinstance(r.answer, ProofFound)]
-    unfolded = Folded(proved).unfolded
-    stated = {"", *(result.condition for result in unfolded)}
-    for result in (*unfolded, *(r for r in proved if r.condition not in stated)):
-        condition = f", if {result.condition}" if result.condition else ""
-        yield escaped(f"{result.title} means: {result.claim.sentence}{condition}.")
-
-
 def _paragraph(lines: Iterable[str]) -> list[str]:
     """The lines after an empty one, or nothing if there are none."""
     paragraph = ["", *lines]
     return paragraph if len(paragraph) > 1 else []
-
-
-def _severity(result: Result) -> int:
-    """First what is not as expected, then what is not decided, then what happens although nothing
-    was promised."""
-    if result.as_expected is not True:
-        return 0 if result.as_expected is False else 1
-    return 3 if result.outcome is Outcome.AS_EXPECTED else 2
 
 
 def _common_limits(checked: Checked) -> Iterator[str]:
@@ -121,7 +96,7 @@ def _table(shown: Sequence[Result], checked: Checked) -> Iterator[str]:
     is_short = checked.complete and len({r.claim.subject.name for r in checked.results}) == 1
 
     def is_only_named(result: Result) -> bool:
-        return is_short and result.is_proved and bool(result.as_expected)
+        return is_short and result.is_proved and result.mark is Mark.PASS
 
     if rest := [result for result in shown if not is_only_named(result)]:
         groups = {result.claim.about for result in checked.results} - {""}
@@ -188,10 +163,9 @@ def file_lines(
     yield from (flowing(escaped(why)) for why in written.failed)
     if not quiet:
         labels = {
-            path: f"Diagram of a {'warning' if result.as_expected else 'failure'}"
-            for result in sorted(results, key=lambda r: (_severity(r), r.claim.topic_rank))
-            if result.outcome is Outcome.NOT_AS_EXPECTED
-            or (result.outcome is Outcome.OPEN and not result.is_optional)
+            path: f"Diagram of a {'failure' if result.mark is Mark.FAIL else 'warning'}"
+            for result in sorted(results, key=lambda r: (r.mark.rank, r.claim.topic_rank))
+            if result.mark in {Mark.FAIL, Mark.WARNING}
             for path in _pictures_of(result)
             if path in written.drawn
         }
@@ -232,7 +206,8 @@ def change_lines(before: Checked, after: Checked) -> Iterator[str]:
     yield from reason_lines(changed)
     warned = {note.text for note in before.loaded.notes if note.is_warning}
     yield from (note_line(n) for n in after.loaded.notes if n.is_warning and n.text not in warned)
-    yield from summary.condition_lines(Findings(after))
-    wrong = [f"{escaped(r.title)}: {r.verdict_text}" for r in unchanged if not r.as_expected]
+    yield from (summary.line("only if", text) for text in after.report.conditions)
+    failing = (result for result in unchanged if result.mark in {Mark.FAIL, Mark.UNKNOWN})
+    wrong = [f"{escaped(result.title)}: {result.verdict_text}" for result in failing]
     still = f", still not passing: {'; '.join(wrong)}" if wrong else ""
     yield flowing(f"{number_of(len(unchanged), 'verdict')} unchanged{still}.")

@@ -1,6 +1,6 @@
 """The notes about a cluster's files, as a terminal shows them."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from quorate.checker.family import Loaded
@@ -36,29 +36,31 @@ def as_sentence(clause: str) -> str:
     return (capital(clause) if is_word else clause) + ("" if clause.endswith(("?", ".")) else ".")
 
 
-def state_lines(loaded: Loaded[Any]) -> Iterator[str]:
-    """How the cluster was when it was exported."""
+def state_sentences(loaded: Loaded[Any]) -> Iterator[str]:
+    """Describe how the cluster was when it was exported."""
     now = [escaped(note.text) for note in _of(loaded, NoteKind.NOW)]
     if now:
         listed = "; ".join(now)
-        yield flowing(f"Now: {listed}. The checks cover the configuration, not the current state.")
+        yield f"Now: {listed}. The checks cover the configuration, not the current state."
 
 
 def warnings(loaded: Loaded[Any]) -> Iterator[str]:
     """Warnings, with the lines that settle them."""
     for note in _of(loaded, NoteKind.WARNING):
         yield note_line(note)
-        yield from supplement_lines(loaded, note)
+        yield from remedy_lines(supplement_lines(loaded, note))
 
 
 def supplement_lines(loaded: Loaded[Any], note: Note) -> Iterator[str]:
     """The lines that settle the note, if there are any, and how to use them."""
     if note.supplement:
-        yield flowing(_how_to_add(loaded, note.hint))
-        yield ""
-        # Not wrapped, because a broken line may no longer be valid.
-        yield from (f"    {line}" for line in note.supplement)
-        yield ""
+        yield _how_to_add(loaded, note.hint)
+        yield from (f"  {line}" for line in note.supplement)
+
+
+def remedy_lines(remedies: Iterable[str]) -> Iterator[str]:
+    """Indent the remedies. An indented line is a command or a setting, which must not wrap."""
+    return (f"  {text}" if text.startswith(" ") else flowing(f"  {text}") for text in remedies)
 
 
 def _of(loaded: Loaded[Any], kind: NoteKind) -> Sequence[Note]:

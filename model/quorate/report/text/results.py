@@ -8,9 +8,9 @@ from functools import cached_property
 
 from quorate.checker.claim import Claim
 from quorate.checker.failures import Failed, attempted
-from quorate.checker.query import NeverHappens, Query, QueryKind
-from quorate.checker.results import Outcome, Result
-from quorate.report.text.table import Expected, Row, flowing, plain_table, rich_table
+from quorate.checker.query import Query, QueryKind
+from quorate.checker.results import Result
+from quorate.report.text.table import Row, flowing, plain_table, rich_table
 from quorate.text import enumerated, escaped, number_of, written
 
 FEW = 2
@@ -154,19 +154,10 @@ def reason_lines(results: Sequence[Result]) -> Iterator[str]:
 
 
 def row(result: Result) -> Row:
-    expected: Expected
-    if result.accepted:
-        expected = "accepted"
-    elif result.outcome is Outcome.OPEN:
-        expected = "note" if result.is_optional else "warning"
-    elif result.as_expected is None:
-        expected = "vacuous" if isinstance(result.answer, NeverHappens) else "unknown"
-    elif result.as_expected:
-        expected = "note" if result.is_optional and result.counterexample is not None else "pass"
-    else:
-        expected = "fail"
     subject, engine = result.claim.subject.name, result.answer.engine
-    return Row(result.title, subject, result.verdict_text, expected, engine, result.seconds)
+    return Row(
+        result.title, subject, result.verdict_text, result.mark.value, engine, result.seconds
+    )
 
 
 def merged_rows(results: Sequence[Result], parts: int) -> Iterator[Row]:
@@ -176,7 +167,7 @@ def merged_rows(results: Sequence[Result], parts: int) -> Iterator[Row]:
     for result in (result for result in results if result.is_modelled):
         claim, own = result.claim, "" if result.is_claim else result.claim.about
         query = (claim.name, bool(claim.about), own, result.query.kind)
-        answer = (result.verdict_text, result.outcome, result.as_expected, result.answer.engine)
+        answer = (result.verdict_text, result.mark, result.answer.engine)
         alike.setdefault((query, answer), []).append(result)
     for same in alike.values():
         many = f"all {len(same)}" if len(same) == parts else str(len(same))
@@ -220,7 +211,7 @@ def summary(results: Sequence[Result]) -> str:
     rest += [f"{never[True]} vacuous"] if never[True] else []
     rest += [f"{number_of(never[False], 'cover')} never reached"] if never[False] else []
     # After names, a comma would look like part of their list.
-    return f"{', '.join(asked)}: {('; ' if wrong else ', ').join([tally, *rest])}."
+    return f"{', '.join(asked)}: {('; ' if wrong else ', ').join([tally, *rest])}"
 
 
 def _named(results: Sequence[Result]) -> str:

@@ -1,18 +1,21 @@
-"""What `check` and `verify` print about specs: a line for each property, then what went wrong."""
+"""The report about specs: a line for each property, then what went wrong."""
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
 from typing import TypeVar
 
 from quorate.checker.any_size import INDUCTION
-from quorate.checker.notes import Note
+from quorate.checker.notes import Note, NoteKind
 from quorate.checker.query import ProofFound
-from quorate.checker.results import InductionCounterexample, Outcome, Result
+from quorate.checker.results import InductionCounterexample, Mark, Result
 from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.files import SpecScenario, sizes_in_words
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
 from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
+from quorate.errors import Place
+from quorate.report.findings import Finding, Report
 from quorate.report.text.table import flowing
 from quorate.spec.debugger import NO_DEADLOCK
 from quorate.spec.instance import SpecInstance, summary
@@ -57,8 +60,7 @@ def properties(results: Iterable[Result]) -> list[list[Result]]:
 
 
 def lines(
-    results: Sequence[Result],
-    notes: Sequence[Note] = (),
+    report: Report,
     *,
     quiet: bool = False,
     every_run: bool = False,
@@ -66,8 +68,11 @@ def lines(
 ) -> Iterator[str]:
     """With `every_run`, also the runs of variants that are broken on purpose, how to replay,
     and inferred lemmas. With `lemmas`, only the last of these, even if `quiet`."""
+    results, notes = report.results, report.notes
     for spec, own in by_spec(results).items():
-        shown = [p for p in properties(own) if not (quiet and all(r.as_expected for r in p))]
+        shown = [
+            p for p in properties(own) if not quiet or Mark.worst(p) in {Mark.FAIL, Mark.UNKNOWN}
+        ]
         inferred = [*_inferred(spec.__name__, own)] if lemmas or every_run else []
         if lemmas and not inferred and not spec.__violates__:
             inferred = [escaped(f"No lemmas were inferred for {spec.__name__}."), ""]
@@ -87,7 +92,7 @@ def lines(
         yield ""
         yield from inferred
     for sizes in properties(results):
-        for result in [r for r in sizes if r.run and (every_run or not r.as_expected)][:1]:
+        for result in [r for r in sizes if r.run and (every_run or r.mark is Mark.FAIL)][:1]:
             yield from _run(result, with_line=every_run)
     for own in by_spec(results).values():
         for step in failed_inductions(own):
@@ -273,7 +278,7 @@ def _without_start(results: Sequence[Result]) -> list[str]:
     model = first.query.model()
     assert isinstance(model, AnySizeSpecModel)
     return [
-        f"Warning: there is no initial state with {enumerated([*map(str, sizes)], 'or')} {sort}, "
+        f"there is no initial state with {enumerated([*map(str, sizes)], 'or')} {sort}, "
         "so a proof says nothing about those sizes."
         for sort, sizes in model.sizes_without_start
     ]
@@ -281,7 +286,7 @@ def _without_start(results: Sequence[Result]) -> list[str]:
 
 def _ends_with_parameters(results: Sequence[Result]) -> list[str]:
     return [
-        f"Warning: @q.end accepts a state if {end.name} holds for some "
+        f"@q.end accepts a state if {end.name} holds for some "
         f"{enumerated([name for name, _ in end.parameters])}, not for all. Use all(...) or "
         "any(...) instead of a parameter."
         for end in scenario_of(results[0]).instance.with_role(Role.END)
@@ -300,7 +305,7 @@ def _deadlock(result: Result) -> str:
     if scenario_of(result).instance.with_role(Role.FAULT):
         when += " (faults do not count)"
     return (
-        f"Warning: deadlock{_sizes([result])}{_larger_capacity([result])}: no action is possible "
+        f"deadlock{_sizes([result])}{_larger_capacity([result])}: no action is possible "
         f"{when}. If this is a valid end state, mark it with @q.end."
     )
 
@@ -312,49 +317,107 @@ def _unseen(result: Result) -> str:
     for method in scenario_of(result).instance.methods:
         if method.stuttering_of and method.name == shown.method:
             return (
-                f"Warning: the refinement {method.stuttering_of} {how} take a step of the abstract "
+                f"the refinement {method.stuttering_of} {how} take a step of the abstract "
                 f"spec{_sizes([result])}, so it only stutters; check its mapping."
             )
         if method.label and method.name == shown.method:
             process, label = method.label
-            return (
-                f"Warning: the process {process} {how} reach the label {label!r}{_sizes([result])}."
-            )
+            return f"the process {process} {how} reach the label {label!r}{_sizes([result])}."
     if any(action.name == shown.method for action in scenario_of(result).instance.actions):
-        return f"Warning: the action {shown.method} {how} happen{_sizes([result])}."
-    return f"Warning: {shown.method} {how} hold{_sizes([result])}."
+        return f"the action {shown.method} {how} happen{_sizes([result])}."
+    return f"{shown.method} {how} hold{_sizes([result])}."
 
 
-def remarks(results: Sequence[Result]) -> Iterator[str]:
-    """What the verdicts about one spec cover and assume, and warnings."""
-    instance = scenario_of(results[0]).instance
+def _scope(results: Sequence[Result]) -> Iterator[str]:
+    """Say what the verdicts about one spec cover and assume."""
     yield from _coverage(results)
     if longer := [result.claim.name for result in results if _may_be_shorter(result)]:
         yield f"There may be a shorter counterexample for {enumerated([*dict.fromkeys(longer)])}."
-    yield from map(_deadlock, filter(is_deadlock, results))
-    if not any(result.outcome is Outcome.NOT_AS_EXPECTED for result in results):
-        for result in filter(_is_cut_short, results):
-            yield (
-                f"Warning: the search for a deadlock was cut short{_sizes([result])}. Add a @q.end "
-                "method to search all states."
-            )
-    liveness = [role.value for role in LIVENESS if instance.with_role(role)]
+    liveness = [role.value for role in LIVENESS if scenario_of(results[0]).instance.with_role(role)]
     for assumed in dict.fromkeys(filter(None, (result.claim.assuming for result in results))):
         yield f"Assumed for {enumerated(liveness)}: {assumed}."
-    for result in filter(_is_unseen, results):
-        yield _unseen(result)
-    yield from _without_start(results)
-    yield from _ends_with_parameters(results)
-    undecided = (result for result in results if result.is_promised and result.is_undecided)
+
+
+def _finding(mark: Mark, text: str, results: Sequence[Result]) -> Finding:
+    return Finding(mark, escaped(text), results[0].place or Place(""), results)
+
+
+def _warnings(results: Sequence[Result]) -> Iterator[Finding]:
+    """Yield the warnings about one spec."""
+    for result in results:
+        if is_deadlock(result):
+            yield _finding(Mark.WARNING, _deadlock(result), [result])
+        elif _is_cut_short(result) and Mark.worst(results) is not Mark.FAIL:
+            text = (
+                f"the search for a deadlock was cut short{_sizes([result])}. Add a @q.end method "
+                "to search all states."
+            )
+            yield _finding(Mark.WARNING, text, [result])
+    yield from (_finding(Mark.WARNING, _unseen(r), [r]) for r in filter(_is_unseen, results))
+    texts = [*_without_start(results), *_ends_with_parameters(results)]
+    instance = scenario_of(results[0]).instance
+    if not instance.with_role(Role.ALWAYS, Role.EACH_STEP, *LIVENESS, Role.SOMETIMES, Role.END):
+        texts.append("there is no property; mark a method with @q.always.")
+    file = Place(results[0].place.source if results[0].place else "")
+    for text in map(escaped, texts):
+        yield Finding(Mark.WARNING, text, file, note=Note(NoteKind.WARNING, file, text))
+
+
+def _unknowns(results: Sequence[Result]) -> Iterator[Finding]:
+    undecided = (result for result in results if result.mark is Mark.UNKNOWN)
     for reason, same in _grouped(undecided, lambda result: result.reason).items():
         names = enumerated([f"{result.claim.name}{_sizes([result])}" for result in same])
-        yield f"Unknown: {names}: {reason}."
+        finding = _finding(Mark.UNKNOWN, f"{names}: {reason}.", same)
         if any(scenario_of(r).is_for_any_size and r.answer.engine == INDUCTION for r in same):
-            yield (
+            hint = (
                 "This does not mean that the property is false. A @q.lemma may complete the proof."
             )
-    if not instance.with_role(Role.ALWAYS, Role.EACH_STEP, *LIVENESS, Role.SOMETIMES, Role.END):
-        yield "Warning: there is no property; mark a method with @q.always."
+            finding = replace(finding, remedies=[hint])
+        yield finding
+
+
+def remarks(results: Sequence[Result]) -> Iterator[str]:
+    """Yield the scope of the verdicts about one spec, its warnings, and the reasons for UNKNOWN."""
+    yield from _scope(results)
+    for finding in (*_warnings(results), *_unknowns(results)):
+        yield from (f"{finding.mark.value.capitalize()}: {finding.text}", *finding.fixes)
+
+
+def _statement(sizes: Sequence[Result]) -> str:
+    verdict = answer(sizes)
+    verdict = "neither proved nor refuted" if verdict == "UNKNOWN" else verdict
+    spec = scenario_of(sizes[0]).instance.spec
+    return escaped(f"{sizes[0].claim.name} of {spec.__name__}: {verdict}")
+
+
+def completed(report: Report) -> Report:
+    """Return a report about specs with its findings, proofs and counts."""
+    findings, proved, scope = list[Finding](), list[str](), list[str]()
+    every = properties(report.results)
+    for sizes in every:
+        mark, statement = Mark.worst(sizes), f"{_statement(sizes)}."
+        worst = [result for result in sizes if result.mark is mark]
+        if mark is Mark.PASS:
+            proved.append(statement)
+        elif mark is not Mark.UNKNOWN:
+            steps = worst[0].run.text.split("\n") if mark is Mark.FAIL and worst[0].run else ()
+            findings.append(replace(_finding(mark, statement, worst), steps=steps))
+    for spec, own in by_spec(report.results).items():
+        name = escaped(spec.__name__)
+        findings += (
+            replace(f, text=f"{name}: {f.text}") for f in (*_unknowns(own), *_warnings(own))
+        )
+        scope += (f"{name}: {escaped(text)}" for text in _scope(own) if not spec.__violates__)
+    return replace(
+        report,
+        description=f"Specs: {escaped(enumerated([s.__name__ for s in by_spec(report.results)]))}",
+        tally=tally(report.results),
+        findings=sorted(findings, key=lambda finding: finding.mark.rank),
+        proved=proved,
+        unknown_checks=sum(Mark.worst(sizes) is Mark.UNKNOWN for sizes in every),
+        scope=scope,
+        is_by_subject=True,
+    )
 
 
 def _passed(results: Sequence[Result]) -> str:
@@ -370,24 +433,16 @@ def _passed(results: Sequence[Result]) -> str:
     return "proved for some sizes" if scenario.sizes else "proved"
 
 
-def verdict_line(results: Sequence[Result]) -> str:
-    """The last line, which agrees with the exit code."""
+def tally(results: Sequence[Result]) -> str:
+    """Return the first property that does not pass, or else count the properties."""
     every = properties(results)
-    for word, outcome in (("FAIL", Outcome.NOT_AS_EXPECTED), ("UNKNOWN", Outcome.UNDECIDED)):
-        if worst := [p for p in every if any(r.outcome is outcome for r in p)]:
-            first = worst[0][0]
-            name = f"{first.claim.name} of {scenario_of(first).instance.spec.__name__}"
-            more = f" (and {len(worst) - 1} more)" if len(worst) > 1 else ""
-            verdict = answer(worst[0])
-            verdict = "neither proved nor refuted" if verdict == word else verdict
-            return escaped(f"{word}: {name}: {verdict}{more}.")
+    for mark in (Mark.FAIL, Mark.UNKNOWN):
+        if worst := [sizes for sizes in every if Mark.worst(sizes) is mark]:
+            return _statement(worst[0]) + (f" (and {len(worst) - 1} more)" if worst[1:] else "")
     counts = Counter(map(_passed, every))
     parts = [f"{counts[how]} {how}" for how in sorted(counts)]
     total = "1 property" if len(every) == 1 else f"{len(every)} properties"
-    dead = sum(_is_unseen(result) or is_deadlock(result) for result in results)
-    dead += sum(map(_is_cut_short, results))
-    for own in by_spec(results).values():
-        dead += len(_without_start(own)) + len(_ends_with_parameters(own))
-    warnings = f" ({number_of(dead, 'warning')})" if dead else ""
+    count = sum(1 for own in by_spec(results).values() for _ in _warnings(own))
+    warnings = f" ({number_of(count, 'warning')})" if count else ""
     conditions = "".join({f", if {r.condition}": None for r in results if r.condition})
-    return f"PASS: {total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}."
+    return f"{total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}"

@@ -5,10 +5,10 @@ import shutil
 import sys
 import textwrap
 import unicodedata
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from textwrap import fill
-from typing import TYPE_CHECKING, Literal, TypeAlias
+from typing import TYPE_CHECKING, Literal
 
 from quorate.text import written
 
@@ -16,16 +16,14 @@ if TYPE_CHECKING:
     from rich.table import Table as RichTable
 
 HEADER = ("property", "cluster", "verdict", "result", "engine", "seconds")
-Expected: TypeAlias = Literal["pass", "fail", "warning", "note", "accepted", "vacuous", "unknown"]
-"""How a verdict compares with the expected one. A "note" is the same for all such clusters."""
 
-STYLES: Mapping[Expected, str] = {
+STYLES = {
     "pass": "green",
     "fail": "bold red",
     "warning": "yellow",
     "note": "cyan",
     "accepted": "cyan",
-    "vacuous": "yellow",
+    "limit": "cyan",
     "unknown": "yellow",
 }
 
@@ -37,7 +35,7 @@ class Row:
     claim: str
     cluster: str
     verdict: str
-    as_expected: Expected
+    mark: str
     engine: str
     seconds: float
 
@@ -48,7 +46,7 @@ class Row:
             written(self.claim),
             written(self.cluster),
             written(self.verdict),
-            self.as_expected,
+            self.mark,
             written(self.engine),
             f"{self.seconds:.2f}",
         )
@@ -113,7 +111,7 @@ def rich_table(rows: Sequence[Row], width: int) -> "RichTable":
     for row in rows:
         # Rich would break a long name anywhere, not at a hyphen.
         # Text instead of str, so that square brackets in a name are not markup.
-        style = STYLES[row.as_expected]
+        style = STYLES[row.mark]
         table.add_row(
             *(
                 rich.text.Text(

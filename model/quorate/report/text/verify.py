@@ -41,7 +41,7 @@ def lines(
             yield f"\n{_overview(results)}"
             yield from _unexpected_lines(unexpected)
             yield from (f"{name.capitalize()}: {escaped(str(path))}" for name, path in files)
-        yield f"\n{summary(results)}"
+        yield f"\n{summary(results)}."
 
 
 def _overview(results: Sequence[Result]) -> str:

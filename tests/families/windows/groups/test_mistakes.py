@@ -23,7 +23,7 @@ from quorate.families.windows.names import MISTAKES
 from quorate.families.windows.readers import native_text, read_cluster, read_document
 from quorate.families.windows.topics import not_checked, remedies, with_topics
 from quorate.families.windows.unmodelled import applicable_claims
-from quorate.report.text.questions import questions
+from quorate.report.builder import questions
 
 EXPORTS = Path(__file__).parents[3] / "testdata" / "windows"
 

@@ -4,7 +4,7 @@ import pytest
 
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query, QueryKind
-from quorate.checker.results import Outcome, Result
+from quorate.checker.results import Mark, Outcome, Result
 from quorate.families.windows.family import Windows
 from quorate.families.windows.membership.claims.crashes import stops_after, survives_in_a_row
 from quorate.families.windows.membership.fault_simulator import Impact
@@ -16,8 +16,8 @@ from quorate.families.windows.review.answers import (
     of_uncovered_roles,
 )
 from quorate.families.windows.review.matrix import Matrix, MatrixCell, MatrixRow, PairCell
+from quorate.report.builder import questions
 from quorate.report.html.answers import Answer
-from quorate.report.text.questions import Mark, questions
 from tests.handmade import WrittenRun, result
 
 ON, STOPS, MAY, UNKNOWN = Impact.RUNS_ON, Impact.STOPS, Impact.MAY_STOP, Impact.UNKNOWN

@@ -1,0 +1,300 @@
+"""Sorts results into the findings, proofs and conditions of a `Report`."""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any
+
+from quorate.checker.claim import Expectation, Topic
+from quorate.checker.comparison import Differences
+from quorate.checker.family import Family, Loaded
+from quorate.checker.notes import Note, NoteKind, worst_first
+from quorate.checker.query import NeverHappens
+from quorate.checker.results import Mark, Outcome, Result, exit_code
+from quorate.errors import Place
+from quorate.report.findings import Finding, Report, tally
+from quorate.report.text import specs
+from quorate.report.text.notes import as_sentence, state_sentences, supplement_lines
+from quorate.report.text.results import FEW, Folded, is_shown_by, some
+from quorate.text import capital, enumerated, escaped
+
+
+@dataclass(frozen=True)
+class Question:
+    """A check, which is a question whose good answer is yes, with the `results` that answer it."""
+
+    text: str
+    results: Sequence[Result]
+
+    @property
+    def mark(self) -> Mark:
+        return Mark.worst(self.results)
+
+
+def is_part_of_check(result: Result) -> bool:
+    """Whether a result counts. One that only -v decides must not change the checks' marks."""
+    is_silent = result.is_optional and result.mark in {Mark.LIMIT, Mark.NOTE, Mark.PASS}
+    return not (is_silent or result.is_implied)
+
+
+def questions(results: Iterable[Result]) -> list[Question]:
+    """Return the checks, by rank and then in the order of their claims."""
+    topics: dict[str, list[Result]] = {}
+    for result in sorted(filter(is_part_of_check, results), key=lambda r: r.claim.topic_rank):
+        topic = result.claim.topic or f"Does {result.claim.title} hold?"
+        topics.setdefault(topic, []).append(result)
+    return [Question(escaped(text), same) for text, same in topics.items()]
+
+
+def check_exit_code(results: Iterable[Result]) -> int:
+    """Return the exit code of `check`, where an unknown result counts only if it is required."""
+    return exit_code(result for result in results if result.outcome is not Outcome.OPEN)
+
+
+@dataclass(frozen=True)
+class ReportBuilder:
+    """Builds the report about one input. `complete` is false if the user chose the properties."""
+
+    loaded: Loaded[Any]
+    results: Sequence[Result]
+    differences: Sequence[Differences] = ()
+    complete: bool = True
+
+    def report(self) -> Report:
+        family, config = self.loaded.family, self.loaded.config
+        report = Report(
+            name=str(config.name),
+            description=escaped(family.describe(config)),
+            place=self._file,
+            exit_code=check_exit_code(self.results),
+            conditions=self._conditions(),
+            notes=worst_first(self.loaded.notes),
+            results=[result for result in self.results if not result.is_implied],
+        )
+        if specs.are_of_specs(self.results):
+            return specs.completed(report)
+        report = replace(
+            report,
+            findings=self._findings(),
+            proved=[*self._proved()],
+            unknown_checks=sum(question.mark is Mark.UNKNOWN for question in self._questions),
+            skipped=[*family.not_checked(config)] if self.complete else (),
+            versions=[*self._other_versions()],
+            scope=[*state_sentences(self.loaded)],
+            caveat=family.caveat,
+        )
+        parts = [] if self.complete or report.exit_code else [*self._harmless_refutations()]
+        if report.proved or not parts:
+            parts.append(tally([report]))
+        return replace(report, tally="; ".join(parts))
+
+    @cached_property
+    def _file(self) -> Place:
+        return Place(self.loaded.source).relative()
+
+    @cached_property
+    def _questions(self) -> list[Question]:
+        return questions(self.results)
+
+    @cached_property
+    def _counted(self) -> list[Result]:
+        return [result for question in self._questions for result in question.results]
+
+    def _marked(self, mark: Mark) -> list[Result]:
+        return [result for result in self._counted if result.mark is mark]
+
+    def _worded(self, text: str) -> str:
+        """Return a clause in the terms that the family's users know."""
+        return self.loaded.family.wording(self.loaded.config, escaped(text)).rstrip(".")
+
+    @cached_property
+    def _failed(self) -> set[tuple[str, str]]:
+        return {(r.claim.subject.name, r.title) for r in self._marked(Mark.FAIL)}
+
+    def _is_void(self, result: Result) -> bool:
+        """Whether a failure in this report refutes a condition of the result's proof."""
+        subject = result.claim.subject.name
+        return any((subject, limit.decided_by) in self._failed for limit in result.qualifiers)
+
+    def _conditions(self) -> dict[str, str]:
+        limits = (q for r in self._counted if not self._is_void(r) for q in r.qualifiers)
+        return {self._worded(q.text): q.id for q in sorted(limits, key=lambda q: q.is_likely)}
+
+    def _proved(self) -> Iterator[str]:
+        if not self.complete:
+            # The statement of a whole check would say more than the chosen properties do.
+            proofs = Folded([r for r in self._marked(Mark.PASS) if not self._is_void(r)])
+            for result in proofs.unfolded:
+                statement = f"{self._whose(result)}{result.title}: {result.sentence}."
+                yield escaped(statement) + _also(proofs.folded_into(result))
+            return
+        for question in self._questions:
+            if question.mark is Mark.PASS and not any(map(self._is_void, question.results)):
+                topic = question.results[0].claim.topic
+                if isinstance(topic, Topic):
+                    yield escaped(f"{topic.opening} {topic.ending}.")
+                else:
+                    yield f"{question.text} Yes."
+
+    def _findings(self) -> list[Finding]:
+        found = [*self._refutations(), *self._undecided()]
+        for note in self.loaded.notes:
+            if note.kind is NoteKind.WARNING and all(own.note != note for own in found):
+                mark = Mark.ACCEPTED if note.accepted else Mark.WARNING
+                text = as_sentence(self._worded(note.text)) + _reason(note.accepted)
+                found.append(self._finding(mark, text, (), note))
+        return sorted(found, key=lambda finding: finding.mark.rank)
+
+    def _finding(
+        self, mark: Mark, text: str, results: Sequence[Result], note: Note | None = None
+    ) -> Finding:
+        if note is None:
+            place = results[0].place or self._file
+            return Finding(mark, self._whose(results[0]) + text, place, results)
+        remedies = [] if note.accepted else [*supplement_lines(self.loaded, note)]
+        return Finding(mark, text, note.place.relative(), results, note, remedies=remedies)
+
+    def _whose(self, result: Result) -> str:
+        """Return a prefix with the result's subject, if the input has several subjects."""
+        subject = result.claim.subject.name
+        return f"{escaped(subject)}: " if self._has_several_subjects else ""
+
+    @cached_property
+    def _has_several_subjects(self) -> bool:
+        return {result.claim.subject.name for result in self.results} != {self.loaded.config.name}
+
+    def _refutations(self) -> Iterator[Finding]:
+        refuted = [result for result in self._counted if result.counterexample is not None]
+        for mark in (Mark.FAIL, Mark.WARNING, Mark.ACCEPTED):
+            marked = [result for result in refuted if result.mark is mark]
+            yield from map(self._refutation, distinct_problems(marked, self.loaded.family))
+        # These take one line each, so their counterexamples need not be explained.
+        expected: dict[tuple[Mark, str, str], list[Result]] = {}
+        for result in (result for result in refuted if result.mark in {Mark.LIMIT, Mark.NOTE}):
+            text = result.claim.limit or f"{result.claim.name} is refuted, as expected."
+            expected.setdefault((result.mark, text, self._whose(result)), []).append(result)
+        for (mark, text, _), same in expected.items():
+            yield self._finding(mark, escaped(text), same)
+
+    def _refutation(self, same: Sequence[Result]) -> Finding:
+        family, config = self.loaded.family, self.loaded.config
+        first, claim = same[0], same[0].claim
+        text = f"{self._worded(ending(first, family))}."
+        usual = (other.claim.assuming for other in self._counted if other.is_promised)
+        if claim.assuming and claim.assuming not in usual:
+            assumed = ", and that ".join(claim.assumptions or [claim.assuming])
+            text += f" This assumes that {self._worded(assumed)}."
+        text += _also([*dict.fromkeys(r.claim.about for r in same if r.claim.about)][1:])
+        finding = self._finding(first.mark, text + _reason(first.accepted), same)
+        if outline := first.run and first.run.outline:
+            steps = replace(outline, notes=()).lines()[:-1]
+            why = [f"Why: {' '.join(outline.conclusion[1:])}"] if outline.conclusion[1:] else []
+            why += (f"Note: {note}" for note in outline.notes)
+            steps, why = ([family.wording(config, line) for line in own] for own in (steps, why))
+            finding = replace(finding, steps=steps, why=why)
+        if first.mark is not Mark.FAIL:
+            return finding
+        claims = [own.claim for own in same if own.claim.about == claim.about]
+        return replace(finding, remedies=[*family.remedies(config, claims)], advise=self._advise)
+
+    @cached_property
+    def _advise(self) -> str:
+        from quorate.checker.advice import has_edits  # noqa: PLC0415 - a pass needs no advice
+
+        return escaped(f"quorate advise {self.loaded.arguments}") if has_edits(self.loaded) else ""
+
+    def _undecided(self) -> Iterator[Finding]:
+        """Yield a finding for each reason why results without a counterexample do not pass."""
+        of_requirements = {*map(_why, self._marked(Mark.UNKNOWN))}
+        groups: dict[tuple[Mark, str, str], list[Result]] = {}
+        for result in sorted(self._counted, key=lambda r: (r.mark.rank, not r.is_undecided)):
+            if result.mark is not Mark.PASS and result.counterexample is None:
+                # A property that is unknown for the same reason as a requirement is no warning.
+                why = _why(result)
+                mark: Mark = Mark.UNKNOWN if why in of_requirements else result.mark
+                groups.setdefault((mark, why, self._whose(result)), []).append(result)
+        for (mark, why, _), same in groups.items():
+            note = next((note for note in self.loaded.notes if note.text == why), None)
+            parts = [*dict.fromkeys(result.claim.about for result in same)]
+            about = f"{some(parts)}: " if all(parts) else ""
+            yield self._finding(mark, about + as_sentence(self._worded(why)), same, note)
+
+    def _other_versions(self) -> Iterator[str]:
+        versions: dict[str, list[str]] = {}
+        for differences in self.differences:
+            new = (result for result in differences.only_there if result.mark is not Mark.PASS)
+            changed = questions([*differences.changed, *new])
+            if answers := " ".join(f"{q.text} {_answer(q)} ({q.mark.value})." for q in changed):
+                versions.setdefault(answers, []).append(differences.variant.title)
+        for answers, names in versions.items():
+            yield f"Results differ with {enumerated(names)}: {answers}"
+
+    def _harmless_refutations(self) -> Iterator[str]:
+        """Name the refuted claims among those that the user chose, and why they fail nothing."""
+        by_reason: dict[str, dict[str, None]] = {}
+        for result in (r for r in self._counted if r.is_claim and r.counterexample is not None):
+            claim = result.claim
+            if result.accepted:
+                why = "the file accepts it"
+            elif claim.expectation is Expectation.REFUTED:
+                why = "this is expected" + (f" if {claim.assuming}" if claim.assuming else "")
+            else:
+                why = "this is not a requirement"
+            by_reason.setdefault(escaped(why), {})[result.title] = None
+        for why, titles in by_reason.items():
+            verb = "is" if len(titles) == 1 else "are"
+            yield f"{some([*titles])} {verb} refuted, but the check still passes because {why}"
+
+
+def _answer(question: Question) -> str:
+    if any(result.counterexample is not None for result in question.results):
+        return "No"
+    return "Yes" if question.mark is Mark.PASS else "Not proved"
+
+
+def _also(others: Sequence[str]) -> str:
+    return f" The same applies to {some(others)}." if others else ""
+
+
+def _reason(accepted: str) -> str:
+    return f" Reason: {escaped(accepted)}" if accepted else ""
+
+
+def _why(result: Result) -> str:
+    """Explain why a result without a counterexample is not a pass."""
+    if isinstance(result.answer, NeverHappens):
+        return f"the check is vacuous, because {result.reason}"
+    if result.is_undecided and not result.is_claim:
+        return f"it is unknown whether the situation is reachable: {result.reason}"
+    if result.as_expected is False:
+        wanted = result.query.expectation.value
+        return f"the file expects '{wanted}' for {result.title}, but it is {result.verdict_text}"
+    return result.reason or result.refused or f"it is left to chance whether {result.sentence}"
+
+
+def ending(result: Result, family: Family[Any]) -> str:
+    """Return the trigger and the consequence of a counterexample, in one sentence."""
+    outline = result.run and result.run.outline
+    wrong = escaped(outline.conclusion[0] if outline else f"{capital(result.claim.violation)}.")
+    transient = family.transient(result.claim)
+    return f"{transient.during}: {wrong}" if transient else wrong
+
+
+def distinct_problems(refuted: Sequence[Result], family: Family[Any]) -> Iterator[list[Result]]:
+    """Group the refutations that show the same problem, with the shortest counterexample first."""
+    unfolded = Folded(refuted).unfolded
+    leading = [r for r in unfolded if not any(is_shown_by(r, other) for other in unfolded)]
+    counts = Counter(result.claim.name for result in leading if result.claim.about)
+    groups: dict[object, list[Result]] = {}
+    for result in leading:
+        # A warning about many roles is explained for only one of them.
+        is_common = not result.is_promised and counts[result.claim.name] > FEW
+        problem = result.claim.name if is_common else ending(result, family)
+        groups.setdefault((problem, result.claim.subject.name, result.accepted), []).append(result)
+    for same in groups.values():
+        same.sort(key=lambda result: result.depth or 0)
+        same += [r for r in unfolded if any(is_shown_by(r, own) for own in same)]
+        shown = {result.query for result in same}
+        copies = (r for r in refuted if r.decided_as in shown)
+        yield same + [r for r in copies if not any(r is own for own in unfolded)]

@@ -1,0 +1,38 @@
+"""How the CI formats name and rate what they report.
+
+CI tools track test cases and alerts by these names, so the names must not change between releases.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+
+from quorate.checker.model import Subject
+from quorate.checker.results import Mark, Result
+from quorate.errors import Place
+from quorate.report.findings import Finding, Report
+
+
+def subjects(report: Report) -> list[tuple[str, Place | None, Sequence[Result]]]:
+    """Return the name, the place and the results of the cluster, or of each size of a spec."""
+    if not report.is_by_subject:
+        return [(report.name, report.place, report.results)]
+    results: dict[Subject, list[Result]] = {}
+    for result in report.results:
+        results.setdefault(result.claim.subject, []).append(result)
+    return [(subject.name, own[0].place, own) for subject, own in results.items()]
+
+
+def numbered(names: Iterable[str]) -> Iterator[str]:
+    """Add a number to each repeated name, because CI tools merge entries with equal names."""
+    seen = Counter[str]()
+    for name in names:
+        seen[name] += 1
+        yield name if seen[name] == 1 else f"{name} (#{seen[name]})"
+
+
+def alerts(report: Report) -> Iterator[tuple[Finding, str]]:
+    """Yield each finding that needs attention, with its level in SARIF."""
+    yield from ((finding, "error") for finding in report.marked(Mark.FAIL))
+    yield from ((finding, "warning") for finding in report.marked(Mark.UNKNOWN))
+    for finding in report.marked(Mark.WARNING, Mark.ACCEPTED):
+        yield finding, "warning" if finding.note and finding.note.is_warning else "note"

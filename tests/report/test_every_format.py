@@ -1,0 +1,160 @@
+"""Every format reports the same failures, conditions, places and counts as the terminal."""
+
+import html
+import json
+import re
+import xml.etree.ElementTree as ET
+from pathlib import Path
+from urllib.parse import unquote
+
+import jsonschema
+import pytest
+from markdown_it import MarkdownIt
+
+import quorate as api
+from quorate.analysis.examples import cluster_examples, spec_examples
+from quorate.checker.advice import without_search
+from quorate.checker.failures import Parts
+from quorate.checker.results import Mark
+from quorate.report.formats.annotations import annotations
+from quorate.report.formats.junit import junit_text
+from quorate.report.formats.markdown import markdown_text
+from quorate.report.formats.sarif import sarif_text
+from quorate.report.formats.schema import results_schema
+from quorate.report.html.review import ReviewBuilder, page
+from quorate.report.html.spec_review import spec_page, spec_review
+from quorate.report.text import check as check_text
+from quorate.report.text.summary import verdict_line
+from tests.cli.running import quorate
+from tests.cli.test_pytest_plugin import PLUGIN
+from tests.sweeping import more
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+
+pytest_plugins = ("pytester",)
+
+QUICK_SPECS = ("two-phase", "outbox")
+EXAMPLES = [
+    *cluster_examples(),
+    *QUICK_SPECS,
+    *more(n for n in spec_examples() if n not in QUICK_SPECS),
+]
+
+
+def example(name):
+    before = {*Path().iterdir()}
+    quorate("init", name)
+    [path] = {*Path().iterdir()} - before
+    return path
+
+
+def visible(markup):
+    return html.unescape(re.sub("<[^>]*>", "", markup))
+
+
+def strings(data):
+    """Return the text in JSON data, with each place as the terminal writes it."""
+    if isinstance(data, dict):
+        return "{file}:{line}".format(**data) if "line" in data else strings([*data.values()])
+    return "\n".join(map(strings, data)) if isinstance(data, list) else str(data)
+
+
+class SummaryOnly(ReviewBuilder):
+    """Leaves out the slow parts of a review, which do not show the report."""
+
+    def sections(self):
+        return ()
+
+    def _map(self, review):
+        return None
+
+
+@pytest.mark.parametrize("name", EXAMPLES)
+def test_every_format_agrees_with_the_terminal(name, pytester):
+    path = example(name)
+    terminal = quorate("check", path)
+    [checked] = api.check(path).clusters
+    report, data = checked.report, checked.to_json()
+    jsonschema.validate(data["report"], results_schema()["$defs"]["report"])
+    junit = ET.fromstring(junit_text([report]))
+    [sarif] = json.loads(sarif_text([report]))["runs"]
+    annotated = [*annotations([report])]
+    tested = pytester.runpytest_inprocess(*PLUGIN, path)
+    texts = {
+        "Markdown": visible(MarkdownIt().render(markdown_text([report]))),
+        "JUnit": "\n".join(junit.itertext()),
+        "SARIF": strings(sarif),
+        "JSON": strings(data["report"]),
+        "pytest": tested.stdout.str(),
+    }
+    if path.suffix == ".py":
+        review = spec_page(spec_review(checked, str, Parts([])))
+    else:
+        advice = without_search(checked.loaded, checked.results)
+        review = page(SummaryOnly(checked, advice, str, 60, Parts([])).review())
+        texts["-v"] = "\n".join((*check_text.lines(checked), verdict_line([report])))
+        [audited] = api.audit(".", output="out").clusters
+        texts["audit"] = visible(Path(f"out/clusters/{audited.file}.html").read_text("utf-8"))
+    texts["page"] = visible(review)
+
+    def printed(pattern):
+        return re.findall(pattern, terminal.stdout, re.MULTILINE)
+
+    def labelled(labels):
+        return printed(rf"^(?:{labels}) +(.*?)(?: \(\S+:\d+\))?(?: \[[^\[]*\])?$")
+
+    failures, conditions = labelled("fail"), labelled("only if")
+    warnings = labelled("unknown|warning|  Warning:")
+    places, fixes = (
+        printed(r"^  --> ([^:]+:\d+)"),
+        printed(r"(?:Fix|fixes): quorate advise|Add-Cl.*"),
+    )
+    [counts] = printed(r"^(?:PASS|FAIL): (.*?)\.(?: Add -v.*)?$")
+    caveat = printed("has not been validated against a real cluster")
+    assert len(failures) == len(places) <= len(fixes)
+    assert bool(failures) == terminal.returncode == tested.ret
+    assert bool(caveat) == (path.suffix == ".toml")
+
+    alerted = [*failures, *warnings, *conditions, *places, *fixes]
+    for kind, text in texts.items():
+        wanted = [*alerted, *labelled("limit"), *caveat, counts]
+        # The page searches for a fix instead of naming the command, and -v skips fewer checks.
+        wanted = [part for part in wanted if not (kind == "page" and part in fixes)]
+        wanted += labelled("skipped") if kind != "-v" else []
+        assert [part for part in wanted if part not in text] == [], kind
+    assert [part for part in alerted if part not in unquote("\n".join(annotated))] == []
+    assert len(annotated) == len(failures) + len(warnings) + bool(conditions)
+    assert len({one["message"]["text"] for one in sarif["results"]}) == len(failures + warnings)
+    assert {one.get("message") for one in junit.iter("failure")} == {*failures}
+    assert tested.parseoutcomes().get("failed", 0) == int(junit.get("failures"))
+    for failure in report.marked(Mark.FAIL):
+        chosen = quorate("check", path, "--property", failure.results[0].title).stdout
+        assert all(part in chosen for part in (failure.text, str(failure.place), *failure.fixes))
+
+
+def test_a_proof_whose_condition_has_failed_is_not_reported(pytester):
+    [report] = api.check(pytester.path / example("sql-no-witness")).reports
+    assert "the cluster keeps running" in [result.condition for result in report.results]
+    assert not report.conditions
+    assert "Roles recover automatically." not in report.proved
+
+
+@pytest.mark.usefixtures("pytester")
+@pytest.mark.parametrize(
+    ("name", "title", "count"),
+    [
+        ("etcd-kubernetes", "survives-crash(1)", 2),
+        ("pacemaker-sap-hana", "survives-isolation(1)", 1),
+    ],
+)
+def test_json_and_certificates_state_every_condition(name, title, count):
+    path = example(name)
+    checked = api.check(path, claims=[title], output="out")
+    [data] = (result.to_json() for result in checked.results if result.title == title)
+    assert (data["verdict"], len(data["conditions"])) == ("proved on condition", count)
+    for against in ([], [path]):
+        results = api.recheck("out/certificates", against=against).results
+        own = next(result for result in results if result.claim == title)
+        assert own.is_confirmed
+        stated = "\n".join(own.qualifications)
+        assert [stated.count(text) for text in data["conditions"]] == [1] * count
