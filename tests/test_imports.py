@@ -105,8 +105,8 @@ def constructs(module, name):
 @pytest.mark.parametrize(
     ("name", "modules"),
     [
-        ("ProofFound", "checker.accept checker.query"),
-        ("NeverHappens", "checker.accept checker.query"),
+        ("ProofFound", "checker.accept"),
+        ("NeverHappens", "checker.accept"),
         ("Exhausted", "checker.specs.python_model"),
         # The second module reads a certificate, only to rebuild its obligations.
         ("AnySizeProof", "evidence.first_order evidence.first_order_data"),

@@ -111,5 +111,6 @@ def test_abd_needs_its_write_back(golden):
     results = q.check(FOLDER / "abd.py").results
     healthy, result = (own for own in results if own.title == "linearizable")
     assert (healthy.verdict, result.verdict) == ("proved", "refuted")
+    assert result.place.source.endswith("abd.py")
     assert "cannot be placed" in result.run.picture()
     golden(result.run.text)

@@ -10,7 +10,6 @@ import z3
 from quorate.engines import integers
 from quorate.engines.spec_search import outside
 from quorate.errors import InputError
-from quorate.evidence.certificates import solvers
 from quorate.system import cpu_time
 from quorate.system.cpu_time import countdown, limited, solved
 
@@ -105,21 +104,6 @@ def test_quantifier_elimination_counts_cpu_time(monkeypatch):
     monkeypatch.setattr(cpu_time, "countdown", lambda seconds: lambda: seconds)
     formula = z3.Not(z3.And(pigeons(4).assertions()))
     assert z3.is_true(z3.simplify(integers._for_all(inputs, formula, lambda: 0.001)))
-
-
-@pytest.mark.parametrize(("load", "expected"), [(1, [30, 30]), (4, [30, 30, 180])])
-def test_cvc5_gets_its_cpu_time_on_a_busy_machine(load, expected, monkeypatch, tmp_path):
-    limits = []
-
-    def time_out(_path, _script, seconds, _options):
-        limits.append(seconds)
-        return "unknown (TIMEOUT)"
-
-    monkeypatch.setattr(solvers, "_ask_cvc5_once", time_out)
-    monkeypatch.setattr(solvers, "time", SimpleNamespace(monotonic=lambda: sum(limits)))
-    monkeypatch.setattr(solvers, "countdown", lambda seconds: lambda: seconds - sum(limits) / load)
-    solvers.recheck(tmp_path, solvers.CVC5, 60, "(assert true)(check-sat)")
-    assert limits == expected
 
 
 def test_a_late_interrupt_of_a_spec_is_reported_as_an_input_error(monkeypatch):

@@ -80,7 +80,7 @@ class Topic(str):
 
     @classmethod
     def survival(cls, fault: str) -> "Topic":
-        return cls(f"Does the cluster survive {fault}?", "The cluster survives", fault, "or")
+        return cls(f"Does the cluster survive {fault}?", "The cluster survives", fault)
 
     def qualified(self, remark: str) -> "Topic":
         """Return the topic with a remark at the end of both sentences."""

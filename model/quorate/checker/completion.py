@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from quorate.checker.accept import by_generalisation
 from quorate.checker.causes import Relaxed, causes, relax, replay_query
 from quorate.checker.claim import Claim
 from quorate.checker.failures import attempted
@@ -48,10 +49,9 @@ def complete_results(results: Sequence[Result], doubts: Sequence[Doubt] = ()) ->
 
 
 def _from_general(result: Result, proofs: Mapping[Claim, ProofFound]) -> Result:
-    general = result.claim.follows_from
-    is_open = result.is_claim and result.is_undecided and result.answer.engine != MODEL
-    if is_open and general is not None and general in proofs:
-        return replace(result, answer=proofs[general], induction=None)
+    is_open = result.is_undecided and result.answer.engine != MODEL
+    if is_open and (proof := by_generalisation(result.query, proofs)):
+        return replace(result, answer=proof, induction=None)
     return result
 
 

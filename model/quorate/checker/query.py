@@ -8,10 +8,9 @@ from typing import TypeAlias
 from quorate._compat import protocol_method
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.failures import attempted
-from quorate.checker.inferred import sources
 from quorate.checker.model import Model, Mutant, Scenario
 from quorate.evidence.certificates.manifest import COVER
-from quorate.system import HoldsTo, Property, Proved, Refuted, Sometimes, Unknown, Verdict
+from quorate.system import HoldsTo, Property, Refuted, Unknown
 
 FAIR = "a step that stays possible is eventually taken (fairness)"
 """The fairness assumption of every liveness claim."""
@@ -189,14 +188,3 @@ class NeverHappens:
 
 Answer: TypeAlias = ProofFound | NeverHappens | Refuted | HoldsTo | Unknown
 """A verdict without formulas, which can be sent to another process and stored."""
-
-
-def answer(verdict: Verdict, cover: Sometimes | None = None) -> Answer:
-    """`verdict` as plain values. `cover` is the cover that was asked for, if it was one."""
-    match verdict:
-        case Proved(invariant, engine) if cover is not None:
-            return NeverHappens(cover.name, tuple(lemma.name for lemma in invariant), engine)
-        case Proved(invariant, engine):
-            return ProofFound(tuple(lemma.name for lemma in invariant), engine, sources(invariant))
-        case Refuted() | HoldsTo() | Unknown():
-            return verdict

@@ -8,6 +8,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, TypeVar, assert_never
 
+from quorate.checker.accept import by_equivalence
 from quorate.checker.causes import causes, relax, replay_query
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.explanation import Outline, explanation_of, outline_of
@@ -363,7 +364,10 @@ class Result:
         """Return this result for an equivalent query that differs only in names."""
         if query == self.query:
             return self
-        return replace(self, query=query, seconds=0.0, decided_as=self.query, rendered=None)
+        answer = by_equivalence(query, self.query, self.answer)
+        return replace(
+            self, query=query, answer=answer, seconds=0.0, decided_as=self.query, rendered=None
+        )
 
     def trace_line(self) -> str:
         """The trace as one line for `quorate show`. Raises `ValueError` if there is no trace."""

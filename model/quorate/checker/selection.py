@@ -8,6 +8,7 @@ from functools import cached_property
 from time import monotonic
 from typing import Any, Self
 
+from quorate.checker.accept import by_equivalence, by_generalisation
 from quorate.checker.claim import Acceptance, Claim, Expectation
 from quorate.checker.completion import complete_results, explained
 from quorate.checker.failures import Failed, attempted
@@ -269,7 +270,10 @@ class SharedAnswers:
         if query.mutant is not None:
             return None
         known = self._results.get(query) or self._results.get(self._symmetry_class(query))
-        return known and Result(query, known.answer, 0.0, {}, situation=known.situation)
+        if known is None:
+            return None
+        answer = by_equivalence(query, known.query, known.answer)
+        return Result(query, answer, 0.0, {}, situation=known.situation)
 
 
 def solve(
@@ -332,16 +336,13 @@ def solve_together(
     with progress.doing():
         for now in sorted({0, *map(stage, queries)}):
             refuted = {result.claim for result in answered if result.counterexample is not None}
-            proofs = {
-                r.claim: r.answer for r in answered if r.is_claim and type(r.answer) is ProofFound
-            }
+            answers = {result.claim: result.answer for result in answered if result.is_claim}
             places = []
             for place, query in ((p, q) for p, q in enumerate(queries) if stage(q) == now):
-                general = query.claim.follows_from
                 if query.claim.unless_refuted in refuted:
                     progress.total -= 1
-                elif now == 2 and general in proofs and query.kind is QueryKind.CLAIM:
-                    answered.append(Result(query, proofs[general], 0.0, {}))
+                elif now == 2 and (proof := by_generalisation(query, answers)):
+                    answered.append(Result(query, proof, 0.0, {}))
                     progress.done += 1
                 elif shared and (known := shared.get(query)):
                     answered.append(known)

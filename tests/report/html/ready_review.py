@@ -104,8 +104,6 @@ _ADVICE = Advice(
 )
 
 REVIEW = Review(
-    name=HOSTILE,
-    description=HOSTILE,
     source=HOSTILE,
     report=Report(
         HOSTILE,
@@ -142,6 +140,5 @@ REVIEW = Review(
     reliances=(Reliance(HOSTILE, "PROVED", HOSTILE, "REFUTED in 2 steps", "run-1"),),
     assumptions=((HOSTILE, (HOSTILE,)), (HOSTILE, (HOSTILE,) * 9)),
     simplifications=(Simplification(HOSTILE, HOSTILE, True), Simplification("No time.", "", False)),
-    exit_code=1,
     date=date(2024, 2, 29),
 )

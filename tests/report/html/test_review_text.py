@@ -36,7 +36,9 @@ def test_notes_have_the_labels_of_the_terminal_and_are_not_called_mistakes():
     ("code", "word"), [(0, "PASS"), (1, "FAIL"), (3, "UNKNOWN"), (4, "UNKNOWN")]
 )
 def test_the_exit_code_and_the_date_stand_before_the_answers(code, word):
-    top = page(replace(REVIEW, exit_code=code)).partition('id="answers"')[0]
+    top = page(replace(REVIEW, report=replace(REVIEW.report, exit_code=code))).partition(
+        'id="answers"'
+    )[0]
     assert f"<strong>{word}</strong>" in top
     assert "2024-02-29" in top
 
@@ -57,7 +59,7 @@ def header_and_body(*results):
     text = 'name = "node-majority of 2"\nnodes = ["A", "B"]\nquorum.mode = "node-majority"'
     loaded = Windows().loaded(parse_native(text, "c.toml"))
     report = Checked(replace(loaded, notes=()), results).report
-    review = replace(REVIEW, report=report, advice=Advice(loaded, ()), exit_code=report.exit_code)
+    review = replace(REVIEW, report=report, advice=Advice(loaded, ()))
     return page(review).split("</header>")
 
 

@@ -11,6 +11,7 @@ from typing import Any, TypeAlias
 import z3
 
 from quorate.checker.claim import Claim, Expectation, SideCondition
+from quorate.checker.failures import is_own
 from quorate.checker.model import Model
 from quorate.checker.specs.claims import PROPERTIES, claim_name, spec_claim
 from quorate.checker.specs.explanation import ShownMethod
@@ -507,8 +508,9 @@ def _may_start(model: SpecModel) -> bool:
 
 
 def place_of_claim(claim: Claim) -> Place | None:
-    """Where the method of a claim about a spec is defined."""
+    """Where the method of a claim is defined, or the spec if quorate supplies the method."""
     if not (isinstance(claim.scenario, SpecScenario) and isinstance(claim.shown, ShownMethod)):
         return None
     spec = claim.scenario.instance.spec
-    return place_of(getattr(spec, claim.shown.method, spec))
+    place = place_of(getattr(spec, claim.shown.method, spec))
+    return place if is_own(place.source) else place_of(spec)

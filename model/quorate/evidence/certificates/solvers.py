@@ -1,7 +1,6 @@
 """Asks fresh solvers of obligations, from their files alone: z3 and, where installed, cvc5."""
 
 import importlib.util
-import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -82,16 +81,11 @@ def _ask_cvc5(path: Path, script: str, seconds: float) -> str:
     if "(* " not in script and not _is_first_order(script):
         # Spares cvc5 the theories that the language does not have, which cost a sixth of its time.
         script = script.replace("(set-logic ALL)", "(set-logic QF_UFBVLIA)", 1)
-    started, remaining = time.monotonic(), countdown(seconds)
+    answer = "unknown"
     for options in ways:
         answer = _ask_cvc5_once(path, script, seconds / len(ways), options)
         if not answer.startswith("unknown"):
             return answer
-    # cvc5's limit counts wall time, so a busy machine leaves CPU time for a longer attempt.
-    elapsed, left = time.monotonic() - started, remaining()
-    used = seconds - left
-    if elapsed >= seconds / len(ways) and left > used / len(ways) > 0:
-        return _ask_cvc5_once(path, script, left * elapsed / used, ways[0])
     return answer
 
 

@@ -153,7 +153,7 @@ def _in_words(cluster: Cluster, fault: Fault, times: int = 1) -> str:
 
 
 def _topic(cluster: Cluster, fault: str) -> Topic:
-    return Topic(cluster.survival_question.format(fault), cluster.survival_answer, fault, "or")
+    return Topic(cluster.survival_question.format(fault), cluster.survival_answer, fault)
 
 
 def _promise(cluster: Cluster, name: str, what: str, faults: Faults) -> Promise:
@@ -178,7 +178,7 @@ def _repeated(cluster: Cluster, fault: Fault, times: int) -> Promise:
         topic = _topic(cluster, f"{promise.what} ({exception})")
     elif fault in {"crash", "isolation"} and has_both and count > 1:
         question = cluster.survival_question.format(cluster.node_fault)
-        topic, rank = Topic(question, cluster.survival_answer, "a node crash or isolation", "or"), 1
+        topic, rank = Topic(question, cluster.survival_answer, "a node crash or isolation"), 1
     return replace(promise, topic=topic, topic_rank=rank)
 
 

@@ -3,10 +3,10 @@
 import enum
 from collections import Counter
 from collections.abc import Iterator, Mapping
-from dataclasses import asdict, dataclass, field, fields
+from dataclasses import asdict, dataclass, field
 from functools import cached_property
 from pathlib import PurePosixPath
-from typing import Any, assert_never
+from typing import Any
 from urllib.parse import quote
 
 from quorate.checker.installed import families
@@ -133,12 +133,9 @@ class AuditedCluster:
         For a cluster that passes, these are its conditions, accepted findings and warnings.
         """
         if self.standing is ClusterStanding.HOLDS:
-            marks = (
-                [finding["mark"] for finding in self.report["findings"]]
-                if self.report
-                else [claim.mark.value for claim in self.claims]
-            )
-            accepted = marks.count(Mark.ACCEPTED.value)
+            accepted = sum(claim.mark is Mark.ACCEPTED for claim in self.claims)
+            if self.report:
+                accepted = sum(f["mark"] == Mark.ACCEPTED.value for f in self.report["findings"])
             counted = f"{number_of(accepted, 'accepted finding')}." if accepted else ""
             asked = (f"Warning: {warning}" for warning in self.warnings)
             parts = (
@@ -178,40 +175,30 @@ def _upgraded(data: Mapping[str, Any]) -> Mapping[str, Any]:
 
 def audited_schema() -> dict[str, Any]:
     """The JSON Schema of `AuditedCluster.to_json`."""
-    claim, cluster = ({f.name: TEXT for f in fields(c)} for c in (AuditedClaim, AuditedCluster))
     outcome = {"enum": [outcome.value for outcome in Outcome]}
-    # Results of earlier releases lack some keys.
-    del claim["problem"], claim["is_refuted"], claim["label"]
+    claim = dict.fromkeys(("title", "sentence", "verdict", "reason", "run", "line"), TEXT)
+    cluster = dict.fromkeys(("file", "name", "described", "objection"), TEXT)
+    # Results of earlier releases lack the optional keys.
     items = object_schema(
-        {**claim, "outcome": outcome}, problem=TEXT, label=TEXT, is_refuted={"type": "boolean"}
+        {**claim, "in_names_of": TEXT, "outcome": outcome},
+        problem=TEXT,
+        label=TEXT,
+        is_refuted={"type": "boolean"},
     )
     claims = {"type": "array", "items": items}
     standing = {"enum": [standing.value for standing in ClusterStanding]}
-    del cluster["facts"], cluster["warnings"], cluster["family"], cluster["file_warning"]
-    del cluster["conditions"], cluster["report"]
     return object_schema(
         {**cluster, "standing": standing, "notes": TEXTS, "claims": claims},
         facts={"type": "object", "additionalProperties": TEXT},
         warnings=TEXTS,
-        family=TEXT,
-        file_warning=TEXT,
-        conditions=TEXT,
         report={"anyOf": [report_schema(), {"type": "null"}]},
+        **dict.fromkeys(("family", "file_warning", "conditions"), TEXT),
     )
 
 
 def _standing(outcome: Outcome) -> ClusterStanding:
-    match outcome:
-        case Outcome.AS_EXPECTED | Outcome.OPEN | Outcome.ACCEPTED:
-            return ClusterStanding.HOLDS
-        case Outcome.NOT_AS_EXPECTED:
-            return ClusterStanding.FAILS
-        case Outcome.UNDECIDED:
-            return ClusterStanding.UNDECIDED
-        case Outcome.NEVER_HAPPENS:
-            return ClusterStanding.NEVER_HAPPENS
-        case _:
-            assert_never(outcome)
+    passes = outcome in {Outcome.OPEN, Outcome.ACCEPTED}
+    return ClusterStanding.HOLDS if passes else ClusterStanding(outcome.value)
 
 
 @dataclass(frozen=True)

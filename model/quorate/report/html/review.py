@@ -95,15 +95,13 @@ class Simplification:
 class Review:
     """Everything that the page says.
 
-    `exit_code` is that of the verdicts, and `date` the day on which they were found.
+    `report` is that of `check`, and `date` is the day on which it was made.
     `plan` is a drawing of the cluster, and `drawings` are more pictures, with their titles.
     `versions` says which verdicts depend on the version, if the file names none. `assumptions` are
     sentences, each with the claims that depend on it. `missing` says what is not on the page, and
     why.
     """
 
-    name: str
-    description: str
     source: str
     report: Report
     answers: Sequence[Answer]
@@ -119,20 +117,9 @@ class Review:
     reliances: Sequence[Reliance]
     assumptions: Sequence[tuple[str, Sequence[str]]]
     simplifications: Sequence[Simplification]
-    exit_code: int
     date: date
     missing: Sequence[str] = ()
     map: ClusterMap | None = None
-
-    @property
-    def mark(self) -> Mark:
-        """The overall result."""
-        return Mark.of_exit_code(self.exit_code)
-
-    @property
-    def why(self) -> str:
-        """The counts on the last line of `check`."""
-        return f"{self.report.tally}."
 
     @property
     def has_changes(self) -> bool:
@@ -198,8 +185,6 @@ class ReviewBuilder:
             if not answer.contradicts(questions(checked.results))
         ]
         review = Review(
-            name=checked.name,
-            description=checked.description,
             source=checked.loaded.source,
             report=checked.report,
             answers=[*map(self._worded, answers)],
@@ -218,7 +203,6 @@ class ReviewBuilder:
             reliances=[*reliances(self.results, self.anchor)],
             assumptions=assumptions(self.results),
             simplifications=[*self.simplifications()],
-            exit_code=checked.report.exit_code,
             date=today(),
         )
         review = replace(review, map=made("the map", partial(self._map, review), None))
@@ -342,13 +326,13 @@ class ReviewBuilder:
         front, each claim for one part only."""
         refuted = [result for result in self.results if result.counterexample is not None]
         prominent = [*filter(self.is_prominent, Folded(refuted).unfolded)]
-        prominent.sort(key=lambda r: (bool(r.as_expected), r.outcome is Outcome.AS_EXPECTED))
+        prominent.sort(key=lambda result: result.mark.rank)
         found = [
             problem.results[0]
             for problem in self.checked.report.findings
             if problem.results and problem.results[0].counterexample is not None
         ]
-        failed = [result for result in found if result.as_expected is False]
+        failed = [result for result in found if result.mark is Mark.FAIL]
         first = {result.claim.name: result for result in reversed(failed)}
         front = [result for result in failed if first[result.claim.name] is result]
         unusual = [result for result in refuted if result.claim.assuming]

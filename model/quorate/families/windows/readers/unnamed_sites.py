@@ -2,7 +2,7 @@
 about the loss of a site then, although such clusters are built to survive that."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from quorate.checker.notes import Note, NoteKind, SupplementHint
 from quorate.errors import Place
@@ -49,12 +49,11 @@ def unnamed_site_notes(cluster: Cluster, origin: Origin) -> Iterator[Note]:
     """The warning about a cluster file."""
     places = probable_sites(cluster)
     if places:
-        note = SitesNotChecked.of(
+        yield SitesNotChecked.of(
             origin.place(("nodes",)),
             because_of_subnets(places),
             "list them in sites, and set the site of each node",
         )
-        yield replace(note, subjects=cluster.node_names)
 
 
 def because_of_subnets(places: Sequence[Sequence[str]]) -> str:
