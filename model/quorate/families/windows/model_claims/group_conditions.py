@@ -207,10 +207,19 @@ def _of_commands(place: ClaimedPlace) -> _Rules:
     return rules
 
 
+def _without_subnet(group: ClaimedGroup) -> Members:
+    """The addresses that fail because the owner is in none of the group's subnets (rule F1)."""
+    addresses = group.sets.of(group.of_kind(ResourceKind.ADDRESS))
+    independent = group.that(lambda resource: not resource.depends_on.clauses)
+    fails = And(disjoint(addresses, group.local(group.owner)), Not(group.is_whole_on(group.owner)))
+    return group.sets.where(fails, addresses & independent)
+
+
 def _of_moves(place: ClaimedPlace) -> _Rules:
     """When a group sets out by itself (rules R6, G3, F3). `next-owner` says where it arrives."""
     group = place.group
-    beyond_help = If(meets(group.owner, place.state.paused), group.failed, _exhausted(group))
+    hopeless = _exhausted(group) | _without_subnet(group)
+    beyond_help = If(meets(group.owner, place.state.paused), group.failed, hopeless)
     moving = group.that(lambda resource: resource.restart is RestartAction.FAIL_OVER)
     return {
         ActionLabel.BEGIN_FAILOVER: And(
