@@ -333,7 +333,8 @@ CONDITIONAL = {
         "survives-isolation(1)",
         "no-dual-activity",
         "comes-back-after-crash",
-    }
+    },
+    "check-hana": {"survives-isolation(1)"},
 }
 
 

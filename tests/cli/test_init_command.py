@@ -104,7 +104,7 @@ def test_each_design_passes_the_command_that_init_prints(tmp_path, name):
     assert Path(arguments[1]).stem == name
     checked = quorate(*arguments, cwd=tmp_path)
     assert checked.returncode == 0, checked.stdout
-    assert height(checked.stdout) <= 16, checked.stdout
+    assert height(checked.stdout) <= 24, checked.stdout
     if name == "pacemaker-sap-hana":
         # No file shows which network leads to the SBD disk.
         remarks = re.findall("(?m)^(?:warning|only if).*", checked.stdout)

@@ -35,13 +35,10 @@ def notes(run):
     return {note["id"]: note for note in json.loads(run.stdout)[0]["notes"]}
 
 
-def test_an_accepted_note_keeps_its_text_in_every_format(tmp_path):
+def test_an_accepted_note_keeps_its_text(tmp_path):
     assert notes(checked(tmp_path, 'name = "pair"', "--json"))["one-link"]["accepted"] is None
-    run = checked(tmp_path, accepting("one-link"), "--json", "--sarif", "s", "--markdown", "m")
+    run = checked(tmp_path, accepting("one-link"), "--json")
     assert {key: note["accepted"] for key, note in notes(run).items()} == {"one-link": "we know"}
-    *_, result = json.loads((tmp_path / "s").read_text(encoding="utf-8"))["runs"][0]["results"]
-    assert result["suppressions"][0]["justification"] == "we know"
-    assert "Accepted: we know" in (tmp_path / "m").read_text(encoding="utf-8")
     said = checked(tmp_path, accepting("one-link")).stdout
     assert re.search(r"corosync has only one link.* \[one-link\] Accepted: we know\n", said)
 
@@ -78,10 +75,14 @@ def test_an_accepted_warning_is_printed_and_counted_apart(tmp_path, golden):
     text = (conf := tmp_path / "corosync.conf").read_text(encoding="utf-8")
     conf.write_text(text.replace("provider:", "auto_tie_breaker: 1\nprovider:"), encoding="utf-8")
     (tmp_path / "with.toml").write_text(accepting("tie-breaker-off"), encoding="utf-8")
-    lines = quorate("check", conf.name, "--with", "with.toml", cwd=tmp_path).stdout.splitlines()
+    options = ("--with", "with.toml", "--sarif", "s", "--markdown", "m")
+    lines = quorate("check", conf.name, *options, cwd=tmp_path).stdout.splitlines()
     [line] = [line for line in lines if "[tie-breaker-off]" in line]
     golden(line)
     assert "proved, 1 accepted finding." in lines[-1]
+    [alert] = json.loads((tmp_path / "s").read_text(encoding="utf-8"))["runs"][0]["results"]
+    assert alert["suppressions"][0]["justification"] == "we know"
+    assert "Reason: we know" in (tmp_path / "m").read_text(encoding="utf-8")
 
 
 def test_a_windows_file_accepts_a_note_and_keeps_that_when_it_is_converted(tmp_path):

@@ -124,7 +124,9 @@ class Counter({base}):
 @pytest.mark.parametrize(
     "text",
     [
-        SPEC.format(base="q.Crashes, nodes=Node, max_crashes=1, shared=['n']"),
+        SPEC.format(base="q.Crashes, nodes=Node, max_crashes=1, shared=['n']").replace(
+            "count(self):", "count(self, node: Node):\n        q.require(node not in self.down)"
+        ),
         SPEC.format(base="\n    q.Spec,\n"),
         SPEC.format(base="q.Spec") + "def test_own(): pass\n",
         "from base import Counter\nclass Derived(Counter): pass\n",

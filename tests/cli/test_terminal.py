@@ -41,7 +41,7 @@ def test_only_the_marks_are_coloured_and_no_file_is(conf, tmp_path):
     painted = set(re.findall(r"\x1b\[([\d;]+)m(\w+)\x1b\[0m", said))
     assert painted == {("1;31", "fail"), ("1;31", "FAIL")}
     markdown = (tmp_path / "m").read_text(encoding="utf-8")
-    assert markdown.startswith("## FAIL: quorate\n")
+    assert markdown.startswith("## FAIL: 1 failure")
     assert "\x1b" not in markdown
 
 

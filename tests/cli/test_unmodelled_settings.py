@@ -36,6 +36,7 @@ from quorate.families.windows.readers import (
     parse_native,
 )
 from quorate.system import Unknown
+from quorate.text import capital
 from tests.cli.running import quorate
 from tests.corpus.cases import cluster
 from tests.handmade import selection
@@ -104,7 +105,7 @@ def test_the_answer_is_unknown_with_the_setting_and_is_no_pass(tmp_path):
     path.write_text(native_text(Imported(CLUSTER, NOTHING, (), NOWHERE, (lack,))), encoding="utf-8")
     told = quorate("check", path, "--claim", "no-split-brain", "--claim", "acyclic")
     assert told.returncode == 3
-    assert f"no-split-brain: {lack.reason}" in told.stdout
+    assert f"unknown   {capital(lack.reason)}. [no-split-brain]" in told.stdout
     data = quorate("check", path, "--claim", "no-split-brain", "--json")
     [claim] = json.loads(data.stdout)[0]["findings"]
     assert (claim["verdict"], claim["as_expected"], claim["reason"]) == (

@@ -124,6 +124,11 @@ COMMON_NOTES = {
         Undecided(EVERY_PROPERTY, "the other cluster in the folder is checked separately"),
         "Put each cluster in its own folder, and check both.",
     ),
+    "incomplete-spec": NoteType(
+        "A spec has no property or no initial state, or an `@q.end` method has parameters.",
+        NoEffect("the spec is checked as it is written"),
+        "Change the spec as the message suggests.",
+    ),
     "unneeded-guard": NoteType(
         "No property of a spec needs this guard, or quorate could not decide whether one does.",
         NoEffect("the spec is checked with the guard in place"),

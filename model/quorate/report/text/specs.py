@@ -360,7 +360,9 @@ def _warnings(results: Sequence[Result]) -> Iterator[Finding]:
         texts.append("there is no property; mark a method with @q.always.")
     file = Place(results[0].place.source if results[0].place else "")
     for text in map(escaped, texts):
-        yield Finding(Mark.WARNING, text, file, note=Note(NoteKind.WARNING, file, text))
+        yield Finding(
+            Mark.WARNING, text, file, note=Note(NoteKind.WARNING, file, text, id="incomplete-spec")
+        )
 
 
 def _unknowns(results: Sequence[Result]) -> Iterator[Finding]:
