@@ -40,7 +40,7 @@ _CLUSTER = re.compile(
 _LOOKED_AT = 256 * 1024
 _MOST_LEVELS = 4
 
-_DEFINITIONS = re.compile(rb"^\s*class \S+\s*\(|^CLAIMS\b", re.MULTILINE)
+_DEFINITIONS = re.compile(rb"^\s*class \S+\s*\(|^CLAIMS\b|quorate", re.MULTILINE)
 _TESTS = re.compile(rb"^((async )?def test|class Test\w*:|class .*TestCase)", re.MULTILINE)
 
 _OVERVIEW = "quorate"
@@ -138,13 +138,10 @@ class _Finder:
         A test module must not run twice, and the specs inside it are fixtures.
         """
         source = path.read_bytes()
-        has_test_name = any(map(path.match, self.config.getini("python_files")))
-        if b"quorate" in source:
-            is_test_module = has_test_name and bool(_TESTS.search(source))
-        else:
-            is_test_module = has_test_name or b"def test" in source
+        if any(map(path.match, self.config.getini("python_files"))) and _TESTS.search(source):
+            return False
         is_support = path.name in {"conftest.py", "setup.py", "__init__.py"}
-        return bool(_DEFINITIONS.search(source)) and not (is_test_module or is_support)
+        return self.session.isinitpath(path) or bool(_DEFINITIONS.search(source) and not is_support)
 
     def _matches(self, path: Path) -> bool:
         return any(fnmatch(path.name, pattern) for pattern in self.patterns)
@@ -278,7 +275,28 @@ class ClusterFile(pytest.File):
         [loaded] = load_all(self.found.paths, self.found.supplement)
         return loaded
 
+    def _is_unrelated_module(self) -> bool:
+        """Whether this is a Python file on the command line that has no specs or claims.
+
+        pytest imports such a file anyway, so looking at the module does not run it again.
+        """
+        if self.path.suffix != ".py" or not self.session.isinitpath(self.path):
+            return False
+        uses_quorate = b"quorate" in self.path.read_bytes()
+        try:
+            scope = vars(pytest.Module.from_parent(self, path=self.path).obj)
+        except Exception:  # pytest reports the error, but quorate can explain a mistake in a spec.
+            return not uses_quorate
+        from quorate.checker.claim import Claim
+        from quorate.checker.specs.files import specs_in
+
+        claims = scope.get("CLAIMS")
+        is_ours = isinstance(claims, Sequence) and any(isinstance(own, Claim) for own in claims)
+        return not (specs_in(scope) or is_ours or (uses_quorate and claims is not None))
+
     def collect(self) -> Iterator["ClaimItem"]:
+        if self._is_unrelated_module():
+            return
         from quorate.checker.claim_files import NoClaimsError
 
         try:
@@ -299,10 +317,13 @@ class ClusterFile(pytest.File):
         """The report of `check` about the properties whose tests were selected."""
         from quorate.analysis.check import check_titles
 
-        items = [item for item in self.session.items if isinstance(item, ClaimItem)]
-        return check_titles(
-            self.loaded, {item.title for item in items if item.parent is self}
-        ).report
+        return check_titles(self.loaded, {title for title, _ in self.selected}).report
+
+    @cached_property
+    def selected(self) -> set[tuple[str, str]]:
+        """The title and the subject of each test that will run."""
+        items = (item for item in self.session.items if isinstance(item, ClaimItem))
+        return {(item.title, item.subject) for item in items if item.parent is self}
 
 
 class ClaimItem(pytest.Item):
@@ -321,10 +342,12 @@ class ClaimItem(pytest.Item):
         if not self.parent.has_reported:
             self.user_properties.append((_OVERVIEW, inert(overview(report))))
             self.parent.has_reported = True
-        results = [
+        sizes = [(r.claim.subject.name, r) for r in report.results if r.claim.title == self.title]
+        # A size has no result if a smaller size is refuted, whose test may not be selected.
+        results = [result for subject, result in sizes if self.subject in {"", subject}] or [
             result
-            for result in report.results
-            if result.claim.title == self.title and self.subject in {"", result.claim.subject.name}
+            for subject, result in sizes
+            if result.mark is Mark.FAIL and (self.title, subject) not in self.parent.selected
         ]
         if not results:
             pytest.skip("the property is already refuted at a smaller size")

@@ -7,6 +7,7 @@ from quorate.checker.claim_files import load_claims
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.specs.explicit_batch import ExplicitBatch
+from quorate.report.findings import Report
 from quorate.report.text import specs
 from quorate.system import Unknown
 from tests.cli import running
@@ -111,7 +112,9 @@ def test_a_deadlock_is_found_or_ruled_out_or_reported_as_open(check, guard, warn
     results = check(COUNTER.format(guard=guard))
     warnings = [remark for remark in specs.remarks(results) if "deadlock" in remark]
     assert [remark.startswith(warning) for remark in warnings] == ([True] if warning else [])
-    assert ("(1 warning)" in specs.tally(results)) == bool(warning)
+    assert (
+        "(1 warning)" in specs.completed(Report("", "", None, 0, results=results)).tally
+    ) == bool(warning)
 
 
 @pytest.mark.parametrize("goal", ["self.n == 2", "not q.enabled(self)"])

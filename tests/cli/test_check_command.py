@@ -152,8 +152,8 @@ def test_a_transient_violation_is_explained_on_request(tmp_path):
     run = quorate("check", file, "-v")
     # What clients see for a moment is told, and is no failure.
     assert run.returncode == 0, run.stderr
-    assert re.search("one-owner of Shop +REFUTED in 3 steps +limit", run.stdout)
-    assert re.search("answers-from-owner of Shop +REFUTED in 2 steps +limit", run.stdout)
+    assert re.search("one-owner of Shop +REFUTED in 3 steps +note", run.stdout)
+    assert re.search("answers-from-owner of Shop +REFUTED in 2 steps +note", run.stdout)
     assert not re.findall("(?m)^([a-z-]+) of Shop: REFUTED", run.stdout)
     assert "(one-answers, answers-from-owner and one-owner of Shop)" in run.stdout
     asked = quorate("check", file, "--claim", "one-owner", "--claim", "one-answers")

@@ -130,8 +130,10 @@ class Counter({base}):
         SPEC.format(base="\n    q.Spec,\n"),
         SPEC.format(base="q.Spec") + "def test_own(): pass\n",
         "from base import Counter\nclass Derived(Counter): pass\n",
+        "from base import *\nclass A(Counter):\n @q.action\n def test_and_set(self): self.n = 2\n",
+        "import quorate, base\nMade = type('Made', (base.Counter,), {'__module__': __name__})\n",
     ],
-    ids=["mixin", "wrapped", "with a test", "imported base"],
+    ids=["mixin", "wrapped", "with a test", "imported base", "test_and_set", "factory"],
 )
 @pytest.mark.parametrize("arguments", [["my_spec.py"], ["-o", "quorate_files=my_*.py"]])
 def test_every_spec_that_check_finds_is_collected(pytester, text, arguments):
@@ -140,6 +142,25 @@ def test_every_spec_that_check_finds_is_collected(pytester, text, arguments):
     )
     _, _, failed = pytester.inline_run(*PLUGIN, *arguments).listoutcomes()
     assert {one.nodeid.partition("[")[0] for one in failed} == {"my_spec.py::stays-zero"}
+
+
+@pytest.mark.parametrize("name", ["setup", "lock_test"])
+def test_a_spec_on_the_command_line_may_have_any_file_name(pytester, name):
+    derived = "from base import Counter\nclass Derived(Counter): pass\n"
+    pytester.makepyfile(base=SPEC.format(base="q.Spec"), **{name: derived})
+    assert pytester.inline_run(*PLUGIN, f"{name}.py").countoutcomes()[2] == 1
+
+
+def test_a_module_of_another_program_is_left_alone(pytester):
+    text = '">>> 1\\n1"\nfrom . import __name__ as _\nCLAIMS = ["sub"]\nclass E(Exception): pass\n'
+    (pytester.mkpydir("app") / "tokens.py").write_text(text, encoding="utf-8")
+    pytester.inline_run(*PLUGIN, "--doctest-modules", "app/tokens.py").assertoutcome(passed=1)
+
+
+def test_a_size_fails_if_the_smaller_size_that_refutes_it_is_deselected(pytester):
+    text = SPEC.format(base="q.Spec").replace("pass", "sizes = (2, q.ANY)")
+    pytester.makepyfile(my_spec=text.replace("count(self)", "count(self, node: Node)"))
+    pytester.inline_run(*PLUGIN, "my_spec.py", "-k", "zero and any").assertoutcome(failed=1)
 
 
 def test_a_spec_in_a_test_module_is_a_fixture(pytester):

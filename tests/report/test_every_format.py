@@ -158,3 +158,30 @@ def test_json_and_certificates_state_every_condition(name, title, count):
         assert own.is_confirmed
         stated = "\n".join(own.qualifications)
         assert [stated.count(text) for text in data["conditions"]] == [1] * count
+    assert {*data["conditions"]} <= {*without_search(api.load(path), checked.results).conditions}
+
+
+@pytest.mark.usefixtures("pytester")
+@pytest.mark.parametrize(
+    ("name", "title", "mark"),
+    [
+        ("failover-cluster-instance", "survives-two-harmless-faults", Mark.LIMIT),
+        ("sql-no-witness", "last-man-stands", Mark.NOTE),
+    ],
+)
+def test_only_a_weakness_of_every_such_design_is_a_limit(name, title, mark):
+    assert [result.mark for result in api.check(example(name), claims=[title]).results] == [mark]
+
+
+@pytest.mark.usefixtures("pytester")
+def test_each_unknown_requirement_keeps_its_alert():
+    path = example("corosync-three-nodes")
+    path.write_text(path.read_text("utf-8").replace("provider:", "new: 1\nprovider:"), "utf-8")
+    [run] = json.loads(sarif_text(api.check(path).reports))["runs"]
+    assert {"no-split-brain", "survives-crash(1)"} <= {alert["ruleId"] for alert in run["results"]}
+
+
+@pytest.mark.usefixtures("pytester")
+def test_an_unneeded_guard_is_a_warning():
+    quorate("check", example("two-phase"), "--mutants", "--markdown", "m", "--sarif", "s")
+    assert all("[unneeded-guard]" in Path(name).read_text("utf-8") for name in "ms")

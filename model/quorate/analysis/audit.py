@@ -328,7 +328,7 @@ def _without_causes(result: Result) -> Result:
     A trace that was found for another cluster is explained only if it is valid for this cluster.
     """
     trace = result.counterexample
-    if trace is None or result.mark is Mark.LIMIT:
+    if trace is None or result.mark in {Mark.LIMIT, Mark.NOTE}:
         return result
     is_valid = result.decided_as is None or attempted(replay_query, result.query, trace) is None
     return replace(result, because=Causes((), ())) if is_valid else result

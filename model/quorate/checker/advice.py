@@ -125,6 +125,7 @@ class Advice:
     not_finished: tuple[str, ...] = ()
     forgotten: Repair | None = None
     never_happen: tuple[str, ...] = ()
+    conditions: tuple[str, ...] = ()
 
     @property
     def not_helped(self) -> list[str]:
@@ -144,7 +145,7 @@ class Advice:
             "failing": list(self.failing),
             "undecided": [title for titles in self.undecided.values() for title in titles],
             "never_happen": list(self.never_happen),
-            "conditions": self.loaded.conditions,
+            "conditions": list(self.conditions),
             "advice": [repair.to_json() for repair in self.repairs],
             "forgotten": self.forgotten and self.forgotten.to_json(),
         }
@@ -349,8 +350,16 @@ def without_search(loaded: Loaded[Any], results: Sequence[Result]) -> Advice:
         if result.outcome is Outcome.UNDECIDED:
             undecided.setdefault(result.reason, []).append(title)
     never = tuple(t for t, result in claims.items() if result.outcome is Outcome.NEVER_HAPPENS)
+    # A condition that another property decides is checked, and not assumed.
+    assumed = (q.text for r in results if r.is_promised for q in r.qualifiers if not q.decided_by)
     return Advice(
-        loaded, failing, undecided, tried=NO_TIME, not_finished=failing, never_happen=never
+        loaded,
+        failing,
+        undecided,
+        tried=NO_TIME,
+        not_finished=failing,
+        never_happen=never,
+        conditions=(*dict.fromkeys((*loaded.conditions, *assumed)),),
     )
 
 

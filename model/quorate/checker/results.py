@@ -328,9 +328,9 @@ class Result:
         if usual not in {Mark.PASS, Mark.WARNING} or (usual is Mark.PASS and not self.is_claim):
             return usual
         if self.counterexample is not None:
-            if claim.is_generic or claim.limit:
+            if claim.limit:
                 return Mark.LIMIT
-            return Mark.NOTE if self.is_promised else Mark.WARNING
+            return Mark.NOTE if self.is_promised or claim.is_generic else Mark.WARNING
         if self.verdict not in {"proved", "proved on condition", "reached"}:
             # A claim file may expect a vacuous claim, but a cluster's check would promise nothing.
             is_intended = self.is_promised and not claim.topic

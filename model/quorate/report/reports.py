@@ -6,6 +6,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from quorate.checker.claim import Expectation
 from quorate.checker.comparison import Differences
 from quorate.checker.family import Loaded
 from quorate.checker.installed import families
@@ -223,11 +224,19 @@ class VerifyReport:
 
     @cached_property
     def report(self) -> Report:
-        """The report for the output formats. Unlike `check`, `verify` has no optional results."""
-        results = [replace(r, is_optional=False) if r.is_optional else r for r in self.results]
+        """The report for the output formats."""
+        results = [*map(_as_verified, self.results)]
         report = ReportBuilder(self.loaded, results).report()
         tally = report.tally if are_of_specs(results) else summary(results)
         return replace(report, exit_code=self._verdict_code, tally=tally, is_by_subject=True)
 
     def to_json(self) -> list[dict[str, Any]]:
         return [result.to_json() for result in self.results]
+
+
+def _as_verified(result: Result) -> Result:
+    """Return a result as `verify` rates it: unlike `check`, it needs an answer to an open claim."""
+    if result.as_expected is None and not (result.is_promised or result.claim.is_sometimes):
+        claim = replace(result.claim, expectation=Expectation.HOLDS)
+        result = replace(result, query=replace(result.query, claim=claim))
+    return replace(result, is_optional=False) if result.is_optional else result

@@ -11,12 +11,16 @@ from hypothesis import given
 from hypothesis import strategies as st
 from markdown_it import MarkdownIt
 
+from quorate.checker.claim import Expectation
+from quorate.checker.claim_files import CLAIM_FILES, ClaimFiles
+from quorate.checker.family import Loaded
 from quorate.checker.results import Outcome
 from quorate.errors import Place
 from quorate.report.formats.annotations import annotations
 from quorate.report.formats.junit import junit_text as junit
 from quorate.report.formats.markdown import markdown_text as markdown
 from quorate.report.formats.sarif import sarif_text as sarif
+from quorate.report.reports import VerifyReport, Written
 from tests.handmade import with_claim
 from tests.report.formats.reports import HOSTILE, RUN, SEVERITIES, report, report_of, result
 
@@ -237,3 +241,12 @@ def test_every_name_can_be_written(name, title):
     json.loads(sarif(any_report))
     assert all("\n" not in line for line in annotations(any_report))
     markdown(any_report).encode("utf-8")
+
+
+def test_an_undecided_open_claim_is_an_error_for_verify(tmp_path):
+    [undecided] = only(Outcome.UNDECIDED)[0].results
+    results = [with_claim(undecided, expectation=Expectation.OPEN)]
+    loaded = Loaded(CLAIM_FILES, ClaimFiles(tmp_path, {results[0].claim: tmp_path}), "claims.py")
+    verified = VerifyReport(results, Written(), loaded)
+    assert verified.exit_code == 3
+    assert ET.fromstring(junit([verified.report])).get("errors") == "1"

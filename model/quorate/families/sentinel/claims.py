@@ -67,6 +67,7 @@ def own_claims(family: DatabaseFamily[SentinelCluster], config: SentinelCluster)
         "no_lost_write",
         is_promised=False,
         is_generic=skips_lost_writes(config),
+        limit="Any Sentinel failover can lose recent writes." if skips_lost_writes(config) else "",
         assuming=whole_hosts,
         unconfirmed=(whole_hosts,) if whole_hosts else (),
         mutants=[spec.IgnoresLog],

@@ -129,18 +129,18 @@ def _results(report: Report, identities: Sequence[str]) -> Iterator[dict[str, An
         elif not finding.results:
             digest = _digest(identities[0], next(error_titles))
             yield {**alert, "ruleId": _INPUT_RULE, "partialFingerprints": {"question/v1": digest}}
-        else:
-            # Each violated requirement has an alert, so that dismissing one cannot hide another.
-            for result in finding.results if finding.mark is Mark.FAIL else finding.results[:1]:
-                locations = _locations(result.place or finding.place, result.title)
-                yield {
-                    **alert,
-                    "ruleId": result.claim.name,
-                    "locations": locations,
-                    "partialFingerprints": {"question/v1": fingerprints[result.query]},
-                    **_code_flow(result, locations),
-                    **_suppression(result),
-                }
+        # Each requirement has its own alert, so that dismissing one cannot hide another.
+        required = [r for r in finding.results if r.mark in {Mark.FAIL, Mark.UNKNOWN}]
+        for result in required if required or note else finding.results[:1]:
+            locations = _locations(result.place or finding.place, result.title)
+            yield {
+                **alert,
+                "ruleId": result.claim.name,
+                "locations": locations,
+                "partialFingerprints": {"question/v1": fingerprints[result.query]},
+                **_code_flow(result, locations),
+                **_suppression(result),
+            }
 
 
 def _suppression(result: Result | Note) -> dict[str, Any]:

@@ -410,16 +410,17 @@ def completed(report: Report) -> Report:
             replace(f, text=f"{name}: {f.text}") for f in (*_unknowns(own), *_warnings(own))
         )
         scope += (f"{name}: {escaped(text)}" for text in _scope(own) if not spec.__violates__)
-    return replace(
+    findings += (Finding(Mark.WARNING, escaped(n.text), n.place, note=n) for n in report.notes)
+    report = replace(
         report,
         description=f"Specs: {escaped(enumerated([s.__name__ for s in by_spec(report.results)]))}",
-        tally=tally(report.results),
         findings=sorted(findings, key=lambda finding: finding.mark.rank),
         proved=proved,
         unknown_checks=sum(Mark.worst(sizes) is Mark.UNKNOWN for sizes in every),
         scope=scope,
         is_by_subject=True,
     )
+    return replace(report, tally=tally([report]))
 
 
 def _passed(results: Sequence[Result]) -> str:
@@ -435,8 +436,9 @@ def _passed(results: Sequence[Result]) -> str:
     return "proved for some sizes" if scenario.sizes else "proved"
 
 
-def tally(results: Sequence[Result]) -> str:
+def tally(reports: Sequence[Report]) -> str:
     """Return the first property that does not pass, or else count the properties."""
+    results = [result for report in reports for result in report.results]
     every = properties(results)
     for mark in (Mark.FAIL, Mark.UNKNOWN):
         if worst := [sizes for sizes in every if Mark.worst(sizes) is mark]:
@@ -444,7 +446,7 @@ def tally(results: Sequence[Result]) -> str:
     counts = Counter(map(_passed, every))
     parts = [f"{counts[how]} {how}" for how in sorted(counts)]
     total = "1 property" if len(every) == 1 else f"{len(every)} properties"
-    count = sum(1 for own in by_spec(results).values() for _ in _warnings(own))
+    count = sum(len(report.marked(Mark.WARNING)) for report in reports)
     warnings = f" ({number_of(count, 'warning')})" if count else ""
     conditions = "".join({f", if {r.condition}": None for r in results if r.condition})
     return f"{total}{': ' if parts else ''}{', '.join(parts)}{conditions}{warnings}"

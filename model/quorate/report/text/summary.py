@@ -100,9 +100,8 @@ def verdict(reports: Sequence[Report]) -> str:
     if len(reports) == 1:
         return reports[0].verdict
     mark = Mark.of_exit_code(worst_exit_code(report.exit_code for report in reports))
-    results = [result for report in reports for result in report.results]
-    if specs.are_of_specs(results):
-        return f"{mark.name}: {specs.tally(results)}"
+    if all(specs.are_of_specs(report.results) for report in reports):
+        return f"{mark.name}: {specs.tally(reports)}"
     text = f"{mark.name}: {tally(reports)} in {number_of(len(reports), 'file')}"
     failing = [str(report.place) for report in reports if report.exit_code]
     return f"{text}; see {some(failing)}" if failing else text
@@ -143,8 +142,8 @@ def case_text(report: Report, result: Result) -> str:
     texts = [f"{result.title}: {result.verdict_text}", f"property: {result.sentence}"]
     if finding := report.finding_of(result):
         texts += ["", *details(report, finding).split("\n")]
-    elif result.mark is Mark.LIMIT:
-        texts.append("Every cluster of this kind has this limit.")
+    elif result.is_optional and result.counterexample is not None:
+        texts.append(result.claim.limit or "This property is not a requirement.")
     elif result.reason:
         texts.append(result.reason)
     if finding and finding.steps and result.run:
