@@ -57,7 +57,8 @@ def verdicts(path):
     report = quorate.check(path, limits=ONE_PROCESS)
     yield "exit code", report.exit_code
     for finding in (f for cluster in report.to_json() for f in cluster["findings"]):
-        title = " ".join(filter(None, (finding["claim"], finding["group"])))
+        # The kind keeps a cover's verdict from replacing the verdict of its property.
+        title = " ".join(filter(None, (finding["kind"], finding["claim"], finding["group"])))
         yield f"verdict of {title}", finding["verdict"]
         yield f"condition of {title}", finding["condition"]
 
