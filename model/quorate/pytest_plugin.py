@@ -14,6 +14,7 @@ import os
 import re
 import warnings
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from fnmatch import fnmatch
 from functools import cached_property
@@ -34,8 +35,8 @@ SUFFIXES = {".toml", ".json"}
 
 _CLUSTER = re.compile(
     rb"(?i)corosync|pacemaker|totem|quorum|nodelist|<cib|primitive |stonith|pcs |pve|cib\.xml|"
-    rb"(?:storage|resources)\.cfg|get-cluster|nodeweight|etcd|peerURLs|started[, |]|patroni|"
-    rb"restapi:|loop_wait|Member +\||sentinel"
+    rb"(?:storage|resources)\.cfg|(?:get|new)-cluster|nodeweight|etcd|peerURLs|started[, |]|"
+    rb"patroni|crm |restapi:|loop_wait|Member +\||sentinel"
 )
 _LOOKED_AT = 256 * 1024
 _MOST_LEVELS = 4
@@ -106,6 +107,7 @@ class _Finder:
         self.session, self.config = session, session.config
         self.patterns: list[str] = self.config.getini("quorate_files")
         self.by_folder: dict[tuple[Path, bool], dict[Path, _Found]] = {}
+        self.tried: dict[Path, _Found | None] = {}
 
     def cluster_of(self, path: Path) -> _Found | None:
         if path.name == "pyproject.toml":
@@ -117,13 +119,17 @@ class _Finder:
         if is_named and path in self._named_clusters:
             return self._named_clusters[path]
         if is_named:
-            return alone if path.suffix in SUFFIXES else None
+            return alone if path.suffix in SUFFIXES else self._if_readable(path, path)
         if path.suffix == ".toml" and not path.name.endswith(".with.toml"):
             return alone if is_matched else None
         if not is_matched and not self._is_in_asked_folder(path):
             return None
         if found := self._around(path):
             return found
+        if path.suffix not in SUFFIXES:
+            is_whole = not is_matched and not any(map(self._around, path.parent.rglob("*.*")))
+            if found := self._if_readable(path, path.parent if is_whole else path):
+                return found
         if is_matched and path.suffix not in SUFFIXES:
             reason = (
                 "this file matches quorate_files but is not a cluster configuration; run quorate "
@@ -131,6 +137,17 @@ class _Finder:
             )
             warnings.warn(pytest.PytestWarning(_one_line(f"{path}: {reason}")), stacklevel=1)
         return alone if is_matched and path.suffix in SUFFIXES else None
+
+    def _if_readable(self, path: Path, argument: Path) -> _Found | None:
+        """Return a cluster that `check` reads but no family discovers, such as a build script."""
+        if argument not in self.tried and _looks_like_cluster(path):
+            from quorate.analysis.loading import load
+
+            self.tried[argument] = None
+            with suppress(InputError):
+                load(argument)
+                self.tried[argument] = _Found(path, (argument,))
+        return self.tried.get(argument)
 
     def _may_define_specs(self, path: Path) -> bool:
         """Whether to load a Python file as `check` does, which then finds its specs, if any.

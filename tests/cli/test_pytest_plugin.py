@@ -151,6 +151,13 @@ def test_a_spec_on_the_command_line_may_have_any_file_name(pytester, name):
     assert pytester.inline_run(*PLUGIN, f"{name}.py").countoutcomes()[2] == 1
 
 
+@pytest.mark.parametrize("arguments", [["lab"], ["lab/build.ps1"], ["-o", "quorate_files=*.ps1"]])
+def test_a_build_script_is_collected(pytester, arguments):
+    script = "New-Cluster -Name Lab -Node A, B\nSet-ClusterQuorum -NodeMajority\n"
+    (pytester.mkdir("lab") / "build.ps1").write_text(script, encoding="utf-8")
+    pytester.inline_run(*PLUGIN, *arguments, "-k", "survives-crash").assertoutcome(failed=1)
+
+
 def test_a_module_of_another_program_is_left_alone(pytester):
     text = '">>> 1\\n1"\nfrom . import __name__ as _\nCLAIMS = ["sub"]\nclass E(Exception): pass\n'
     (pytester.mkpydir("app") / "tokens.py").write_text(text, encoding="utf-8")

@@ -177,7 +177,9 @@ def test_only_a_weakness_of_every_such_design_is_a_limit(name, title, mark):
 def test_each_unknown_requirement_keeps_its_alert():
     path = example("corosync-three-nodes")
     path.write_text(path.read_text("utf-8").replace("provider:", "new: 1\nprovider:"), "utf-8")
-    [run] = json.loads(sarif_text(api.check(path).reports))["runs"]
+    reports = api.check(path).reports
+    assert "survives-crash(1)" in markdown_text(reports)
+    [run] = json.loads(sarif_text(reports))["runs"]
     assert {"no-split-brain", "survives-crash(1)"} <= {alert["ruleId"] for alert in run["results"]}
 
 

@@ -218,7 +218,11 @@ class ReportBuilder:
             note = next((note for note in self.loaded.notes if note.text == why), None)
             parts = [*dict.fromkeys(result.claim.about for result in same)]
             about = f"{some(parts)}: " if all(parts) else ""
-            yield self._finding(mark, about + as_sentence(self._worded(why)), same, note)
+            text = about + as_sentence(self._worded(why))
+            if note:
+                names = [*dict.fromkeys(result.claim.name for result in same)]
+                text += f" This leaves {some(names)} unknown."
+            yield self._finding(mark, text, same, note)
 
     def _other_versions(self) -> Iterator[str]:
         versions: dict[str, list[str]] = {}

@@ -112,7 +112,7 @@ class Report:
             for own in (error, *error.others)
         ]
         count = f"{number_of(len(findings), 'error')} in the input"
-        return cls("input", "The input cannot be used", None, NOT_USABLE, count, findings)
+        return cls("input", "Nothing was checked.", None, NOT_USABLE, count, findings)
 
     @property
     def mark(self) -> Mark:

@@ -176,6 +176,9 @@ def _repeated(cluster: Cluster, fault: Fault, times: int) -> Promise:
     if fault == "site" and manual:
         exception = f"failover to {enumerated(manual)} is manual"
         topic = _topic(cluster, f"{promise.what} ({exception})")
+    elif fault == "partition":
+        # Other properties decide whether both sides run, and whether clients reach that side.
+        topic = _topic(cluster, f"{promise.what}, on at least one side")
     elif fault in {"crash", "isolation"} and has_both and count > 1:
         question = cluster.survival_question.format(cluster.node_fault)
         topic, rank = Topic(question, cluster.survival_answer, "a node crash or isolation"), 1

@@ -117,7 +117,11 @@ def on_request(family: DatabaseFamily[PatroniCluster], config: PatroniCluster) -
             "no_dual_activity",
             name="no-dual-activity-if-patroni-dies",
             sentence="two servers never accept writes at once, even if Patroni dies",
-            topic="Does only one server accept writes if Patroni dies?",
+            topic=Topic(
+                "Does only one server accept writes if Patroni dies?",
+                "Only one server",
+                "accepts writes if Patroni dies",
+            ),
             why="PostgreSQL stays primary without Patroni",
             violation="two servers accept writes",
         )

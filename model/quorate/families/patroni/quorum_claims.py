@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from quorate.checker.claim import Claim
+from quorate.checker.claim import Claim, Topic
 from quorate.families.kit.databases.family import DatabaseFamily
 from quorate.families.kit.narration import Diagnosis
 from quorate.families.kit.promises import Faults
@@ -57,7 +57,11 @@ def lost_write_claims(
             "no_lost_write_in_one_failover",
             cover="has_write_and_failover",
             conditions=conditions,
-            topic="Does one failover preserve writes, unless a standby lagged as /sync changed?",
+            topic=Topic(
+                "Does one failover preserve writes, unless a standby lagged as /sync changed?",
+                "One failover",
+                "preserves writes, unless a standby lagged as /sync changed",
+            ),
         )
         # It is renamed last, so that it gets every doubt about no-lost-write.
         yield replace(claim, name=_ONE_FAILOVER, label="no-lost-write-one-failover-no-lag")

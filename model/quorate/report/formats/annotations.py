@@ -7,6 +7,7 @@ percent-encoded.
 """
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from quorate.errors import Place
 from quorate.report.findings import Report
@@ -23,7 +24,8 @@ def annotations(reports: Sequence[Report]) -> Iterator[str]:
             command = "notice" if level == "note" else level
             yield _command(command, finding.place, title, details(report, finding))
         if report.conditions:
-            yield _command("notice", report.place, f"{report.name}: conditions", overview(report))
+            text = overview(replace(report, findings=()))
+            yield _command("notice", report.place, f"{report.name}: conditions", text)
 
 
 def _command(level: str, place: Place | None, title: str, message: str) -> str:

@@ -59,7 +59,9 @@ def _finding(finding: Finding, *, folds: bool) -> Iterator[str]:
         if is_verbatim:
             yield _fenced(line.removeprefix("  ") for line in lines)
         else:
-            yield from map(_plain, lines)
+            for line in lines:
+                words = line.removesuffix(finding.advise)
+                yield _plain(words) + _code(line[len(words) :])
     if folds and finding.steps:
         yield _folded("Counterexample", [_fenced((*finding.steps, *finding.why))])
 

@@ -43,7 +43,7 @@ def lines(
     if verbose or not report.exit_code:
         yield from (line("proved", statement) for statement in report.proved)
     elif report.conditions:
-        yield line("proved", "Other properties hold; add -v to list them.")
+        yield line("proved", "Other properties hold; quorate check -v lists them.")
     yield from remark_lines(report)
 
 
@@ -74,9 +74,6 @@ def _findings(same: Sequence[Finding], *, verbose: bool, steps: bool) -> Iterato
             yield escaped(f"  --> {finding.place}")
             if steps and finding.results[0].run:
                 yield from (flowing(f"  {own}") for own in _steps(finding, number, verbose=verbose))
-        elif finding.note and finding.results:
-            names = [*dict.fromkeys(result.claim.name for result in finding.results)]
-            yield line("", f"This leaves {some(names)} unknown.")
         waivers = (text for text in finding.remedies if verbose and text not in finding.fixes)
         yield from remedy_lines((*finding.fixes, *waivers))
         if finding.mark is Mark.FAIL or finding.fixes:

@@ -184,7 +184,11 @@ def partial_claim(cluster: Cluster, name: str, failover: Failover | None) -> Cla
         "survives",
         name,
         sentence=f"no service runs on two nodes if {_FAULTS[fault][0]}",
-        topic=f"Does every service run on at most one node if {_FAULTS[fault][0]}?",
+        topic=Topic(
+            f"Does every service run on at most one node if {_FAULTS[fault][0]}?",
+            "Every service",
+            f"runs on at most one node if {_FAULTS[fault][0]}",
+        ),
         doubt=_NOT_PROVED,
     )
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from quorate.checker.claim import Claim, Expectation
+from quorate.checker.claim import Claim, Expectation, Topic
 from quorate.families.kit.cluster import PARTIAL_PROMISES, Cluster
 from quorate.families.kit.partial.faults import StopsAtAnyFault
 from quorate.families.kit.partial.names import base_and_fault
@@ -13,6 +13,7 @@ from quorate.families.kit.promises import Faults, can_happen
 from quorate.families.kit.spec import NeedsEveryNode
 from quorate.families.kit.spec_family import SpecFamily
 from quorate.families.kit.spec_model import SETTLES
+from quorate.text import capital
 
 _RANK = 30
 _KINDS = {"stalled-disk": "stall-disk"}
@@ -106,7 +107,7 @@ def partial_claims(
         "method": base.replace("-", "_"),
         "name": name,
         "sentence": sentence.format(when),
-        "topic": topic.format(when),
+        "topic": Topic(topic.format(when), capital(sentence.removesuffix(" {}")), when),
         "topic_rank": _RANK + PARTIAL_PROMISES.index(fault),
         "why": why,
         "violation": violation,

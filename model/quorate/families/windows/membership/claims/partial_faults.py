@@ -100,5 +100,9 @@ def _of_site_link(cluster: Cluster, claim: Claim, link: str) -> Claim:
         claim,
         name=f"{SURVIVES}{CUT}({link.removeprefix(_LINK)})",
         sentence=f"{what_keeps_running(cluster)} if the {link} fails",
-        topic="Does the cluster keep quorum if the link between two sites fails?",
+        topic=Topic(
+            "Does the cluster keep quorum if the link between two sites fails?",
+            "The cluster keeps quorum",
+            "if the link between two sites fails",
+        ),
     )
