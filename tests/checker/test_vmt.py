@@ -122,7 +122,7 @@ def test_what_is_not_understood_is_refused_with_its_line(line, reason):
     assert refusal.value.where == "counter.vmt:11"
 
 
-@pytest.mark.skipif("QUORATE_IVYBENCH" not in os.environ, reason="needs a checkout of ivybench")
+@pytest.mark.skipif("QUORATE_IVYBENCH" not in os.environ, reason="QUORATE_IVYBENCH is not set")
 def test_all_of_ivybench_is_read():
     files = sorted(Path(os.environ["QUORATE_IVYBENCH"]).glob("*/vmt/*.vmt"))
     assert len(files) == 54

@@ -126,7 +126,9 @@ def test_every_format_agrees_with_the_terminal(name, pytester):
     assert len(annotated) == len(failures) + len(warnings) + bool(conditions)
     assert len({one["message"]["text"] for one in sarif["results"]}) == len(failures + warnings)
     assert {one.get("message") for one in junit.iter("failure")} == {*failures}
-    assert tested.parseoutcomes().get("failed", 0) == int(junit.get("failures"))
+    # JUnit reports an unknown requirement as an error, and pytest reports it as a failure.
+    unmet = int(junit.get("failures")) + int(junit.get("errors"))
+    assert tested.parseoutcomes().get("failed", 0) == unmet
     for failure in report.marked(Mark.FAIL):
         chosen = quorate("check", path, "--property", failure.results[0].title).stdout
         assert all(part in chosen for part in (failure.text, str(failure.place), *failure.fixes))

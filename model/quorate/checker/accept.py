@@ -113,10 +113,12 @@ class Acceptor:
         return self._system_error[0]
 
     def _error_in(self, due: Iterable[Obligation], lemmas: Sequence[Lemma]) -> EvidenceError | None:
+        timeout = EvidenceError("timed out before the result could be validated")
         if self._remaining_seconds() <= 0:
-            return EvidenceError("timed out before the result could be validated")
+            return timeout
         by_laws = needs_laws(self._system, lemmas)
-        return _raised(self._proof_checker.check, due, self._remaining_seconds, by_laws=by_laws)
+        error = _raised(self._proof_checker.check, due, self._remaining_seconds, by_laws=by_laws)
+        return timeout if error and self._remaining_seconds() <= 0 else error
 
     @cached_property
     def _replayer(self) -> Replayer:

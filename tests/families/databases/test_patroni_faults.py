@@ -145,4 +145,6 @@ def test_advise_verifies_both_remedies_for_a_freeze(folder):
 def test_a_rolling_restart_needs_no_pg_rewind(folder):
     path = folder(swapped(SYNC, "rewind: true", "rewind: false"))
     report = quorate.check(path, claims=["survives-rolling-restart", "settles"])
-    assert [result.verdict for result in report.results] == ["proved", "proved"]
+    settles, restart = report.results
+    assert (settles.verdict, restart.verdict) == ("proved", "proved on condition")
+    assert "the primary shuts down cleanly" in restart.condition
