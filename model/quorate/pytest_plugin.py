@@ -13,9 +13,9 @@ failure. The warnings and conditions of each cluster follow the test results.
 import os
 import re
 import warnings
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fnmatch import fnmatch
 from functools import cached_property
 from pathlib import Path
@@ -67,7 +67,7 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
         return None
     if found.first != file_path:
         return OtherFile.from_parent(parent, path=file_path)
-    shown, root = found.paths[0] if found.paths[0].is_dir() else file_path, parent.config.rootpath
+    shown, root = found.path if found.path.is_dir() else file_path, parent.config.rootpath
     # pytest gives all files outside its root folder the same empty id.
     nodeid = (shown.relative_to(root) if shown.is_relative_to(root) else shown).as_posix()
     return ClusterFile.from_parent(parent, path=file_path, nodeid=_one_line(nodeid), found=found)
@@ -89,11 +89,25 @@ def pytest_terminal_summary(terminalreporter: Any) -> None:
 
 @dataclass(frozen=True)
 class _Found:
-    """The arguments of `check` for one cluster, and the file at which it is collected."""
+    """A cluster or spec at `path`, which is collected at its file `first`."""
 
     first: Path
-    paths: tuple[Path, ...]
-    supplement: Path | None = None
+    path: Path
+    read: Callable[[], "Loaded[Any]"]
+
+    @classmethod
+    def named(cls, first: Path, *paths: Path) -> "_Found":
+        """Return the cluster in these arguments, with the settings file that is named after it."""
+
+        def read() -> "Loaded[Any]":
+            from quorate.analysis.folders import supplement_of
+            from quorate.analysis.loading import load_together
+
+            loaded = load_together(paths)
+            settings = None if first.suffix == ".toml" else supplement_of(loaded.family, *paths)
+            return load_together(paths, settings) if settings else loaded
+
+        return cls(first, paths[0], read)
 
 
 class _Finder:
@@ -106,48 +120,33 @@ class _Finder:
     def __init__(self, session: pytest.Session) -> None:
         self.session, self.config = session, session.config
         self.patterns: list[str] = self.config.getini("quorate_files")
-        self.by_folder: dict[tuple[Path, bool], dict[Path, _Found]] = {}
-        self.tried: dict[Path, _Found | None] = {}
+        self.by_folder: dict[Path, dict[Path, _Found]] = {}
 
     def cluster_of(self, path: Path) -> _Found | None:
         if path.name == "pyproject.toml":
             return None
         is_named, is_matched = self.session.isinitpath(path), self._matches(path)
-        alone = _Found(path, (path,))
+        alone = _Found.named(path, path)
         if path.suffix == ".py":
             return alone if (is_named or is_matched) and self._may_define_specs(path) else None
-        if is_named and path in self._named_clusters:
-            return self._named_clusters[path]
         if is_named:
-            return alone if path.suffix in SUFFIXES else self._if_readable(path, path)
-        if path.suffix == ".toml" and not path.name.endswith(".with.toml"):
-            return alone if is_matched else None
-        if not is_matched and not self._is_in_asked_folder(path):
+            return self._named_clusters.get(path)
+        if not (is_matched or self._is_in_asked_folder(path)):
             return None
-        if found := self._around(path):
+        from quorate.checker.settings_files import is_settings_file
+
+        is_single = is_matched and path.suffix == ".toml" and not is_settings_file(path)
+        if not is_single and (found := self._around(path)):
             return found
-        if path.suffix not in SUFFIXES:
-            is_whole = not is_matched and not any(map(self._around, path.parent.rglob("*.*")))
-            if found := self._if_readable(path, path.parent if is_whole else path):
-                return found
-        if is_matched and path.suffix not in SUFFIXES:
+        if is_matched and not is_settings_file(path):
+            if path.suffix in SUFFIXES or _is_cluster(path):
+                return alone
             reason = (
                 "this file matches quorate_files but is not a cluster configuration; run quorate "
                 "check on it for details"
             )
             warnings.warn(pytest.PytestWarning(_one_line(f"{path}: {reason}")), stacklevel=1)
-        return alone if is_matched and path.suffix in SUFFIXES else None
-
-    def _if_readable(self, path: Path, argument: Path) -> _Found | None:
-        """Return a cluster that `check` reads but no family discovers, such as a build script."""
-        if argument not in self.tried and _looks_like_cluster(path):
-            from quorate.analysis.loading import load
-
-            self.tried[argument] = None
-            with suppress(InputError):
-                load(argument)
-                self.tried[argument] = _Found(path, (argument,))
-        return self.tried.get(argument)
+        return None
 
     def _may_define_specs(self, path: Path) -> bool:
         """Whether to load a Python file as `check` does, which then finds its specs, if any.
@@ -179,83 +178,73 @@ class _Finder:
     @cached_property
     def _named_clusters(self) -> dict[Path, _Found]:
         """Map each command-line path to its cluster, grouping files as `check` does."""
-        if not any(_looks_like_cluster(path) for path in self._named if path.suffix != ".toml"):
+        files = [*filter(Path.is_file, self._named)]
+        if not any(path.suffix in SUFFIXES or _looks_like_cluster(path) for path in files):
             return {}
-        from quorate.checker.family import head_of
-        from quorate.checker.installed import families
+        from quorate.analysis.loading import arguments_by_cluster
 
-        *others, default = families().values()
-        rest, clusters = self._named, dict[Path, _Found]()
-        for family in others:
-            groups = [*family.together(rest)] if len(rest) > 1 else []
-            single = (p for p in rest if p.is_file() and not any(p in group for group in groups))
-            groups += ([path] for path in [*single] if family.recognises(path, head_of(path)))
-            for group in groups:
-                rest = [path for path in rest if path not in group]
-                if first := next(filter(Path.is_file, group), None):
-                    beside = [p for path in group for p in path.parent.glob("*.with.toml")]
-                    configs = family.find(first.parent, [*filter(Path.is_file, group), *beside])
-                    supplement = next((config.supplement for config in configs), None)
-                    found = _Found(first, tuple(group), supplement)
-                    clusters |= dict.fromkeys(filter(None, (*group, supplement)), found)
-        for path in rest:
-            if (
-                path.suffix not in SUFFIXES
-                and path.is_file()
-                and [*default.find(path.parent, [path])]
-            ):
-                clusters[path] = _Found(path, (path,))
+        try:
+            groups = [*arguments_by_cluster(self._named, None, None)]
+        except InputError as error:
+            raise pytest.Collector.CollectError(_one_line(str(error))) from None
+        clusters: dict[Path, _Found] = {}
+        for config, read in groups:
+            paths = config.path, *config.others
+            first = next(filter(Path.is_file, (*paths, config.supplement or config.path)), None)
+            if first and (config.others or first.suffix in SUFFIXES or _is_cluster(first)):
+                found = _Found.named(first, *paths)
+                found = replace(found, read=read) if config.supplement else found
+                clusters |= dict.fromkeys(filter(None, (*paths, config.supplement)), found)
         return clusters
+
+    def _named_folder(self, path: Path) -> Path | None:
+        folders = (folder for folder in reversed(path.parents) if folder in self._named)
+        return next((folder for folder in folders if folder not in self._named_clusters), None)
 
     def _is_in_asked_folder(self, path: Path) -> bool:
-        is_named = any(p in self._named and p not in self._named_clusters for p in path.parents)
-        is_matched = any(map(self._matches, path.parents[:2]))
-        return (is_named or is_matched) and _looks_like_cluster(path)
+        is_asked = self._named_folder(path) or any(map(self._matches, path.parents[:2]))
+        return bool(is_asked) and (path.suffix in {".toml", ".zip"} or _looks_like_cluster(path))
 
     def _around(self, path: Path) -> _Found | None:
-        """A file may be some levels below the folder of its cluster. The outermost counts, since
-        the folder of one host looks like a cluster too."""
-        levels = _MOST_LEVELS if path.suffix in {".cfg", ".conf"} else 2
-        roots = (self.config.rootpath, *self._named)
-        above = [p for p in path.parents[1:levels] if any(map(p.is_relative_to, roots))]
-        for folder in (*reversed(above), path.parent):
-            key = folder, folder == path.parent
-            if key not in self.by_folder:
-                self.by_folder[key] = self._clusters_in(*key)
-            if path in self.by_folder[key]:
-                return self.by_folder[key][path]
-        return None
+        """Return the cluster that includes a file, which may lie some levels below its folder."""
+        above = [p for p in path.parents[:_MOST_LEVELS] if p.is_relative_to(self.config.rootpath)]
+        folder = self._named_folder(path) or (above[-1] if above else path.parent)
+        folder = next((known for known in self.by_folder if known in path.parents), folder)
+        if folder not in self.by_folder:
+            self.by_folder[folder] = self._clusters_in(folder)
+        return self.by_folder[folder].get(path)
 
-    def _clusters_in(self, folder: Path, with_default: bool) -> dict[Path, _Found]:
-        """Map each file to its cluster, discovering clusters as `audit` does."""
-        from quorate.checker.installed import families
+    def _clusters_in(self, folder: Path) -> dict[Path, _Found]:
+        """Map each file that was asked for to its cluster, as `check FOLDER` finds them."""
+        from quorate.analysis.discovery import Scan
 
-        *others, default = families().values()
-        rest, clusters = sorted(filter(os.path.isfile, folder.glob("[!.]*"))), dict[Path, _Found]()
-        for family in [*others, default] if with_default else others:
-            for config in [*family.find(folder, rest)]:
-                paths, is_folder = (config.path, *config.others), config.path == folder
-                files = (config.inside or rest) if is_folder else paths
-                rest = [path for path in rest if path not in files]
-                asked = [
-                    path for path in files if self._is_asked(path, family is default, is_folder)
-                ]
-                if asked:
-                    found = _Found(asked[0], paths, config.supplement)
-                    clusters |= dict.fromkeys(filter(None, (*files, config.supplement)), found)
-        return clusters
-
-    def _is_asked(self, path: Path, is_of_default: bool, is_folder: bool) -> bool:
-        """A folder stands for a Windows cluster only if it is one export. A single cluster file or
-        export is collected by its own name, and without a supplement."""
-        if not is_of_default:
-            return self._matches(path) or self._is_in_asked_folder(path)
-        if is_folder:
-            return self._is_in_asked_folder(path)
-        return self._matches(path) and path.suffix not in SUFFIXES
+        owners = {}
+        # Inner clusters come last, so they keep their files.
+        for cluster in Scan(folder).clusters:
+            own = cluster.files
+            for path in (*(own.inside or sorted(own.path.rglob("*")) or [own.path]), *own.others):
+                if path.is_file() and (self._matches(path) or self._is_in_asked_folder(path)):
+                    owners[path] = cluster
+        firsts = {cluster: path for path, cluster in reversed(owners.items())}
+        return {path: _Found(firsts[one], one.path, one.read) for path, one in owners.items()}
 
 
 _FINDER = pytest.StashKey[_Finder]()
+
+
+def _is_cluster(path: Path) -> bool:
+    """Whether a family recognises a file, or else `check` can read it."""
+    if not _looks_like_cluster(path):
+        return False
+    from quorate.analysis.loading import load
+    from quorate.checker.family import head_of
+    from quorate.checker.installed import families
+
+    *others, default = families().values()
+    with suppress(InputError):
+        is_known = any(family.recognises(path, head_of(path)) for family in others)
+        return is_known or bool([*default.find(path.parent, [path])] or load(path))
+    return False
 
 
 def _looks_like_cluster(path: Path) -> bool:
@@ -287,10 +276,7 @@ class ClusterFile(pytest.File):
 
     @cached_property
     def loaded(self) -> "Loaded[Any]":
-        from quorate.analysis.loading import load_all
-
-        [loaded] = load_all(self.found.paths, self.found.supplement)
-        return loaded
+        return self.found.read()
 
     def _is_unrelated_module(self) -> bool:
         """Whether this is a Python file on the command line that has no specs or claims.

@@ -3,7 +3,6 @@
 import hashlib
 import inspect
 import json
-import os
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -12,10 +11,11 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 from quorate.analysis.check import Show, ignore, placed
+from quorate.analysis.discovery import Found, Scan
 from quorate.analysis.loading import AnyPath
 from quorate.checker.causes import replay_query
 from quorate.checker.failures import Failed, attempted
-from quorate.checker.family import ConfigFile, Family, Loaded
+from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.installed import families
 from quorate.checker.model import Causes
 from quorate.checker.notes import Note
@@ -23,7 +23,7 @@ from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import Query
 from quorate.checker.results import Mark, Outcome, Result
 from quorate.checker.selection import Progress, Selection
-from quorate.errors import InputError, Place, QuorateError
+from quorate.errors import InputError, Place
 from quorate.report.files.writing import (
     json_text,
     refuse_foreign,
@@ -63,7 +63,12 @@ def audit(
     data, page = target / "audit.json", target / "index.html"
     for path in (data, page):
         refuse_foreign(path, by=page)
-    files, passed_over = find_configs(root, without=target)
+    if not root.is_dir():
+        raise InputError(
+            "there is no such folder; specify a folder that contains cluster files", Place.of(root)
+        )
+    scan = Scan(root, target)
+    files = [one for cluster in scan.clusters for one in _with_variants(cluster)]
     if not files:
         raise InputError(
             "no cluster configuration was found under this folder; run quorate check FILE to see "
@@ -71,7 +76,7 @@ def audit(
             Place.of(root),
         )
     store = AuditStore(target, limits.seconds)
-    read = [_read(root, store, family, file) for family, file in files]
+    read = [_read(root, store, found) for found in files]
     clusters = [cluster for cluster in read if isinstance(cluster, AuditedCluster)]
     counter = Progress(progress, "clusters", len(files), len(clusters))
     members = [member for member in read if isinstance(member, _Member)]
@@ -82,37 +87,16 @@ def audit(
             clusters.append(cluster)
             counter.done += 1
     ranked = tuple(sorted(clusters, key=lambda cluster: cluster.urgency))
-    report = FleetAudit(__version__, Place.of(root).source, ranked, passed_over)
+    report = FleetAudit(__version__, Place.of(root).source, ranked, scan.other_files)
     write_sealed(page, fleet_page(report))
     write(data, json_text(report.to_json()))
     return report
 
 
-def find_configs(root: Path, without: Path) -> tuple[list[tuple[Family[Any], ConfigFile]], int]:
-    """The configurations below `root`, by path, and the number of other files. Skips hidden files
-    and everything below `without`."""
-    if not root.is_dir():
-        raise InputError(
-            "there is no such folder; specify a folder that contains cluster files", Place.of(root)
-        )
-    configs, seen, skipped = [], list[Path](), without.resolve()
-    for name, folders, names in os.walk(root):
-        here = Path(name)
-        folders[:] = sorted(n for n in folders if n[0] != "." and (here / n).resolve() != skipped)
-        paths = [here / name for name in sorted(names) if name[0] != "."]
-        seen += paths
-        for family in families().values():
-            own = list(family.find(here, paths))
-            configs += [(family, file) for file in own]
-            paths = _unused(paths, own)
-            folders[:] = [n for n in folders if not any(here / n in f.subfolders for f in own)]
-    configs.sort(key=lambda pair: pair[1].path)
-    return configs, len(_unused(seen, [file for _, file in configs]))
-
-
-def _unused(paths: Sequence[Path], files: Sequence[ConfigFile]) -> list[Path]:
-    used = {path for file in files for path in (file.path, *file.others, file.supplement)}
-    return [path for path in paths if path not in used and path.parent not in used]
+def _with_variants(cluster: Found) -> Sequence[Found]:
+    """Return each Compose file of a folder that has several. `check` reads the default one."""
+    projects = [part for part in cluster.parts if part.is_compose and part.loaded]
+    return projects if len(projects) > 1 else [cluster]
 
 
 @dataclass(frozen=True)
@@ -142,11 +126,15 @@ class AuditStore:
         data = {"of": key, "cluster": cluster.to_json()}
         write(page.with_suffix(".json"), json.dumps(data, indent=1) + "\n")
 
-    def key(self, file: ConfigFile) -> Key:
+    def key(self, file: ConfigFile, loaded: Loaded[Any]) -> Key:
         """The key for a cluster's stored result. Raises `OSError` if its files cannot be read."""
-        inside = file.inside or sorted(path for path in file.path.glob("*") if path.is_file())
-        digest = hashlib.sha256()
-        for path in filter(None, (*(inside or [file.path]), *file.others, file.supplement)):
+        source = Path(loaded.source)
+        inside = file.inside or sorted(filter(Path.is_file, source.glob("*")))
+        supplement = [Path(loaded.supplement)] if loaded.supplement else []
+        # A reader may also use files in subfolders, which show in the configuration and its notes.
+        read = loaded.family.dump(loaded.config), [note.text for note in loaded.notes]
+        digest = hashlib.sha256(ascii(read).encode())
+        for path in (*(inside or [file.path]), *file.others, *supplement):
             content = path.read_bytes()
             name = str(path.relative_to(file.path)) if file.path in path.parents else path.name
             digest.update(f"{name!r} {len(content)} ".encode("utf-8", "backslashreplace"))
@@ -177,33 +165,28 @@ class _Member:
     selection: Selection
 
 
-def _read(
-    root: Path, store: AuditStore, family: Family[Any], source: ConfigFile
-) -> AuditedCluster | _Member:
+def _read(root: Path, store: AuditStore, source: Found) -> AuditedCluster | _Member:
     """The result of an earlier audit, or the cluster if there is none. If it cannot be read, the
     result says so."""
     path = source.path.relative_to(root)
     file = Place.of(path if path.parts else Path(root.resolve().name)).source.replace("\\", "/")
 
     def read() -> AuditedCluster | _Member | Failed:
-        key = store.key(source)
+        if isinstance(source.outcome, InputError):
+            return Failed(str(source.outcome))
+        key = store.key(source.files, source.outcome)
         if (known := store.of(file, key)) is not None:
             return known
-        try:
-            if source.others:
-                loaded = family.read_together((source.path, *source.others), source.supplement)
-            else:
-                loaded = family.read(source.path, source.supplement)
-        except QuorateError as error:
-            return Failed(str(error))
+        loaded = source.read()
         selection = Selection.of(loaded)
         selection.queries()
         # The file may have changed between the two readings.
-        return _Member(file, key if store.key(source) == key else None, loaded, selection)
+        is_unchanged = store.key(source.files, loaded) == key
+        return _Member(file, key if is_unchanged else None, loaded, selection)
 
     member = attempted(read)
     if isinstance(member, Failed):
-        return AuditedCluster(file, file, "", (), (), member.why, family=family.name)
+        return AuditedCluster(file, file, "", (), (), member.why, family=source.family)
     return member
 
 

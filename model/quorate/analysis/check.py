@@ -2,9 +2,11 @@
 
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
+from pathlib import Path
 from typing import Any, TypeAlias
 
-from quorate.analysis.loading import AnyPath, load_all, optional_path
+from quorate.analysis.inputs import Inputs, read_inputs
+from quorate.analysis.loading import AnyPath, optional_path
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
 from quorate.checker.family import Loaded
@@ -39,33 +41,45 @@ def check(
     constants: Mapping[str, Any] | None = None,
     mutants: bool = False,
 ) -> CheckReport:
-    """Check the properties of the cluster or specs in each file.
+    """Check the properties of the clusters or specs in each file or folder.
 
     `claims` selects properties by name; the default is all of them. `supplement` is a settings file
     (`--with`) that supplies what an export lacks. Diagrams and certificates are written to the
     `output` folder. `sizes` and `constants` override the values in specs. With `mutants`, the
     report notes any spec guards that no property depends on.
 
-    Raises `InputError` for invalid input.
+    Raises `InputError` for invalid input. If only some clusters in a folder are invalid, the report
+    lists them as `unreadable` instead.
     """
     settings = Settings(sizes or {}, constants or {})
-    each = check_each(
-        paths, claims, supplement, output, limits, progress, settings=settings, mutants=mutants
-    )
-    return CheckReport([*each])
+    inputs = read_for_check(paths, supplement, settings, optional_path(output))
+    each = check_each(inputs.loaded, claims, output, limits, progress, mutants=mutants)
+    return CheckReport([*each], unreadable=inputs.unreadable)
 
 
-def check_each(  # noqa: PLR0917 - those of `check`
-    paths: Sequence[AnyPath],
+def read_for_check(
+    paths: Sequence[AnyPath], supplement: AnyPath | None, settings: Settings, output: Path | None
+) -> Inputs:
+    """Read the inputs. If an error has a diagram, such as a cycle, draw it in `output`."""
+    try:
+        return read_inputs(paths, supplement, settings, output)
+    except InputError as error:
+        with renderer(wanted=output is not None) as render:
+            writer = ArtifactWriter(output, render)
+            writer.ready()
+            writer.draw_error(error)
+        raise
+
+
+def check_each(
+    every: Sequence[Loaded[Any]],
     claims: Sequence[str],
-    supplement: AnyPath | None,
     output: AnyPath | None,
     limits: Limits | None,
     progress: Show,
     *,
     explain: bool = False,
     plain: bool = False,
-    settings: Settings | None = None,
     mutants: bool = False,
 ) -> Iterator[Checked]:
     """Run `check`, yielding each cluster's results as soon as they are ready.
@@ -76,11 +90,6 @@ def check_each(  # noqa: PLR0917 - those of `check`
     with renderer(wanted=output is not None) as render:
         writer = ArtifactWriter(optional_path(output), render)
         writer.ready()
-        try:
-            every = load_all(paths, supplement, settings)
-        except InputError as error:
-            writer.draw_error(error)
-            raise
         names = (claims,) if isinstance(claims, str) else tuple(claims)
         selections = [Selection.of(loaded, names, plain=plain) for loaded in every]
         for selection in selections:

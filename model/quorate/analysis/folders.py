@@ -1,39 +1,37 @@
 """Finds what a cluster's folder contains besides the cluster: settings and other clusters."""
 
-import os
 import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.family import Family, head_of
+from quorate.checker.family import Family
+from quorate.checker.files import MOST_BYTES, first_bytes
 from quorate.checker.installed import default_family, families
 from quorate.checker.notes import Note, NoteKind
+from quorate.checker.settings_files import settings_of
 from quorate.errors import InputError, Place
 from quorate.families import BUILT_ON, RECOGNISERS
 from quorate.families.kit.family import ClusterFamily
-from quorate.text import enumerated, written
+from quorate.text import enumerated
 
 
-def supplement_of(folder: Path, family: Family[Any]) -> Path | None:
-    """The file for `--with` that lies in a cluster's folder, or is named after the folder."""
-    if family.name == families().default_name:
-        suffixes = [".with.toml", ".more.toml"]
-    else:
-        # Other plugins may not take such a file at all.
-        suffixes = [".with.toml"] if isinstance(family, ClusterFamily) else []
-    named = folder if folder.name not in {"", ".."} else folder.resolve()
-    found = [
-        path
-        for suffix in suffixes
-        for path in (*sorted(folder.glob(f"*{suffix}")), Path(f"{named}{suffix}"))
-        if os.path.isfile(path)
-    ]
-    if len(found) > 1:
-        names = enumerated([written(path.name) for path in found])
-        reason = f"there are several settings files ({names}); choose one with --with"
-        raise InputError(reason, Place.of(folder))
-    return next(iter(found), None)
+def supplement_of(family: Family[Any], *paths: Path) -> Path | None:
+    """Return the settings file of a cluster's paths. Some plugins take no such file."""
+    takes_one = family.name == families().default_name or isinstance(family, ClusterFamily)
+    return settings_of(*paths) if takes_one else None
+
+
+def is_cluster_file(path: Path) -> bool:
+    """Whether a TOML file has a quorum setting. A file for --with may list nodes too."""
+    return path.suffix == ".toml" and bool(re.search(rb"(?m)^\s*\[?\s*quorum\b", _content(path)))
+
+
+def _content(path: Path) -> bytes:
+    try:
+        return first_bytes(path, MOST_BYTES) if path.is_file() else b""
+    except InputError:
+        return b""
 
 
 def other_clusters(folder: Path, checked: str) -> Iterator[Note]:
@@ -46,12 +44,10 @@ def other_clusters(folder: Path, checked: str) -> Iterator[Note]:
         if name not in {checked, BUILT_ON.get(checked)} and recogniser.recognises(folder, b"")
     ]
     # The default family is slow to import, so it is asked only about files that may be its own.
-    # A TOML file without a quorum setting is a file for --with, even though it lists nodes.
     files = [
         path
         for path in sorted(folder.glob("*"))
-        if path.suffix in {".json", ".csv"}
-        or (path.suffix == ".toml" and re.search(rb"(?m)^\s*\[?\s*quorum\b", head_of(path)))
+        if path.suffix in {".json", ".csv"} or is_cluster_file(path)
     ]
     if files and any(default_family().find(folder, files)):
         others.append(families().default_name)

@@ -8,9 +8,10 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 from quorate.checker.claim_files import CLAIM_FILES
-from quorate.checker.family import Family, Loaded, head_of
+from quorate.checker.family import ConfigFile, Family, Loaded, head_of
 from quorate.checker.files import require_input
 from quorate.checker.installed import families
+from quorate.checker.settings_files import is_settings_file, named_after
 from quorate.checker.specs.files import Settings
 from quorate.errors import InputError, Place
 
@@ -59,8 +60,19 @@ def _read(family: Family[Any], file: Path, supplement: AnyPath | None) -> Loaded
     # Checking a spec must not import the cluster families.
     from quorate.analysis.folders import other_clusters, supplement_of  # noqa: PLC0415
 
-    loaded = family.read(file, optional_path(supplement) or supplement_of(file, family))
+    loaded = family.read(file, optional_path(supplement) or supplement_of(family, file))
     return replace(loaded, notes=(*loaded.notes, *other_clusters(file, family.name)))
+
+
+def read_config(family_name: str, files: ConfigFile) -> Loaded[Any]:
+    """Read a cluster that a family has found in a folder, together with its settings file."""
+    from quorate.analysis.folders import supplement_of  # noqa: PLC0415
+
+    family, paths = families()[family_name], (files.path, *files.others)
+    supplement = files.supplement or supplement_of(family, *paths)
+    if files.others:
+        return family.read_together(paths, supplement)
+    return family.read(files.path, supplement)
 
 
 def load_all(
@@ -70,21 +82,48 @@ def load_all(
 
     Raises a single `InputError` that lists the errors in all of the files.
     """
+    return read_all(read for _, read in arguments_by_cluster(paths, supplement, settings))
+
+
+def arguments_by_cluster(
+    paths: Sequence[AnyPath], supplement: AnyPath | None, settings: Settings | None
+) -> Iterator[tuple[ConfigFile, Callable[[], Loaded[Any]]]]:
+    """Yield the arguments that describe each cluster, with a function that reads them."""
     if not paths:
         raise InputError("there is nothing to check; name a file")
-    files, beside = [*map(Path, paths)], optional_path(supplement)
-    readers = {n: partial(load, path, supplement, settings) for n, path in enumerate(paths)}
-    if not settings:
-        for family, group in _described_together(files):
-            readers = {n: reader for n, reader in readers.items() if files[n] not in group}
-            readers[min(map(files.index, group))] = partial(family.read_together, group, beside)
-    if supplement is not None and len(readers) > 1:
+    given = [*map(Path, paths)]
+    files = [path for path in given if not is_settings_file(path)] or given
+    together = {} if settings else {(*g,): family for family, g in _described_together(files)}
+    alone = [(path,) for path in files if not any(path in group for group in together)]
+    groups = sorted([*together, *alone], key=lambda group: min(map(files.index, group)))
+    if supplement is not None and len(groups) > 1:
         raise InputError(
             "a settings file (--with) applies to a single cluster; check the other clusters "
             "separately",
             str(supplement),
         )
-    return read_all(readers[n] for n in sorted(readers))
+    beside = {} if supplement is None else {groups[0]: Path(supplement)}
+    for path in (path for path in given if path not in files):
+        if beside.setdefault(_owner(path, groups), path) != path:
+            reason = "this is a second settings file for one cluster; pass only one"
+            raise InputError(reason, Place.of(path))
+    for group in groups:
+        own = ConfigFile(group[0], beside.get(group), group[1:])
+        if group in together:
+            yield own, partial(together[group].read_together, group, own.supplement)
+        else:
+            yield own, partial(load, own.path, own.supplement, settings)
+
+
+def _owner(settings: Path, groups: Sequence[tuple[Path, ...]]) -> tuple[Path, ...]:
+    """Return the cluster that a settings file is named after, or else the only one near it."""
+    named = [group for group in groups if any(settings in named_after(path) for path in group)]
+    near = [group for group in groups if settings.parent in group[0].parents]
+    owner, *others = named or near or groups
+    if others:
+        reason = "this settings file may belong to several clusters; give it its cluster's name"
+        raise InputError(reason, Place.of(settings))
+    return owner
 
 
 def load_together(paths: Sequence[AnyPath], supplement: AnyPath | None = None) -> Loaded[Any]:

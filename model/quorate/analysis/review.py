@@ -8,10 +8,12 @@ from time import monotonic
 from typing import Any
 
 from quorate.analysis.check import Show, check_loaded, file_labels, ignore
-from quorate.analysis.loading import AnyPath, load_all, optional_path
+from quorate.analysis.inputs import read_inputs
+from quorate.analysis.loading import AnyPath, optional_path
 from quorate.checker.advice import find_advice, without_search
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.failures import Failed, Parts, attempted
+from quorate.checker.family import Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection
 from quorate.checker.specs.files import Settings, Sizes, SpecScenario
@@ -78,25 +80,19 @@ def review(
     `constants` override the values in specs. Raises `InputError` for invalid input.
     """
     settings = Settings(sizes or {}, constants or {})
-    every = review_each(paths, Path(output), supplement, limits, progress, settings=settings)
-    return ReviewReport.of([*every])
+    inputs = read_inputs(paths, supplement, settings, Path(output))
+    reviews = [*review_each(inputs.loaded, Path(output), limits, progress)]
+    return replace(ReviewReport.of(reviews), unreadable=inputs.unreadable)
 
 
 def review_each(
-    paths: Sequence[AnyPath],
-    folder: Path,
-    supplement: AnyPath | None,
-    limits: Limits | None,
-    show: Show,
-    *,
-    settings: Settings | None = None,
+    every: Sequence[Loaded[Any]], folder: Path, limits: Limits | None, show: Show
 ) -> Iterator[Reviewed]:
     """Run `review`, yielding each file's result as soon as it is ready."""
     today()  # A bad date is refused before any work is done.
     with renderer(wanted=True) as render:
         writer = ArtifactWriter(folder, render)
         writer.ready()
-        every = load_all(paths, supplement, settings)
         for loaded in every:
             claims = loaded.config.files if loaded.family is CLAIM_FILES else ()
             are_specs = all(isinstance(claim.scenario, SpecScenario) for claim in claims)
@@ -105,10 +101,11 @@ def review_each(
                 raise InputError(f"{reason}; use quorate check or verify", loaded.source)
         names = labels(loaded.config for loaded in every)
         pages = [folder / f"{names[loaded.config]}.html" for loaded in every]
+        sources = [path for one in every for path in (one.source, *one.others, one.supplement)]
         for html in pages:
             # An export is often called what its cluster is, and so are the answers as data.
             for path in (html, *map(html.with_suffix, _DATA)):
-                refuse_unwritable_file(path, map(optional_path, (*paths, supplement)))
+                refuse_unwritable_file(path, map(optional_path, sources))
                 refuse_foreign(path, by=html)
         for loaded, called, html in zip(every, file_labels(every), pages, strict=True):
             selection, progress = Selection.of(loaded), Progress(show)

@@ -209,7 +209,7 @@ class Recogniser(Protocol):
         return ()
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
-        """The configurations among the `files` of one folder, for `audit`."""
+        """The configurations among the `files` of one folder in a repository."""
         return [ConfigFile(path) for path in files if self.recognises(path, head_of(path))]
 
 

@@ -13,6 +13,7 @@ from typing import Any
 from quorate.checker.failures import what_and_where
 from quorate.checker.family import REQUIRED, ConfigFile, Example, Family, Recogniser, head_of
 from quorate.checker.model import Scenario
+from quorate.checker.settings_files import is_settings_file
 from quorate.errors import InputError
 from quorate.text import escaped
 
@@ -105,8 +106,8 @@ class _BrokenPlugin(Family[Any]):
             path
             for own in (*self._built_in, default_family())
             for config in own.find(folder, files)
-            for path in (config.path, *config.others, config.supplement)
-        }
+            for path in (config.path, *config.others)
+        } | {*filter(is_settings_file, files)}
         if folder not in used and not used.issuperset(files):
             raise self.error
         self._warn()

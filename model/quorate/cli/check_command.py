@@ -6,7 +6,8 @@ from pathlib import Path
 
 import click
 
-from quorate.analysis.check import check_each
+from quorate.analysis.check import check_each, read_for_check
+from quorate.analysis.inputs import Inputs
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.files import Settings
 from quorate.cli.publishing import is_annotated, publish, publishing_errors, with_formats
@@ -21,13 +22,22 @@ from quorate.cli.shared import (
     with_limits,
     with_settings,
 )
-from quorate.cli.streams import Printer, StatusLine
+from quorate.cli.streams import Printer, StatusLine, complain_about
 from quorate.cli.watch import temporary_hints, watch
 from quorate.report.formats import Formats
 from quorate.report.reports import Checked, CheckReport
 from quorate.report.text import check as check_text
 from quorate.report.text import specs as spec_text
 from quorate.report.text import summary
+
+
+def _refuse_conflicts(files: Sequence[Path], *, watched: bool, as_json: bool, lemmas: bool) -> None:
+    if watched and as_json:
+        raise click.UsageError("--watch cannot be combined with --json; remove one of them")
+    if watched and Path("-") in files:
+        raise click.UsageError("--watch cannot read the standard input again; name a file")
+    if lemmas and any(file.suffix != ".py" for file in files):
+        raise click.UsageError("--lemmas only applies to specs; give Python files, or remove it")
 
 
 @click.command()
@@ -84,26 +94,23 @@ def check(
     databases    a folder with the files of Patroni, etcd or Sentinel
     deployments  their Compose file, Kubernetes manifests or Ansible inventory
     protocols    a Python file with specs or CLAIMS, or a .vmt file
+    repository   a folder with many clusters
 
     The report shows each failure with a counterexample, and then what was proved. Its last
     line begins with PASS, FAIL or UNKNOWN. Add -o FOLDER to get a diagram of each counterexample.
     """
     inputs = [*files, *filter(None, [supplement])]
-    if watched and as_json:
-        raise click.UsageError("--watch cannot be combined with --json; remove one of them")
-    if watched and Path("-") in inputs:
-        raise click.UsageError("--watch cannot read the standard input again; name a file")
-    if lemmas and any(file.suffix != ".py" for file in files):
-        raise click.UsageError("--lemmas only applies to specs; give Python files, or remove it")
+    _refuse_conflicts(inputs, watched=watched, as_json=as_json, lemmas=lemmas)
     is_published = formats.wanted or is_annotated()
     detailed = verbose or bool(claims)
     plain = not (detailed or as_json or formats.junit or formats.sarif or output)
     previous: dict[str, Checked] = {}
 
-    def lines(checked: Checked) -> Iterator[str]:
+    def lines(checked: Checked, read: Inputs) -> Iterator[str]:
         before = previous.get(checked.loaded.source) if watched else None
         previous[checked.loaded.source] = checked
         is_spec = spec_text.are_of_specs(checked.results)
+        is_brief = quiet or (read.has_repository and not (detailed or is_spec))
         if is_spec:
             yield from spec_text.lines(
                 checked.report, quiet=quiet, every_run=detailed, lemmas=lemmas
@@ -113,10 +120,10 @@ def check(
         elif detailed:
             yield from check_text.lines(checked, quiet=quiet)
         else:
-            yield from summary.lines(checked.report, quiet=quiet)
+            yield from summary.lines(checked.report, quiet=is_brief)
         ranked = () if is_spec or claims else checked.results
-        yield from check_text.file_lines(checked.written, output, quiet=quiet, results=ranked)
-        if len(files) > 1 and not quiet:
+        yield from check_text.file_lines(checked.written, output, quiet=is_brief, results=ranked)
+        if len(read.loaded) > 1 and not is_brief:
             yield ""
 
     def run(decided: Callable[[int], object]) -> int:
@@ -124,25 +131,27 @@ def check(
         printer, clusters = Printer(leaves_files=output is not None or is_published), []
         status = StatusLine(shown=not (as_json or quiet)).write
         with publishing_errors(formats):
+            read = read_for_check(files, supplement, settings, output)
+            complain_about(*read.unreadable.values())
             for checked in check_each(
-                files,
+                read.loaded,
                 claims,
-                supplement,
                 output,
                 limits,
                 status,
                 explain=as_json,
                 plain=plain,
-                settings=settings,
                 mutants=mutants,
             ):
                 clusters.append(checked)
-                decided(CheckReport(clusters).exit_code)
+                decided(CheckReport(clusters, unreadable=read.unreadable).exit_code)
                 if not as_json:
-                    printer.lines(lines(checked))
-        report = CheckReport(clusters)
+                    printer.lines(lines(checked, read))
+        report = CheckReport(clusters, unreadable=read.unreadable)
         if as_json:
             printer.lines(json_output(report.to_json()))
+        elif read.has_repository and not quiet:
+            printer.lines(summary.cluster_lines(report.reports))
         errors = [*report.errors, *publish(report.reports, formats)]
         # With errors the exit code is 2, which no verdict agrees with.
         if not (as_json or errors):

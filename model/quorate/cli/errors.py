@@ -12,8 +12,8 @@ from types import FrameType
 import click
 
 from quorate.checker.failures import what_and_where
-from quorate.cli.streams import complain, filtered_output, give_up_output, prepare
-from quorate.errors import NOT_USABLE, Ended, InputError, QuorateError
+from quorate.cli.streams import complain, complain_about, filtered_output, give_up_output, prepare
+from quorate.errors import NOT_USABLE, Ended, QuorateError
 
 SIGNALS = ("SIGINT", "SIGTERM", "SIGHUP", "SIGBREAK")
 """After these signals, all processes are ended and drafts removed. No system has all of them."""
@@ -45,9 +45,7 @@ def exit_code(work: Callable[[], object]) -> int:
             error.show()
         return error.exit_code
     except QuorateError as error:
-        others = error.others if isinstance(error, InputError) else ()
-        for mistake in (error, *others):
-            complain(str(mistake))
+        complain_about(error)
         return NOT_USABLE
     except KeyboardInterrupt:
         return _ended(signal.SIGINT)

@@ -1,11 +1,13 @@
 """The commands that write pages about clusters and specs."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
 import click
 
 from quorate.analysis.audit import audit as audit_folder
+from quorate.analysis.inputs import read_inputs
 from quorate.analysis.review import ReviewReport, review_each
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.files import Settings
@@ -22,7 +24,7 @@ from quorate.cli.shared import (
     with_limits,
     with_settings,
 )
-from quorate.cli.streams import Printer, StatusLine, complain
+from quorate.cli.streams import Printer, StatusLine, complain, complain_about
 from quorate.errors import Place
 from quorate.report.html import audit as audit_text
 from quorate.report.text import specs as spec_text
@@ -55,7 +57,9 @@ def review(
     """
     printer, reviews = Printer(leaves_files=True), []
     show = StatusLine().write
-    for reviewed in review_each(files, output, supplement, limits, show, settings=settings):
+    inputs = read_inputs(files, supplement, settings, output)
+    complain_about(*inputs.unreadable.values())
+    for reviewed in review_each(inputs.loaded, output, limits, show):
         reviews.append(reviewed)
         for problem in reviewed.problems:
             complain(problem)
@@ -66,9 +70,9 @@ def review(
             printer.lines(summary.lines(checked.report))
         if reviewed.page:
             printer.lines([f"Page: {Place.of(reviewed.page)}"])
-        if files[1:]:
+        if inputs.loaded[1:]:
             printer.lines([""])
-    report = ReviewReport.of(reviews)
+    report = replace(ReviewReport.of(reviews), unreadable=inputs.unreadable)
     if not report.errors:
         # This command has no -v to suggest, because the page has the details.
         printer.lines([summary.verdict_line(report.reports, detailed=True)])

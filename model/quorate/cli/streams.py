@@ -14,7 +14,7 @@ from typing import Any, TextIO, cast
 
 import click
 
-from quorate.errors import InputError
+from quorate.errors import InputError, QuorateError
 from quorate.text import escaped, inert
 
 _COLOUR = re.compile(r"(\x1b\[(?:[012]|(?:[012];)?3[0-7])m)")
@@ -91,6 +91,13 @@ def complain(sentence: str) -> None:
     """Prints a sentence to the error stream, if anybody reads it."""
     with contextlib.suppress(OSError, ValueError):
         print(f"quorate: {inert(escaped(sentence))}", file=sys.stderr, flush=True)
+
+
+def complain_about(*errors: QuorateError) -> None:
+    """Print each error, and the other errors in the same input."""
+    for error in errors:
+        for mistake in (error, *(error.others if isinstance(error, InputError) else ())):
+            complain(str(mistake))
 
 
 def announce(line: str) -> None:

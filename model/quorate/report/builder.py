@@ -81,7 +81,7 @@ class ReportBuilder:
             unknown_checks=sum(question.mark is Mark.UNKNOWN for question in self._questions),
             skipped=[*family.not_checked(config)] if self.complete else (),
             versions=[*self._other_versions()],
-            scope=[*state_sentences(self.loaded)],
+            scope=[*self._scope()],
             caveat=family.caveat,
         )
         parts = [] if self.complete or report.exit_code else [*self._harmless_refutations()]
@@ -116,6 +116,11 @@ class ReportBuilder:
         """Whether a failure in this report refutes a condition of the result's proof."""
         subject = result.claim.subject.name
         return any((subject, limit.decided_by) in self._failed for limit in result.qualifiers)
+
+    def _scope(self) -> Iterator[str]:
+        if self.loaded.supplement:
+            yield escaped(f"Settings file: {Place(self.loaded.supplement).relative()}")
+        yield from state_sentences(self.loaded)
 
     def _conditions(self) -> dict[str, str]:
         limits = (q for r in self._counted if not self._is_void(r) for q in r.qualifiers)

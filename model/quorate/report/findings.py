@@ -105,14 +105,15 @@ class Report:
     """Whether titles repeat for several subjects, such as the sizes of a spec."""
 
     @classmethod
-    def of_error(cls, error: InputError) -> "Report":
+    def of_error(cls, error: InputError, cluster: Place | None = None) -> "Report":
         """Report unusable input as failures, so that a CI server does not show stale results."""
         findings = [
             Finding(Mark.FAIL, escaped(own.reason), own.place.relative())
             for own in (error, *error.others)
         ]
         count = f"{number_of(len(findings), 'error')} in the input"
-        return cls("input", "Nothing was checked.", None, NOT_USABLE, count, findings)
+        description = "This cluster was not checked." if cluster else "Nothing was checked."
+        return cls("input", description, cluster, NOT_USABLE, count, findings)
 
     @property
     def mark(self) -> Mark:

@@ -1,6 +1,6 @@
 """The reports that `check` and `verify` return."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
@@ -168,9 +168,13 @@ def checked_schemas() -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class CheckReport:
-    """The result of `check`, with one entry in `clusters` for each configuration."""
+    """The result of `check`, with one entry in `clusters` for each configuration.
+
+    `unreadable` has the error of each cluster that was found in a folder but could not be read.
+    """
 
     clusters: Sequence[Checked]
+    unreadable: Mapping[Place, InputError] = field(default_factory=dict, kw_only=True)
 
     @property
     def results(self) -> list[Result]:
@@ -186,11 +190,12 @@ class CheckReport:
     def exit_code(self) -> int:
         """The command's exit code. An unknown result counts only if the property is required."""
         results = (result for checked in self.clusters for result in checked.results)
-        return NOT_USABLE if self.errors else check_exit_code(results)
+        return NOT_USABLE if self.errors or self.unreadable else check_exit_code(results)
 
     @property
     def reports(self) -> list[Report]:
-        return [checked.report for checked in self.clusters]
+        errors = [Report.of_error(error, place) for place, error in self.unreadable.items()]
+        return [checked.report for checked in self.clusters] + errors
 
     def to_json(self) -> list[dict[str, Any]]:
         return [checked.to_json() for checked in self.clusters]

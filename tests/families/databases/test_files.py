@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 import quorate
 from benchmarks.databases import member_list, written
-from quorate.analysis.audit import find_configs
+from quorate.analysis.discovery import Scan
 from quorate.families.deployment.storage import is_in_memory
 from tests.cli import running
 from tests.families.databases import test_etcd, test_sentinel
@@ -247,11 +247,9 @@ def test_audit_and_pytest_find_each_cluster_below_a_folder_once(folder, tmp_path
     zones = test_etcd.zones("a", "b", "c") | {"list.txt": None, "h1/list.txt": member_list(3)}
     clusters = [with_etcd, SENTINEL, zones, test_compose.PATRONI_FILES]
     paths = [*map(folder, clusters)]
-    found, _ = find_configs(tmp_path, tmp_path / "out")
+    found = Scan(tmp_path).clusters
     families = ["patroni", "sentinel", "etcd", "patroni"]
-    assert [(family.name, file.path) for family, file in found] == [
-        *zip(families, paths, strict=True)
-    ]
+    assert [(one.family, one.path) for one in found] == [*zip(families, paths, strict=True)]
     command = [sys.executable, "-m", "pytest", "--co", "-q", "-k", "split-brain", "."]
     lines = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True).stdout
     assert [x for x in lines.splitlines() if "::" in x] == [

@@ -10,7 +10,8 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate.analysis.audit import AuditStore, find_configs
+from quorate.analysis.audit import AuditStore
+from quorate.analysis.discovery import Scan
 from quorate.analysis.loading import load, load_all
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
@@ -524,9 +525,9 @@ def test_an_audit_finds_one_cluster_and_notices_a_guest_that_moved(tmp_path):
     folder = write(tmp_path / "pve", {**SECRETS, "priv/corosync.conf": corosync_conf()})
 
     def key():
-        ((family, file),), _ = find_configs(tmp_path, tmp_path / "audit")
-        assert (family.name, file.path) == ("proxmox", folder)
-        return AuditStore(tmp_path / "audit", 1).key(file)
+        [found] = Scan(tmp_path).clusters
+        assert (found.family, found.path) == ("proxmox", folder)
+        return AuditStore(tmp_path / "audit", 1).key(found.files, found.loaded)
 
     before = key()
     assert key() == before

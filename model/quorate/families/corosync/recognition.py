@@ -75,15 +75,6 @@ def groups_in(paths: Sequence[Path]) -> Iterator[list[Path]]:
     yield from groups.values()
 
 
-def with_supplements(groups: Iterable[Sequence[Path]], files: Sequence[Path]) -> list[ConfigFile]:
-    """Each group of files, with the one among the `files` that is named as its supplement."""
-    found = []
-    for first, *others in groups:
-        supplement = first.with_name(f"{first.stem}.with.toml")
-        found.append(ConfigFile(first, supplement if supplement in files else None, tuple(others)))
-    return found
-
-
 class CorosyncFiles(Recogniser):
     def recognises(self, path: Path, head: bytes) -> bool:
         head = with_rest(path, head)
@@ -99,4 +90,4 @@ class CorosyncFiles(Recogniser):
         own = [path for path in files if self.recognises(path, head_of(path))]
         groups = [*self.together(own)]
         alone = [[path] for path in own if not any(path in group for group in groups)]
-        return with_supplements([*groups, *alone], files)
+        return [ConfigFile(first, others=(*others,)) for first, *others in (*groups, *alone)]

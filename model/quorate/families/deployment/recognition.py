@@ -42,21 +42,26 @@ def all_below(folder: Path, levels: int = MOST_LEVELS) -> Iterator[Path]:
     A folder that is not searched stands for its files.
     """
     try:
-        entries = sorted(path for path in folder.iterdir() if path.name[0] != ".")
+        entries = own_entries(folder, is_top=levels == MOST_LEVELS)
     except OSError:
         yield folder
         return
-    names = {path.name for path in entries}
-    if "pyvenv.cfg" in names and levels < MOST_LEVELS:
-        return
-    ignored = _DEPENDENCIES | ({"vendor"} if names & {"go.mod", "composer.json"} else set())
-    entries = [path for path in entries if path.name not in ignored]
     yield from filterfalse(os.path.isdir, entries)
     for index, subfolder in enumerate(filter(os.path.isdir, entries)):
         # Links that lead upwards would multiply the work at each level.
         is_link_below = subfolder.is_symlink() and levels < MOST_LEVELS
         is_skipped = levels == 1 or is_link_below or index >= MOST_FILES
         yield from [subfolder] if is_skipped else all_below(subfolder, levels - 1)
+
+
+def own_entries(folder: Path, *, is_top: bool) -> list[Path]:
+    """List a folder without hidden files and an application's dependencies. Raises `OSError`."""
+    entries = sorted(path for path in folder.iterdir() if path.name[0] != ".")
+    names = {path.name for path in entries}
+    if "pyvenv.cfg" in names and not is_top:
+        return []
+    ignored = _DEPENDENCIES | ({"vendor"} if names & {"go.mod", "composer.json"} else set())
+    return [path for path in entries if path.name not in ignored]
 
 
 def are_of_several_hosts(paths: Sequence[Path]) -> bool:
@@ -109,6 +114,12 @@ class DatabaseFiles(Recogniser):
         if text.startswith("#!"):
             return kind.endswith((" environment", " arguments"))
         return not (is_yaml and (kind.endswith(".conf") or _PLAYBOOK.search(text)))
+
+    def are_of_one_host(self, paths: Sequence[Path]) -> bool:
+        """Whether the files configure some of the programs, but none of them twice."""
+        kinds = [self.kind_of(text_of(path)) for path in paths]
+        counts = [kinds.count(kind) for own in self.configurations.values() for kind in own]
+        return max(counts, default=0) == 1 and {*kinds} <= {"", *self.signs}
 
     def _tells(self, path: Path) -> bool:
         text = text_of(path)
@@ -165,10 +176,8 @@ class DatabaseFiles(Recogniser):
         is_one = (at_top or are_hosts) and not has_project and self._are_of_one(own)
         if not (is_one and any(map(self._tells, own))):
             return [ConfigFile(path) for path in at_top if self._tells(path)]
-        supplements = [*folder.glob("*.with.toml"), Path(f"{folder}.with.toml")]
-        supplement = next(filter(os.path.isfile, supplements), None)
         read = tuple(filter(os.path.isfile, [*inside, folder / ".env"]))
-        return [ConfigFile(folder, supplement, inside=read, subfolders=tuple(below))]
+        return [ConfigFile(folder, inside=read, subfolders=tuple(below))]
 
 
 def _line(pattern: str, text: str) -> re.Match[str] | None:

@@ -34,6 +34,8 @@ class EtcdFiles(DatabaseFiles):
     identities = (_ID,)
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
-        """The etcd of Patroni is part of that cluster."""
-        found = super().find(folder, files)
-        return [own for own in found if not any(_PATRONI.search(text_of(p)) for p in own.inside)]
+        """The etcd on the hosts of Patroni is part of that cluster."""
+        found = [*super().find(folder, files)]
+        if any(_PATRONI.search(text_of(path)) for own in found for path in own.inside):
+            return [ConfigFile(path) for path in files if self.recognises(path, b"")]
+        return found

@@ -1,8 +1,7 @@
 """The base class that gives a cluster family settings files, requirements and acceptances."""
 
-import os
 import sys
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from importlib import resources
 from importlib.resources.abc import Traversable
 from pathlib import Path
@@ -13,12 +12,12 @@ from quorate.checker.family import C, Example, Family, Loaded
 from quorate.checker.files import shown
 from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Scenario
-from quorate.checker.notes import Note, NoteKind
+from quorate.checker.notes import Note
+from quorate.checker.settings_files import unused_settings
 from quorate.errors import InputError, Place
 from quorate.families.kit import promises
 from quorate.families.kit.cluster import Cluster
 from quorate.families.kit.timers import TimerRule
-from quorate.text import written
 
 if TYPE_CHECKING:
     from quorate.report.text.availability import Availability
@@ -57,7 +56,7 @@ class ClusterFamily(Family[C]):
         notes = (*notes, *self.timer_notes(config, Place.of(paths[0])))
         first, *others = map(shown, paths)
         if supplement is None:
-            notes = (*notes, *_unused_supplements(paths[0]))
+            notes = (*notes, *dict.fromkeys(n for path in paths for n in unused_settings(path)))
         beside = shown(supplement) if supplement else None
         return Loaded(self, config, first, tuple(notes), beside, tuple(others))
 
@@ -117,17 +116,6 @@ class ClusterFamily(Family[C]):
     def decode(self, data: Mapping[str, Any]) -> Scenario:
         scenario: Scenario = self.scenario_type.from_json(data)
         return scenario
-
-
-def _unused_supplements(path: Path) -> Iterator[Note]:
-    """A folder's settings file is read automatically, so users may expect that for a file too."""
-    beside = path.parent / f"{path.stem}.with.toml"
-    for file in filter(os.path.isfile, (beside, *sorted(path.glob("*.with.toml")))):
-        text = (
-            f"the sites and requirements in {written(file.name)} are ignored unless you pass that "
-            "file with --with"
-        )
-        yield Note(NoteKind.WARNING, Place.of(file), text, id="unused-supplement")
 
 
 def _example(entry: Traversable) -> Example:

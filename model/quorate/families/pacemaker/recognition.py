@@ -9,7 +9,7 @@ from typing import Literal, TypeAlias
 
 from quorate.checker.family import HEAD, ConfigFile, Recogniser, head_of
 from quorate.checker.files import beginning
-from quorate.families.corosync.recognition import is_conf, is_status, with_rest, with_supplements
+from quorate.families.corosync.recognition import is_conf, is_status, with_rest
 
 Form: TypeAlias = Literal["xml", "crm", "pcs", "sbd", "status", "commands", "corosync", "votes"]
 CIB_FORMS: tuple[Form, ...] = ("xml", "crm", "pcs")
@@ -167,4 +167,6 @@ class PacemakerFiles(Recogniser):
         return [group for group in groups if group[1:]]
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
-        return with_supplements(_groups(files), files)
+        found = [ConfigFile(first, others=(*others,)) for first, *others in _groups(files)]
+        scripts = (path for path in files if path.suffix.lower() == ".sh")
+        return found + [ConfigFile(path) for path in scripts if _SETUP.search(_script_text(path))]

@@ -22,11 +22,6 @@ from quorate.families.proxmox.readers.layout import (
 )
 
 
-def _supplement_of(path: Path) -> Path | None:
-    supplement = path.with_name(f"{path.stem}.with.toml")
-    return supplement if supplement.is_file() else None
-
-
 def _cluster_name(group: Sequence[Path]) -> bytes:
     """The cluster name in these files, or empty bytes if none of them has it."""
     for path in (*group, *(p / "corosync.conf" for p in group if is_cluster_folder(p))):
@@ -88,10 +83,8 @@ class ProxmoxFiles(Recogniser):
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
         if not is_cluster_folder(folder):
-            return [ConfigFile(path, _supplement_of(path)) for path in files if pasted_text(path)]
+            return [ConfigFile(path) for path in files if pasted_text(path)]
         from quorate.families.proxmox.readers.folder import files_of  # noqa: PLC0415
 
-        supplements = folder / "corosync.with.toml", Path(f"{folder}.with.toml")
-        supplement = next(filter(os.path.isfile, supplements), None)
         subfolders = tuple(folder / name for name in SUBFOLDERS)
-        return [ConfigFile(folder, supplement, inside=files_of(folder), subfolders=subfolders)]
+        return [ConfigFile(folder, inside=files_of(folder), subfolders=subfolders)]

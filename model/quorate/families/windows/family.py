@@ -18,6 +18,7 @@ from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Mutant, Scenario
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import TEXT, Result, object_schema
+from quorate.checker.settings_files import unused_settings
 from quorate.errors import InputError, Place
 from quorate.families.windows import membership
 from quorate.families.windows.claims import claims_under, optional_claims
@@ -96,7 +97,7 @@ class Windows(Family[Imported]):
 
     def read(self, path: Path, supplement: Path | None) -> Loaded[Imported]:
         try:
-            return self.loaded(read_cluster(path, supplement))
+            loaded = self.loaded(read_cluster(path, supplement))
         except InputError as refused:
             from quorate.families.windows.groups.picture.dependency_graph import dependency_graph
 
@@ -105,6 +106,9 @@ class Windows(Family[Imported]):
                     draw = partial(dependency_graph, error.group, circle=error.cycle)
                     error.diagram = f"acyclic--{slug(error.group.name)}", draw
             raise
+        # A cluster file holds its own settings, and is often converted from the export beside it.
+        unused = () if supplement or path.suffix == ".toml" else unused_settings(path)
+        return replace(loaded, notes=(*loaded.notes, *unused))
 
     def loaded(self, imported: Imported) -> Loaded[Imported]:
         return Loaded(self, imported, imported.origin.source, imported.notes, imported.beside)

@@ -4,6 +4,7 @@ import os
 import re
 import sys
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from quorate.checker.results import Mark, Result
 from quorate.errors import worst_exit_code
@@ -45,6 +46,17 @@ def lines(
     elif report.conditions:
         yield line("proved", "Other properties hold; quorate check -v lists them.")
     yield from remark_lines(report)
+
+
+def cluster_lines(reports: Sequence[Report]) -> Iterator[str]:
+    """Yield one line for each cluster of a repository, with the conditions of its proofs."""
+    width = max(len(escaped(str(report.place))) for report in reports)
+    for report in sorted(reports, key=lambda report: str(report.place)):
+        name = escaped(str(report.place))
+        yield coloured(labelled(report.mark.value, f"{name:{width}}  {report.tally}"))
+        for label, text in replace(report, caveat="").remarks():
+            yield flowing(labelled("", f"  {label} {text}" if label else f"  {text}"))
+    yield from map(flowing, dict.fromkeys(report.caveat for report in reports if report.caveat))
 
 
 def remark_lines(report: Report) -> Iterator[str]:
@@ -99,7 +111,8 @@ def verdict(reports: Sequence[Report]) -> str:
     mark = Mark.of_exit_code(worst_exit_code(report.exit_code for report in reports))
     if all(specs.are_of_specs(report.results) for report in reports):
         return f"{mark.name}: {specs.tally(reports)}"
-    text = f"{mark.name}: {tally(reports)} in {number_of(len(reports), 'file')}"
+    noun = "file" if any(specs.are_of_specs(report.results) for report in reports) else "cluster"
+    text = f"{mark.name}: {tally(reports)} in {number_of(len(reports), noun)}"
     failing = [str(report.place) for report in reports if report.exit_code]
     return f"{text}; see {some(failing)}" if failing else text
 

@@ -4,14 +4,14 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.audit import find_configs
+from quorate.analysis.discovery import Scan
 from quorate.families.windows.readers import read_cluster
 
 WINDOWS = Path(__file__).parents[3] / "testdata" / "windows"
 
 
 def files_below(root: Path) -> list:
-    return [file for _, file in find_configs(root, without=root / "out")[0]]
+    return Scan(root, root / "out").clusters
 
 
 def test_every_export_of_the_corpus_is_found_and_can_be_read():
@@ -21,8 +21,8 @@ def test_every_export_of_the_corpus_is_found_and_can_be_read():
     exports = {name for name in names if not name.endswith(".cluster.toml")}
     assert {name.partition(".")[0] for name in exports} == expected
     [parts] = [file for file in actual if file.path.is_dir()]
-    assert parts.supplement == WINDOWS / "mounted-volume.more.toml"
-    assert read_cluster(parts.path, parts.supplement).cluster.sites
+    assert parts.loaded.supplement == str(WINDOWS / "mounted-volume.more.toml")
+    assert parts.loaded.config.cluster.sites
 
 
 @pytest.mark.parametrize(
@@ -46,9 +46,9 @@ def test_every_export_of_the_corpus_is_found_and_can_be_read():
 )
 def test_what_looks_like_a_cluster_is_found(tmp_path, name, text, is_found):
     (tmp_path / name).write_text(text, encoding="utf-8")
-    files, passed_over = find_configs(tmp_path, without=tmp_path / "out")
-    assert [file.path.name for _, file in files] == ([name] if is_found else [])
-    assert passed_over == (not is_found and name[0] != ".")
+    scan = Scan(tmp_path)
+    assert [file.path.name for file in scan.clusters] == ([name] if is_found else [])
+    assert scan.other_files == (not is_found and name[0] != ".")
 
 
 def test_files_of_an_audit_are_not_taken_for_clusters(tmp_path):

@@ -13,6 +13,7 @@ from typing import assert_never
 
 from quorate.checker.family import ConfigFile
 from quorate.checker.files import (
+    MOST_BYTES,
     MOST_EXPORTED_BYTES,
     beginning,
     exported_text,
@@ -20,6 +21,7 @@ from quorate.checker.files import (
     read_bytes,
     shown,
 )
+from quorate.checker.settings_files import is_settings_file
 from quorate.errors import InputError
 from quorate.families.windows.readers.archive import read_archive
 from quorate.families.windows.readers.detect import (
@@ -33,11 +35,9 @@ from quorate.families.windows.readers.detect import (
 from quorate.families.windows.readers.exports.kinds import Kind
 from quorate.families.windows.readers.exports.reading import are_a_cluster, kinds_in
 from quorate.families.windows.readers.folder import EXPORT_SUFFIXES
+from quorate.families.windows.readers.scripts.reading import is_build_script
 
-SUPPLEMENT = ".more.toml"
-"""The ending of the name of a supplement. The rest is the name of its export."""
-
-_NODES = re.compile(r"^\s*(nodes\s*=|\[\[\s*nodes\s*\]\])", re.MULTILINE)
+_NODES = re.compile(r"^\s*(nodes\s*=|\[\[\s*nodes\s*\]\]|\[quorum\])", re.MULTILINE)
 _SUFFIXES = frozenset({".toml", ".conf", ".md", "", *EXPORT_SUFFIXES})
 
 
@@ -47,14 +47,12 @@ class _Sign(enum.Enum):
     CLUSTER = "a cluster"
     PART = "a part of an export"
     PERHAPS_PART = "objects with properties that other programs have too"
-    SUPPLEMENT = "a settings file"
     NOTHING = "nothing that is known"
 
 
 def configs_in(folder: Path, paths: Sequence[Path]) -> Iterator[ConfigFile]:
     """The clusters that the files of one folder describe."""
     clusters, parts, has_parts = list[Path](), set[Kind](), False
-    supplements = dict[str, Path]()
     for path in paths:
         sign, kinds = _sign(path)
         match sign:
@@ -63,25 +61,24 @@ def configs_in(folder: Path, paths: Sequence[Path]) -> Iterator[ConfigFile]:
             case _Sign.PART | _Sign.PERHAPS_PART:
                 parts |= kinds
                 has_parts |= sign is _Sign.PART
-            case _Sign.SUPPLEMENT:
-                supplements[path.name.removesuffix(SUPPLEMENT)] = path
             case _Sign.NOTHING:
                 pass
             case _:
                 assert_never(sign)
-    for path in filter(_is_zipped_export, paths):
-        yield ConfigFile(path, supplements.get(path.stem))
-    exports = {path.stem for path in clusters if path.suffix.lower() != ".toml"}
-    is_one_export = has_parts and len(clusters) == len(exports) == 1
-    if is_one_export or (not clusters and are_a_cluster(parts)):
-        # `.` has no name of its own.
-        named = folder if folder.name not in {"", ".."} else folder.resolve()
-        outside = named.parent / (named.name + SUPPLEMENT)
-        inside = supplements.get(clusters[0].stem) if clusters else None
-        yield ConfigFile(folder, outside if outside.is_file() else inside)
-        return
-    for path in clusters:
-        yield ConfigFile(path, supplements.get(path.stem) if path.stem in exports else None)
+    yield from (ConfigFile(path) for path in paths if _is_zipped_export(path) or _builds(path))
+    exports = [path for path in clusters if path.suffix.lower() != ".toml"]
+    if (has_parts and len(exports) == 1) or (not exports and are_a_cluster(parts)):
+        clusters = [folder, *(path for path in clusters if path not in exports)]
+    yield from map(ConfigFile, clusters)
+
+
+def _builds(path: Path) -> bool:
+    if path.suffix.lower() != ".ps1" or not path.is_file():
+        return False
+    try:
+        return is_build_script(shown(path), beginning(first_bytes(path, MOST_BYTES), MOST_BYTES))
+    except InputError:
+        return True
 
 
 def _is_zipped_export(path: Path) -> bool:
@@ -97,10 +94,8 @@ def _is_zipped_export(path: Path) -> bool:
 
 def _sign(path: Path) -> tuple[_Sign, frozenset[Kind]]:
     suffix, nothing = path.suffix.lower(), frozenset[Kind]()
-    if path.name.lower().endswith(SUPPLEMENT):
-        return _Sign.SUPPLEMENT, nothing
     is_readme = path.name.upper().startswith("README")
-    if suffix not in _SUFFIXES or is_readme or path.is_fifo():
+    if suffix not in _SUFFIXES or is_readme or is_settings_file(path) or path.is_fifo():
         return _Sign.NOTHING, nothing
     has_words = False
     try:
@@ -115,7 +110,7 @@ def _sign(path: Path) -> tuple[_Sign, frozenset[Kind]]:
         # Its reader will say why it cannot be read.
         return (_Sign.CLUSTER if suffix == ".toml" or has_words else _Sign.NOTHING), nothing
     if suffix == ".toml":
-        return (_Sign.CLUSTER if _has_nodes(text) else _Sign.NOTHING), nothing
+        return (_Sign.CLUSTER if _has_cluster_keys(text) else _Sign.NOTHING), nothing
     kinds = kinds_in(text, shown(path))
     if not kinds:
         return _Sign.NOTHING, kinds
@@ -126,9 +121,9 @@ def _sign(path: Path) -> tuple[_Sign, frozenset[Kind]]:
     ), kinds
 
 
-def _has_nodes(text: str) -> bool:
-    """Every cluster file lists nodes at its top level, and hardly any other file does."""
+def _has_cluster_keys(text: str) -> bool:
+    """Whether a file has nodes or a quorum, so that a mistake in either key cannot hide it."""
     try:
-        return "nodes" in tomllib.loads(text)
+        return not {"nodes", "quorum"}.isdisjoint(tomllib.loads(text))
     except (ValueError, RecursionError):
         return _NODES.search(text) is not None

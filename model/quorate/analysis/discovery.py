@@ -1,0 +1,311 @@
+"""Finds the clusters below a folder, each with its settings file.
+
+Each family finds its own files. A folder is one cluster if reading it as a whole covers everything
+that was found in it. Otherwise it is a repository, whose clusters are read separately. Python files
+are never run.
+"""
+
+import os
+import re
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property, partial
+from pathlib import Path
+from typing import Any, NoReturn
+
+from quorate.analysis.folders import is_cluster_file
+from quorate.analysis.loading import load, read_config
+from quorate.checker.failures import what_and_where
+from quorate.checker.family import ConfigFile, Loaded
+from quorate.checker.installed import families
+from quorate.checker.layout import Mappable
+from quorate.checker.settings_files import is_settings_file, named_after
+from quorate.errors import InputError, Place
+from quorate.families import BUILT_ON
+from quorate.families.deployment.recognition import COMPOSE, DatabaseFiles, own_entries, text_of
+from quorate.families.deployment.sources import entry_points, source_of
+from quorate.families.pacemaker.recognition import cibs_in
+
+_SCRIPTS = {".sh", ".ps1"}
+_CLUSTER_COMMAND = re.compile(r"(?i)\b(?:pcs |crm |(?:Add|Set|Remove)-Cluster)")
+
+
+@dataclass(frozen=True, eq=False)
+class Found:
+    """A cluster of the named `family`, which is read when it is first needed.
+
+    `parts` are the configurations in a folder that is read as one cluster.
+    """
+
+    family: str
+    files: ConfigFile
+    read: Callable[[], Loaded[Any]]
+    parts: Sequence["Found"] = ()
+    already_read: Loaded[Any] | None = None
+
+    @classmethod
+    def of(cls, family: str, files: ConfigFile) -> "Found":
+        return cls(family, files, partial(read_config, family, files))
+
+    @classmethod
+    def refused(cls, path: Path, reason: str) -> "Found":
+        def refuse() -> NoReturn:
+            raise InputError(reason, Place.of(path))
+
+        return cls("", ConfigFile(path), refuse)
+
+    @property
+    def path(self) -> Path:
+        return self.files.path
+
+    @cached_property
+    def outcome(self) -> Loaded[Any] | InputError:
+        """The cluster, or the reason why it cannot be read."""
+        try:
+            return self.already_read or self.read()
+        except InputError as error:
+            return error
+        except Exception as error:  # A bug in one reader must not hide the other clusters.
+            reason = f"reading failed ({what_and_where(error)}); please report this as a bug"
+            return InputError(reason, Place.of(self.path))
+
+    @property
+    def loaded(self) -> Loaded[Any] | None:
+        return self.outcome if isinstance(self.outcome, Loaded) else None
+
+    @property
+    def nodes(self) -> set[str]:
+        if self.loaded and isinstance(family := self.loaded.family, Mappable):
+            return {node.name.lower() for node in family.layout(self.loaded.config).nodes}
+        return set()
+
+    @property
+    def is_deployment(self) -> bool:
+        """Whether Compose, Kubernetes or Ansible files describe the cluster."""
+        return any(source_of(text_of(path)) for path in self.files.inside or [self.path])
+
+    @property
+    def is_compose(self) -> bool:
+        sources = (source_of(text_of(path)) for path in self.files.inside or [self.path])
+        return any(source and source.kind == COMPOSE for source in sources)
+
+    @cached_property
+    def stands_alone(self) -> bool:
+        """Whether the files describe a cluster, rather than one of its hosts."""
+        return not _is_host(self) and len(self.nodes) > (0 if self.is_deployment else 1)
+
+
+@dataclass
+class Scan:
+    """A search of the folder `root`, which skips hidden files and the folder `output`."""
+
+    root: Path
+    output: Path | None = None
+    _files: list[Path] = field(default_factory=list)
+    _visited: set[Path] = field(default_factory=set)
+
+    @cached_property
+    def clusters(self) -> list[Found]:
+        """The clusters by path. A settings file that none of them reads is listed as unreadable."""
+        found = self._search(self.root)
+        reason = "this settings file belongs to no cluster; give it the name of its cluster"
+        unused = (p for p in self._files if is_settings_file(p) and not _is_used(p, found))
+        refused = [Found.refused(path, reason) for path in unused] if found else []
+        return sorted(found + refused, key=lambda one: one.path)
+
+    @property
+    def other_files(self) -> int:
+        """The number of files that belong to no cluster."""
+        parts = [part for one in self.clusters for part in (one, *one.parts)]
+        used = {p for part in parts for p in (part.path, *part.files.others, *part.files.inside)}
+        return sum(not (is_settings_file(p) or used & {p, p.parent}) for p in self._files)
+
+    def _search(self, folder: Path) -> list[Found]:
+        self._visited.add(folder.resolve())
+        try:
+            entries = own_entries(folder, is_top=folder == self.root)
+        except OSError:
+            return [Found.refused(folder, "this folder cannot be read; check its permissions")]
+        files = [path for path in entries if not os.path.isdir(path)]
+        self._files += files
+        whole = Found("", ConfigFile(folder), partial(load, folder))
+        if entry_points(folder):
+            # The other files in a checkout of a deployment tool are its templates and tests.
+            return [_instead_of([], whole)]
+        own = [*_among(folder, files)]
+        # The folder of a database host may also be the folder of another cluster.
+        closed = [path for one in own if not _database(one) for path in one.files.subfolders]
+        subfolders = (path for path in entries if path not in closed and self._is_new_folder(path))
+        return _combined(whole, own, [one for path in subfolders for one in self._search(path)])
+
+    def _is_new_folder(self, path: Path) -> bool:
+        if not os.path.isdir(path):
+            return False
+        real, root = path.resolve(), self.root.resolve()
+        is_shortcut = path.is_symlink() and (real.is_relative_to(root) or root.is_relative_to(real))
+        is_output = self.output is not None and real == self.output.resolve()
+        return not (is_shortcut or is_output or real in self._visited)
+
+
+def _is_used(settings: Path, clusters: Sequence[Found]) -> bool:
+    """Whether a cluster reads the settings file, or may read it once its errors are corrected."""
+    return any(
+        one.loaded.supplement == Place.of(settings).source
+        if one.loaded
+        else one.path in settings.parents or settings in named_after(one.path)
+        for one in clusters
+    )
+
+
+def _among(folder: Path, files: Sequence[Path]) -> Iterator[Found]:
+    """Yield what each family finds among the files that the families before it have left."""
+    rest = [*files]
+    for name in families():
+        if name == families().default_name and all(map(is_settings_file, rest)):
+            break  # The default family is slow to import.
+        [(_, recogniser)] = families().recognisers([name])
+        for config in [*recogniser.find(folder, rest)]:
+            yield Found.of(name, config)
+            used = [*config.inside]
+            if isinstance(recogniser, DatabaseFiles):
+                used = [path for path in used if path in rest and _takes(recogniser, path)]
+            rest = [path for path in rest if path not in (config.path, *config.others, *used)]
+
+
+def _takes(recogniser: DatabaseFiles, path: Path) -> bool:
+    return recogniser.recognises(path, b"") if source_of(text_of(path)) else recogniser.reads(path)
+
+
+def _combined(whole: Found, own: list[Found], below: list[Found]) -> list[Found]:
+    """Return a folder's clusters, given those among its `own` files and those in its subfolders."""
+    parts = own + below
+    if not parts or ([one.path for one in parts] == [whole.path] and not parts[0].is_deployment):
+        return parts
+    named = parts
+    own = [one for part in own for one in _without_clusters_below(part, below)]
+    parts = own + below
+    if whole.loaded:
+        notes = whole.loaded.notes_as_accepted()
+        accepts_others = any(note.id == "other-cluster" and note.accepted for note in notes)
+        if all((accepts_others and p in own) or _covers(whole, p, parts) for p in parts):
+            return [_instead_of(named, whole)]
+    elif len(parts) == 1 and {*named_after(whole.path)} - {*named_after(parts[0].path)}:
+        return [whole]  # Read alone, the part would lack the folder's settings.
+    database = next((one for one in own if one.path == whole.path and _database(one)), None)
+    if hosts := [] if database else _hosts_of_one_cluster(below):
+        database = Found.of(hosts[0].family, whole.files)
+    if database:
+        # If the hosts contradict each other, checking each one alone would hide that error.
+        read = (part for part in parts if _is_read_by(database.family, part))
+        hosts = hosts or [part for part in read if part is database or not part.stands_alone]
+        return [database, *(part for part in parts if part not in hosts)]
+    return [_unless_continued(part, own) for part in own] + below
+
+
+def _unless_continued(part: Found, neighbours: Sequence[Found]) -> Found:
+    """Refuse a build script if another script in its folder may change the same cluster."""
+    if part.path.suffix.lower() in _SCRIPTS:
+        others = {*part.path.parent.glob(f"*{part.path.suffix}")} - {one.path for one in neighbours}
+        if any(_CLUSTER_COMMAND.search(text_of(path)) for path in others):
+            reason = "this folder has several build scripts; list them in the order they run"
+            return Found.refused(part.path, reason)
+    return part
+
+
+def _instead_of(parts: Sequence[Found], whole: Found) -> Found:
+    """Return a folder as one cluster. Audits and pytest know it by the name of its only part."""
+    named = parts if len(parts) == 1 else [part for part in parts if part.path == whole.path]
+    if not (loaded := whole.loaded):
+        return whole
+    return Found(loaded.family.name, (named or [whole])[0].files, whole.read, parts, loaded)
+
+
+def _covers(whole: Found, part: Found, parts: Sequence[Found]) -> bool:
+    """Whether reading the whole folder leaves nothing of one of its `parts` unchecked."""
+    assert whole.loaded
+    family, is_at_top = whole.loaded.family.name, whole.path in (part.path, part.path.parent)
+    if part.path.suffix == ".toml":
+        return not is_cluster_file(part.path)
+    settings = {Place.of(path).source for path in named_after(part.path)}
+    if not _is_read_by(family, part) or settings - {whole.loaded.supplement}:
+        return False
+    if part.path == whole.path:
+        return True
+    is_at_top = is_at_top and not part.path.is_dir()
+    if _database(part):
+        others = (one for one in parts if one is not part)
+        return not (part.stands_alone and any(_are_apart(whole, part, one) for one in others))
+    if family == "pacemaker" and any(cib.parent != whole.path for cib in cibs_in(whole.path)):
+        return part.nodes <= whole.nodes  # A support archive has a copy from each node.
+    rivals = [one for one in parts if one.family == part.family]
+    if len(rivals) == 1:
+        return is_at_top or bool(part.nodes and part.nodes <= whole.nodes)
+    configurations = [one for one in rivals if one.path.suffix.lower() not in _SCRIPTS]
+    if family in {"pacemaker", "corosync"} and part in configurations:
+        # These readers take one file and skip the others.
+        return is_at_top and len({*map(_settings, configurations)}) == 1
+    return is_at_top and part.nodes <= whole.nodes
+
+
+def _are_apart(whole: Found, part: Found, other: Found) -> bool:
+    """Whether two parts are different databases, which the reader would merge or skip."""
+    if other.is_compose and whole.path in (other.path, other.path.parent):
+        # The reader accounts for the files that the project mounts, and for its variants.
+        return part.is_deployment and part.path.is_dir()
+    if other.path == whole.path or not other.stands_alone:
+        return False
+    if _settings(other) == _settings(whole):
+        return not (part.is_compose and part.path.is_file())
+    if part.family != other.family:
+        return False
+    names, other_names = ({p.relative_to(f.path) for p in f.files.inside} for f in (part, other))
+    if part.nodes & other.nodes:
+        return bool(names & other_names) or (part.is_deployment and other.is_deployment)
+    # The sites of a Patroni cluster need not mention each other's members.
+    return part.family != "patroni" or part.is_deployment or other.is_deployment
+
+
+def _settings(found: Found) -> str | None:
+    """Return the configuration as text, without a name that comes from the path."""
+    loaded = found.loaded
+    return loaded.family.dump(loaded.config).replace(loaded.config.name, "", 1) if loaded else None
+
+
+def _is_read_by(family: str, part: Found) -> bool:
+    return part.family in {family, BUILT_ON.get(family)}
+
+
+def _database(found: Found) -> DatabaseFiles | None:
+    if not found.family:
+        return None
+    [(_, recogniser)] = families().recognisers([found.family])
+    return recogniser if isinstance(recogniser, DatabaseFiles) else None
+
+
+def _without_clusters_below(found: Found, below: Sequence[Found]) -> list[Found]:
+    """Reduce a database folder to its deployment files, unless it has hosts."""
+    recogniser = _database(found)
+    if not (recogniser and found.path.is_dir()):
+        return [found]
+    files = [p for p in found.files.inside if p.parent == found.path and _takes(recogniser, p)]
+    own = [Found.of(found.family, ConfigFile(path)) for path in files]
+    same = [one for one in below if one.family == found.family]
+    are_clusters = all(one.is_deployment for one in own) and all(o.stands_alone for o in own + same)
+    return own if are_clusters and own + same else [found]
+
+
+def _is_host(found: Found) -> bool:
+    recogniser = _database(found)
+    return bool(recogniser and recogniser.are_of_one_host(found.files.inside))
+
+
+def _hosts_of_one_cluster(below: Sequence[Found]) -> list[Found]:
+    """Return the database hosts in the subfolders, unless each describes a cluster of its own."""
+    hosts = [*filter(_is_host, below)]
+    for family in families():
+        same = [host for host in hosts if host.family == family]
+        if len(same) > 1:
+            names = [name for host in same for name in host.nodes]
+            if any(len(host.nodes) < 2 for host in same) or len({*names}) < len(names):
+                return [host for host in hosts if _is_read_by(family, host)]
+    return []

@@ -1,0 +1,127 @@
+"""A folder with many clusters is an input, and every command finds the same clusters in it."""
+
+import json
+import shutil
+from itertools import combinations
+from pathlib import Path
+
+import pytest
+
+import quorate as api
+from quorate.analysis.inputs import read_inputs
+from tests.cli.running import quorate, refused
+from tests.cli.test_pytest_plugin import PLUGIN
+from tests.sweeping import one_in
+
+pytestmark = pytest.mark.slow
+pytest_plugins = ("pytester",)
+
+ROOT = Path(__file__).parents[2]
+EXAMPLES = {path.name: path for path in ROOT.glob("model/quorate/families/*/examples/*")}
+EXAMPLES["export.json"] = ROOT / "tests/testdata/windows/two-node-hyper-v.json"
+EXAMPLES["three.toml"] = ROOT / "proofs/clusters/three-nodes.toml"
+KINDS = (
+    *("etcd-kubernetes.yaml", "patroni-same-site", "patroni-synchronous", "etcd-three-zones"),
+    *("etcd-two-zones", "sentinel-three-hosts", "sentinel-no-persistence", "proxmox-pair"),
+    *("pacemaker-drbd.crm", "pacemaker-late-fencing.crm", "export.json", "three.toml"),
+)
+TWO_CRASHES = "survives.crash = 2\n"
+
+
+def add(example, target):
+    target.parent.mkdir(parents=True, exist_ok=True)
+    (shutil.copytree if EXAMPLES[example].is_dir() else shutil.copy)(EXAMPLES[example], target)
+    return target
+
+
+def contents(loaded):
+    return loaded.family.dump(loaded.config), loaded.supplement, [note.id for note in loaded.notes]
+
+
+@pytest.fixture
+def clusters(pytester):
+    folder = Path("clusters")
+    add("corosync-three-nodes.conf", folder / "lab" / "corosync.conf")
+    add("etcd-three-zones", folder / "etcd")
+    add("three.toml", folder / "sql.toml")
+    (folder / "deploy.py").write_text("raise SystemExit('this must not run')\n")
+    return folder
+
+
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        *one_in(7, [*combinations(KINDS, 2)]),
+        *((name, name) for name in ("etcd-two-zones", "sentinel-three-hosts", "patroni-same-site")),
+    ],
+)
+def test_each_cluster_is_read_as_if_it_were_alone(tmp_path, first, second):
+    paths = add(first, tmp_path / f"a-{first}"), add(second, tmp_path / f"b-{second}")
+    inputs = read_inputs([tmp_path])
+    assert not inputs.unreadable
+    assert [*map(contents, inputs.loaded)] == [contents(api.load(path)) for path in paths]
+
+
+@pytest.mark.parametrize("name", [name for name in KINDS if "." not in name])
+def test_the_only_cluster_in_a_repository_keeps_its_settings(tmp_path, name):
+    path = add(name, tmp_path / name)
+    [loaded] = read_inputs([tmp_path]).loaded
+    assert loaded.supplement == api.load(path).supplement
+
+
+def test_failures_come_first_and_then_one_line_for_each_cluster(clusters, golden):
+    (clusters / "lab.with.toml").write_text(TWO_CRASHES)
+    run = quorate("check", clusters)
+    assert run.returncode == 1
+    golden(run.stdout)
+
+
+def test_an_unreadable_cluster_fails_the_run_without_hiding_the_others(clusters):
+    (clusters / "typo.toml").write_text('node = ["A"]\nquorum.mode = "node-majority"\n')
+    run = quorate("check", clusters, "--json", "--junit", "out.xml")
+    assert (run.returncode, len(json.loads(run.stdout))) == (2, 3)
+    assert "typo.toml:1" in run.stderr
+    assert 'failures="1"' in Path("out.xml").read_text().splitlines()[1]
+
+
+def test_a_settings_file_without_a_cluster_is_an_error(clusters):
+    (clusters / "old-name.with.toml").write_text(TWO_CRASHES)
+    inputs = read_inputs([clusters])
+    assert ([*map(str, inputs.unreadable)], len(inputs.loaded)) == (
+        ["clusters/old-name.with.toml"],
+        3,
+    )
+
+
+def test_hosts_that_contradict_each_other_are_not_checked_separately(clusters):
+    file = min(add("patroni-synchronous", clusters / "pg").rglob("patroni.yml"))
+    file.write_text(file.read_text().replace("scope: ", "scope: other-"))
+    inputs = read_inputs([clusters])
+    assert ([*map(str, inputs.unreadable)], len(inputs.loaded)) == (["clusters/pg"], 3)
+
+
+def test_compare_does_not_pick_one_of_several_clusters(clusters):
+    assert "several clusters" in refused(quorate("compare", clusters, clusters / "sql.toml"))
+
+
+def test_every_command_finds_the_same_clusters(clusters, pytester):
+    (clusters / "deploy.py").unlink()
+    names = {one.config.name for one in read_inputs([clusters]).loaded}
+    assert len(names) == 3
+    assert {one.name for one in api.audit(clusters, output="audit").clusters} == names
+    assert {one.name for one in api.review(clusters, output="review").clusters} == names
+    items, _ = pytester.inline_genitems(*PLUGIN, "clusters")
+    assert {item.parent.loaded.config.name for item in items} == names
+
+
+@pytest.mark.parametrize("suffix", [".with.toml", ".more.toml"])
+def test_the_settings_of_a_windows_export_are_never_ignored_silently(pytester, suffix):
+    export, settings = add("export.json", Path("hv/hv.json")), Path(f"hv/hv{suffix}")
+    settings.write_text(TWO_CRASHES)
+    assert "unused-supplement" in [note.id for note in api.load(export).notes]
+    for arguments in (["."], ["hv"], [settings, export]):
+        assert [one.supplement for one in read_inputs(arguments).loaded] == [str(settings)]
+    assert api.audit(".", output="out").exit_code == 1
+    for arguments in (["hv"], [export], [export, settings]):
+        items, _ = pytester.inline_genitems(*PLUGIN, *arguments)
+        assert [item.name for item in items].count("survives-crash(2)") == 1
