@@ -75,7 +75,8 @@ def test_every_command_states_a_condition(folder):
 @pytest.mark.parametrize("other", ["databases/two-sentinels", "demo"])
 def test_a_second_cluster_in_the_folder_prevents_a_pass_until_it_is_accepted(folder, other):
     shutil.copytree(PROOFS / other, folder, dirs_exist_ok=True)
-    for command in ("check", "advise", "availability"):
+    assert quorate("check", folder).returncode == 1  # It checks the other cluster, which fails.
+    for command in ("advise", "availability"):
         assert quorate(command, folder).returncode == 3, command
     assert crash(folder).exit_code == 3
     (folder / "lab.with.toml").write_text('[[accept]]\nnote = "other-cluster"\nreason = "known"\n')

@@ -40,7 +40,7 @@ def contents(loaded):
 
 @pytest.fixture
 def clusters(pytester):
-    folder = Path("clusters")
+    folder = pytester.mkdir("clusters").relative_to(pytester.path)
     add("corosync-three-nodes.conf", folder / "lab" / "corosync.conf")
     add("etcd-three-zones", folder / "etcd")
     add("three.toml", folder / "sql.toml")

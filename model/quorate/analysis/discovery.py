@@ -192,13 +192,13 @@ def _combined(whole: Found, own: list[Found], below: list[Found]) -> list[Found]
     elif len(parts) == 1 and {*named_after(whole.path)} - {*named_after(parts[0].path)}:
         return [whole]  # Read alone, the part would lack the folder's settings.
     database = next((one for one in own if one.path == whole.path and _database(one)), None)
-    if hosts := [] if database else _hosts_of_one_cluster(below):
-        database = Found.of(hosts[0].family, whole.files)
+    if not database and (family := _family_of_hosts(below)):
+        database = Found.of(family, whole.files)
     if database:
         # If the hosts contradict each other, checking each one alone would hide that error.
-        read = (part for part in parts if _is_read_by(database.family, part))
-        hosts = hosts or [part for part in read if part is database or not part.stands_alone]
-        return [database, *(part for part in parts if part not in hosts)]
+        hosts = [one for one in below if not one.stands_alone]
+        read = [one for one in own + hosts if _is_read_by(database.family, one)]
+        return [database, *(part for part in parts if part not in read)]
     return [_unless_continued(part, own) for part in own] + below
 
 
@@ -299,13 +299,13 @@ def _is_host(found: Found) -> bool:
     return bool(recogniser and recogniser.are_of_one_host(found.files.inside))
 
 
-def _hosts_of_one_cluster(below: Sequence[Found]) -> list[Found]:
-    """Return the database hosts in the subfolders, unless each describes a cluster of its own."""
+def _family_of_hosts(below: Sequence[Found]) -> str | None:
+    """Return the family of the hosts in the subfolders, unless each is of a different cluster."""
     hosts = [*filter(_is_host, below)]
     for family in families():
         same = [host for host in hosts if host.family == family]
         if len(same) > 1:
             names = [name for host in same for name in host.nodes]
             if any(len(host.nodes) < 2 for host in same) or len({*names}) < len(names):
-                return [host for host in hosts if _is_read_by(family, host)]
-    return []
+                return family
+    return None

@@ -56,7 +56,9 @@ def cluster_lines(reports: Sequence[Report]) -> Iterator[str]:
         yield coloured(labelled(report.mark.value, f"{name:{width}}  {report.tally}"))
         for label, text in replace(report, caveat="").remarks():
             yield flowing(labelled("", f"  {label} {text}" if label else f"  {text}"))
-    yield from map(flowing, dict.fromkeys(report.caveat for report in reports if report.caveat))
+    for caveat in dict.fromkeys(report.caveat for report in reports if report.caveat):
+        places = [str(report.place) for report in reports if report.caveat == caveat]
+        yield flowing(escaped(f"For {some(places)}: {caveat}"))
 
 
 def remark_lines(report: Report) -> Iterator[str]:
