@@ -187,7 +187,7 @@ def test_help_does_not_load_z3():
 
 def test_check_does_not_load_the_other_commands():
     modules = modules_after("from quorate.cli import main; main(['check', '--help'])")
-    loaded = {"quorate.analysis", "quorate.analysis.check", "quorate.analysis.loading"}
+    loaded = {f"quorate.analysis{name}" for name in ("", ".check", ".inputs", ".loading")}
     assert within("quorate.analysis", modules) == loaded
 
 
