@@ -33,6 +33,8 @@ if TYPE_CHECKING:
 SUFFIXES = {".toml", ".json"}
 """Files that are collected whatever is in them, so that a mistake in one is reported."""
 
+_IN_FOLDERS = {".toml", ".zip", ".yaml", ".yml"}
+"""Files that may describe a cluster without any of the words below."""
 _CLUSTER = re.compile(
     rb"(?i)corosync|pacemaker|totem|quorum|nodelist|<cib|primitive |stonith|pcs |pve|cib\.xml|"
     rb"(?:storage|resources)\.cfg|(?:get|new)-cluster|nodeweight|etcd|peerURLs|started[, |]|"
@@ -203,7 +205,7 @@ class _Finder:
 
     def _is_in_asked_folder(self, path: Path) -> bool:
         is_asked = self._named_folder(path) or any(map(self._matches, path.parents[:2]))
-        return bool(is_asked) and (path.suffix in {".toml", ".zip"} or _looks_like_cluster(path))
+        return bool(is_asked) and (path.suffix in _IN_FOLDERS or _looks_like_cluster(path))
 
     def _around(self, path: Path) -> _Found | None:
         """Return the cluster that includes a file, which may lie some levels below its folder."""

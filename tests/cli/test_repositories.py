@@ -9,7 +9,7 @@ import pytest
 
 import quorate as api
 from quorate.analysis.inputs import read_inputs
-from tests.cli.running import quorate, refused
+from tests.cli.running import posix_only, quorate, refused
 from tests.cli.test_pytest_plugin import PLUGIN
 from tests.sweeping import one_in
 
@@ -125,3 +125,48 @@ def test_the_settings_of_a_windows_export_are_never_ignored_silently(pytester, s
     for arguments in (["hv"], [export], [export, settings]):
         items, _ = pytester.inline_genitems(*PLUGIN, *arguments)
         assert [item.name for item in items].count("survives-crash(2)") == 1
+
+
+@pytest.mark.parametrize(
+    ("outer", "inner", "name"),
+    [
+        ("etcd-two-zones", "etcd-three-zones", "staging"),
+        ("sentinel-no-persistence", "sentinel-three-hosts", "staging"),
+        ("proxmox-pair", "corosync-split-brain.conf", "lab.conf"),
+    ],
+)
+def test_a_cluster_in_the_folder_of_another_changes_neither(tmp_path, outer, inner, name):
+    folder = add(outer, tmp_path / "prod")
+    alone = [api.load(folder), api.load(add(inner, folder / name))]
+    found = read_inputs([folder]).loaded
+    assert [one.family.layout(one.config) for one in found] == [
+        one.family.layout(one.config) for one in alone
+    ]
+
+
+def test_configuration_and_status_in_two_folders_are_one_cluster(tmp_path):
+    hosts, status = add("etcd-three-zones", tmp_path / "c/hosts"), tmp_path / "c/status"
+    status.mkdir()
+    for file in [*hosts.glob("*.txt")]:
+        shutil.move(file, status)
+    audit = api.audit(tmp_path / "c", output=tmp_path / "out")
+    assert (len(audit.clusters), audit.exit_code) == (1, 0)
+
+
+def test_a_backup_is_not_a_second_cluster(clusters):
+    add("corosync-split-brain.conf", clusters / "lab/corosync.conf.bak")
+    assert len(read_inputs([clusters]).loaded) == 3
+
+
+def test_the_settings_file_next_to_a_repository_is_not_ignored(clusters):
+    Path("clusters.with.toml").write_text(TWO_CRASHES)
+    assert [*map(str, read_inputs([clusters]).unreadable)] == ["clusters.with.toml"]
+
+
+@posix_only
+def test_links_are_followed_unless_they_loop_and_a_broken_one_is_an_error(clusters):
+    add("three.toml", clusters / ".releases/cluster.toml")
+    for name, target in {"prod": ".releases", "loop": "..", "gone": "nowhere"}.items():
+        (clusters / name).symlink_to(target)
+    inputs = read_inputs([clusters])
+    assert ([*map(str, inputs.unreadable)], len(inputs.loaded)) == (["clusters/gone"], 4)

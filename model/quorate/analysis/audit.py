@@ -134,7 +134,7 @@ class AuditStore:
         # A reader may also use files in subfolders, which show in the configuration and its notes.
         read = loaded.family.dump(loaded.config), [note.text for note in loaded.notes]
         digest = hashlib.sha256(ascii(read).encode())
-        for path in (*(inside or [file.path]), *file.others, *supplement):
+        for path in filter(Path.is_file, (*inside, file.path, *file.others, *supplement)):
             content = path.read_bytes()
             name = str(path.relative_to(file.path)) if file.path in path.parents else path.name
             digest.update(f"{name!r} {len(content)} ".encode("utf-8", "backslashreplace"))

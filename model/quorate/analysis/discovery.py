@@ -8,8 +8,9 @@ are never run.
 import os
 import re
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
+from itertools import permutations
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -19,13 +20,21 @@ from quorate.checker.failures import what_and_where
 from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.installed import families
 from quorate.checker.layout import Mappable
-from quorate.checker.settings_files import is_settings_file, named_after
+from quorate.checker.settings_files import is_settings_file, named_after, settings_of
 from quorate.errors import InputError, Place
 from quorate.families import BUILT_ON
-from quorate.families.deployment.recognition import COMPOSE, DatabaseFiles, own_entries, text_of
+from quorate.families.deployment.recognition import (
+    COMPOSE,
+    DatabaseFiles,
+    files_below,
+    own_entries,
+    text_of,
+)
 from quorate.families.deployment.sources import entry_points, source_of
 from quorate.families.pacemaker.recognition import cibs_in
 
+_COPY = re.compile(r"(?i)(?:~|\.(?:bak|old|orig|rpmsave|rpmnew|dpkg-\w+|j2|erb|tmpl))$")
+"""Backups and templates are not clusters."""
 _SCRIPTS = {".sh", ".ps1"}
 _CLUSTER_COMMAND = re.compile(r"(?i)\b(?:pcs |crm |(?:Add|Set|Remove)-Cluster)")
 
@@ -34,14 +43,14 @@ _CLUSTER_COMMAND = re.compile(r"(?i)\b(?:pcs |crm |(?:Add|Set|Remove)-Cluster)")
 class Found:
     """A cluster of the named `family`, which is read when it is first needed.
 
-    `parts` are the configurations in a folder that is read as one cluster.
+    If a folder is read as one cluster, `whole` is that folder, and `parts` were found in it.
     """
 
     family: str
     files: ConfigFile
     read: Callable[[], Loaded[Any]]
     parts: Sequence["Found"] = ()
-    already_read: Loaded[Any] | None = None
+    whole: "Found | None" = None
 
     @classmethod
     def of(cls, family: str, files: ConfigFile) -> "Found":
@@ -62,7 +71,7 @@ class Found:
     def outcome(self) -> Loaded[Any] | InputError:
         """The cluster, or the reason why it cannot be read."""
         try:
-            return self.already_read or self.read()
+            return self.whole.outcome if self.whole else self.read()
         except InputError as error:
             return error
         except Exception as error:  # A bug in one reader must not hide the other clusters.
@@ -89,6 +98,9 @@ class Found:
         sources = (source_of(text_of(path)) for path in self.files.inside or [self.path])
         return any(source and source.kind == COMPOSE for source in sources)
 
+    def is_at_top_of(self, folder: Path) -> bool:
+        return folder == (self.path if self.path.is_dir() else self.path.parent)
+
     @cached_property
     def stands_alone(self) -> bool:
         """Whether the files describe a cluster, rather than one of its hosts."""
@@ -102,15 +114,13 @@ class Scan:
     root: Path
     output: Path | None = None
     _files: list[Path] = field(default_factory=list)
-    _visited: set[Path] = field(default_factory=set)
 
     @cached_property
     def clusters(self) -> list[Found]:
-        """The clusters by path. A settings file that none of them reads is listed as unreadable."""
+        """The clusters by path, and an unreadable entry for each file that may hide a mistake."""
         found = self._search(self.root)
-        reason = "this settings file belongs to no cluster; give it the name of its cluster"
-        unused = (p for p in self._files if is_settings_file(p) and not _is_used(p, found))
-        refused = [Found.refused(path, reason) for path in unused] if found else []
+        files = dict.fromkeys((*self._files, *named_after(self.root))) if found else {}
+        refused = [Found.refused(path, why) for path in files if (why := _objection(path, found))]
         return sorted(found + refused, key=lambda one: one.path)
 
     @property
@@ -121,7 +131,6 @@ class Scan:
         return sum(not (is_settings_file(p) or used & {p, p.parent}) for p in self._files)
 
     def _search(self, folder: Path) -> list[Found]:
-        self._visited.add(folder.resolve())
         try:
             entries = own_entries(folder, is_top=folder == self.root)
         except OSError:
@@ -129,32 +138,56 @@ class Scan:
         files = [path for path in entries if not os.path.isdir(path)]
         self._files += files
         whole = Found("", ConfigFile(folder), partial(load, folder))
-        if entry_points(folder):
-            # The other files in a checkout of a deployment tool are its templates and tests.
-            return [_instead_of([], whole)]
-        own = [*_among(folder, files)]
+        if (folder / "sos_commands").is_dir() and cibs_in(folder):
+            return [replace(whole, family="pacemaker")]  # It has thousands of unrelated folders.
+        own = [*_among(folder, [path for path in files if not _COPY.search(path.name)])]
         # The folder of a database host may also be the folder of another cluster.
         closed = [path for one in own if not _database(one) for path in one.files.subfolders]
         subfolders = (path for path in entries if path not in closed and self._is_new_folder(path))
-        return _combined(whole, own, [one for path in subfolders for one in self._search(path)])
+        below = [one for path in subfolders for one in self._search(path)]
+        if (inventories := entry_points(folder)) and not any(map(entry_points, entries)):
+            return _in_checkout(whole, inventories, own + below)
+        return _combined(whole, own, below)
 
     def _is_new_folder(self, path: Path) -> bool:
         if not os.path.isdir(path):
             return False
-        real, root = path.resolve(), self.root.resolve()
-        is_shortcut = path.is_symlink() and (real.is_relative_to(root) or root.is_relative_to(real))
-        is_output = self.output is not None and real == self.output.resolve()
-        return not (is_shortcut or is_output or real in self._visited)
+        real = path.resolve()
+        above = (parent for parent in path.parents if parent.is_relative_to(self.root))
+        is_loop = any(parent.resolve().is_relative_to(real) for parent in above)
+        return not (is_loop or (self.output and real == self.output.resolve()))
 
 
-def _is_used(settings: Path, clusters: Sequence[Found]) -> bool:
+def _objection(path: Path, clusters: Sequence[Found]) -> str | None:
+    """Return why a broken link or a settings file must not be passed over, if it is one."""
+    if not os.path.exists(path):
+        is_inside = any(path.is_relative_to((one.whole or one).path) for one in clusters)
+        return None if is_inside else "this link leads nowhere; correct it or remove it"
+    if not is_settings_file(path):
+        return None
+    users = [one for one in clusters if _uses(one, path)]
+    if not users:
+        return "this settings file belongs to no cluster; give it the name of its cluster"
+    if len(users) > 1 and any(one.loaded and one.path == path.parent for one in users):
+        return "this settings file would apply to two clusters; give each cluster its own folder"
+    return None
+
+
+def _uses(cluster: Found, settings: Path) -> bool:
     """Whether a cluster reads the settings file, or may read it once its errors are corrected."""
-    return any(
-        one.loaded.supplement == Place.of(settings).source
-        if one.loaded
-        else one.path in settings.parents or settings in named_after(one.path)
-        for one in clusters
-    )
+    if cluster.loaded:
+        return cluster.loaded.supplement == Place.of(settings).source
+    return cluster.path in settings.parents or settings in named_after(cluster.path)
+
+
+def _in_checkout(whole: Found, inventories: Sequence[Path], parts: Sequence[Found]) -> list[Found]:
+    """Return the clusters in a checkout of a deployment tool, without its templates and tests."""
+    own = [one for one in parts if {one.path, *one.files.inside} & {*inventories}]
+    others = [p for p in parts if not _database(p) or (p.stands_alone and not p.is_deployment)]
+    if whole.loaded:
+        # The other clusters are checked too, so this reading need not doubt them.
+        return [Found.of(whole.loaded.family.name, whole.files), *others]
+    return [*(own if len(own) > 1 else [whole]), *others]
 
 
 def _among(folder: Path, files: Sequence[Path]) -> Iterator[Found]:
@@ -180,26 +213,44 @@ def _combined(whole: Found, own: list[Found], below: list[Found]) -> list[Found]
     """Return a folder's clusters, given those among its `own` files and those in its subfolders."""
     parts = own + below
     if not parts or ([one.path for one in parts] == [whole.path] and not parts[0].is_deployment):
-        return parts
-    named = parts
-    own = [one for part in own for one in _without_clusters_below(part, below)]
-    parts = own + below
+        return [replace(part, read=whole.read) for part in parts]
+    named, parts = parts, _with_hosts_joined(whole.path, own, below)
     if whole.loaded:
         notes = whole.loaded.notes_as_accepted()
         accepts_others = any(note.id == "other-cluster" and note.accepted for note in notes)
-        if all((accepts_others and p in own) or _covers(whole, p, parts) for p in parts):
+        if all((accepts_others and p not in below) or _covers(whole, p, parts) for p in parts):
             return [_instead_of(named, whole)]
-    elif len(parts) == 1 and {*named_after(whole.path)} - {*named_after(parts[0].path)}:
-        return [whole]  # Read alone, the part would lack the folder's settings.
-    database = next((one for one in own if one.path == whole.path and _database(one)), None)
-    if not database and (family := _family_of_hosts(below)):
-        database = Found.of(family, whole.files)
-    if database:
-        # If the hosts contradict each other, checking each one alone would hide that error.
-        hosts = [one for one in below if not one.stands_alone]
-        read = [one for one in own + hosts if _is_read_by(database.family, one)]
-        return [database, *(part for part in parts if part not in read)]
-    return [_unless_continued(part, own) for part in own] + below
+    elif len(parts) == 1:
+        if not all(_uses(parts[0], settings) for settings in named_after(whole.path)):
+            return [whole]  # Read alone, the part would lack the folder's settings.
+    elif len({part.family for part in parts}) == 1 and _database(parts[0]):
+        pairs = permutations(parts, 2)
+        if not any(_are_apart(whole, *pair) for pair in pairs):
+            return [whole]  # Checking the sites separately would hide their contradiction.
+    return [_unless_continued(part, own) if part in own else part for part in parts]
+
+
+def _with_hosts_joined(folder: Path, own: list[Found], below: list[Found]) -> list[Found]:
+    """Replace a database's hosts and loose files by one part, without the clusters beside them."""
+    own = [one for part in own for one in _without_clusters_below(part, below)]
+    claims = (one.family for one in own if one.path == folder and _database(one))
+    if not (family := next(claims, None) or _family_of_hosts(below)):
+        return own + below
+    joined = [one for one in (*own, *filter(_is_host, below)) if _is_read_by(family, one)]
+    others = [one for one in own + below if one not in joined]
+    nested = [one.path for one in others if one in below and _database(one)]
+    files = [
+        p for p in files_below(folder) if p.is_file() and not any(map(p.is_relative_to, nested))
+    ]
+    database = Found.of(family, ConfigFile(folder, inside=(*files,)))
+    if nested and (recogniser := _database(database)):
+        first, *rest = [*filter(recogniser.reads, files)] or [folder]
+
+        def read() -> Loaded[Any]:
+            return read_config(family, ConfigFile(first, settings_of(folder), (*rest,)))
+
+        database = replace(database, read=read)
+    return [database, *others]
 
 
 def _unless_continued(part: Found, neighbours: Sequence[Found]) -> Found:
@@ -215,31 +266,33 @@ def _unless_continued(part: Found, neighbours: Sequence[Found]) -> Found:
 def _instead_of(parts: Sequence[Found], whole: Found) -> Found:
     """Return a folder as one cluster. Audits and pytest know it by the name of its only part."""
     named = parts if len(parts) == 1 else [part for part in parts if part.path == whole.path]
-    if not (loaded := whole.loaded):
-        return whole
-    return Found(loaded.family.name, (named or [whole])[0].files, whole.read, parts, loaded)
+    assert whole.loaded
+    return Found(whole.loaded.family.name, (named or [whole])[0].files, whole.read, parts, whole)
 
 
 def _covers(whole: Found, part: Found, parts: Sequence[Found]) -> bool:
     """Whether reading the whole folder leaves nothing of one of its `parts` unchecked."""
     assert whole.loaded
-    family, is_at_top = whole.loaded.family.name, whole.path in (part.path, part.path.parent)
+    family, is_at_top = whole.loaded.family.name, part.is_at_top_of(whole.path)
     if part.path.suffix == ".toml":
         return not is_cluster_file(part.path)
     settings = {Place.of(path).source for path in named_after(part.path)}
+    if part.whole and part.loaded and part.loaded.supplement:
+        settings.add(part.loaded.supplement)
     if not _is_read_by(family, part) or settings - {whole.loaded.supplement}:
         return False
     if part.path == whole.path:
         return True
-    is_at_top = is_at_top and not part.path.is_dir()
     if _database(part):
-        others = (one for one in parts if one is not part)
-        return not (part.stands_alone and any(_are_apart(whole, part, one) for one in others))
+        others = (one for one in parts if one is not part and one.stands_alone)
+        is_cluster = part.stands_alone or (part.is_deployment and part.family != family)
+        return not (is_cluster and any(_are_apart(whole, part, one) for one in others))
     if family == "pacemaker" and any(cib.parent != whole.path for cib in cibs_in(whole.path)):
         return part.nodes <= whole.nodes  # A support archive has a copy from each node.
     rivals = [one for one in parts if one.family == part.family]
     if len(rivals) == 1:
-        return is_at_top or bool(part.nodes and part.nodes <= whole.nodes)
+        is_same = part.nodes <= whole.nodes
+        return (is_same or part.family == family) if is_at_top else is_same and bool(part.nodes)
     configurations = [one for one in rivals if one.path.suffix.lower() not in _SCRIPTS]
     if family in {"pacemaker", "corosync"} and part in configurations:
         # These readers take one file and skip the others.
@@ -248,19 +301,23 @@ def _covers(whole: Found, part: Found, parts: Sequence[Found]) -> bool:
 
 
 def _are_apart(whole: Found, part: Found, other: Found) -> bool:
-    """Whether two parts are different databases, which the reader would merge or skip."""
-    if other.is_compose and whole.path in (other.path, other.path.parent):
-        # The reader accounts for the files that the project mounts, and for its variants.
-        return part.is_deployment and part.path.is_dir()
-    if other.path == whole.path or not other.stands_alone:
-        return False
-    if _settings(other) == _settings(whole):
-        return not (part.is_compose and part.path.is_file())
+    """Whether two parts are different databases, rather than two sites or views of one."""
+    for project, beside in ((part, other), (other, part)):
+        if whole.loaded and project.is_compose and project.is_at_top_of(whole.path):
+            # The reader accounts for the files that the project mounts, and for its variants.
+            return beside.is_deployment and not beside.is_at_top_of(whole.path)
     if part.family != other.family:
-        return False
-    names, other_names = ({p.relative_to(f.path) for p in f.files.inside} for f in (part, other))
-    if part.nodes & other.nodes:
-        return bool(names & other_names) or (part.is_deployment and other.is_deployment)
+        is_nested_deployment = other.is_deployment and not other.is_at_top_of(whole.path)
+        return is_nested_deployment or _settings(other) == _settings(whole)
+    recogniser = _database(part)
+    assert recogniser
+    if part.is_deployment and other.is_deployment:
+        return True
+    if not recogniser.are_of_one([*part.files.inside, *other.files.inside]):
+        return True
+    if part.nodes & other.nodes or not (part.nodes and other.nodes):
+        names = [{path.relative_to(f.path) for path in f.files.inside} for f in (part, other)]
+        return bool(names[0] & names[1])
     # The sites of a Patroni cluster need not mention each other's members.
     return part.family != "patroni" or part.is_deployment or other.is_deployment
 

@@ -129,7 +129,7 @@ class DatabaseFiles(Recogniser):
             return bool(re.search(self.in_compose, re.sub("#.*", "", text), re.IGNORECASE))
         return any(_line(self.signs[kind], text) for kind in self.telling)
 
-    def _are_of_one(self, paths: Sequence[Path]) -> bool:
+    def are_of_one(self, paths: Sequence[Path]) -> bool:
         texts = [*map(text_of, paths)]
         for identity in self.identities:
             if len({found[1] for text in texts if (found := _line(identity, text))}) > 1:
@@ -156,7 +156,7 @@ class DatabaseFiles(Recogniser):
 
     def together(self, paths: Sequence[Path]) -> Iterable[Sequence[Path]]:
         own = [path for path in paths if self.kind_of(text_of(path))]
-        is_cluster = len(own) > 1 and any(map(self._tells, own)) and self._are_of_one(own)
+        is_cluster = len(own) > 1 and any(map(self._tells, own)) and self.are_of_one(own)
         return [own] if is_cluster else []
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
@@ -173,7 +173,7 @@ class DatabaseFiles(Recogniser):
             below.setdefault(folder / path.relative_to(folder).parts[0], []).append(path)
         has_project = bool(self._deployments(own[len(at_top) :]))
         are_hosts = len(below) > 1 and not any(map(are_of_several_hosts, below.values()))
-        is_one = (at_top or are_hosts) and not has_project and self._are_of_one(own)
+        is_one = (at_top or are_hosts) and not has_project and self.are_of_one(own)
         if not (is_one and any(map(self._tells, own))):
             return [ConfigFile(path) for path in at_top if self._tells(path)]
         read = tuple(filter(os.path.isfile, [*inside, folder / ".env"]))
