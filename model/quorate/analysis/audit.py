@@ -68,7 +68,7 @@ def audit(
             "there is no such folder; specify a folder that contains cluster files", Place.of(root)
         )
     scan = Scan(root, target)
-    files = [one for cluster in scan.clusters for one in _with_variants(cluster)]
+    files = [one for cluster in scan.clusters for one in _with_variants(cluster.innermost)]
     if not files:
         raise InputError(
             "no cluster configuration was found under this folder; run quorate check FILE to see "

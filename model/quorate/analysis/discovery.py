@@ -98,6 +98,13 @@ class Found:
         sources = (source_of(text_of(path)) for path in self.files.inside or [self.path])
         return any(source and source.kind == COMPOSE for source in sources)
 
+    @property
+    def innermost(self) -> "Found":
+        """The only part of a folder that adds nothing to it, or else this cluster."""
+        if len(self.parts) == 1 and _reading(self.parts[0]) == _reading(self):
+            return self.parts[0].innermost
+        return self
+
     def is_at_top_of(self, folder: Path) -> bool:
         return folder == (self.path if self.path.is_dir() else self.path.parent)
 
@@ -326,6 +333,11 @@ def _settings(found: Found) -> str | None:
     """Return the configuration as text, without a name that comes from the path."""
     loaded = found.loaded
     return loaded.family.dump(loaded.config).replace(loaded.config.name, "", 1) if loaded else None
+
+
+def _reading(found: Found) -> object:
+    loaded = found.loaded
+    return loaded and (_settings(found), loaded.supplement, [note.id for note in loaded.notes])
 
 
 def _is_read_by(family: str, part: Found) -> bool:
