@@ -108,7 +108,7 @@ CASES = {
             replications=TO_C,
         ),
         "comes-back-after-crash(2) of vm:1",
-        "ends in the state error",
+        "can fail to start on a (HA state error)",
     ),
     "no lower priority is tried": (
         config(3, vm(1, "a"), vm(2, "b"), prefers(1, a=0, b=0), apart(1, 2)),

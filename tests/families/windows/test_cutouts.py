@@ -7,7 +7,7 @@ import pytest
 from quorate.drawing.dot import EDGE, Area
 from quorate.drawing.layout import svg
 from quorate.drawing.shapes import Words
-from quorate.families.windows.review.builder import step_details
+from quorate.families.windows.review.builder import GroupsExplanation, step_details
 from tests.families.windows.runs import drawn, names, recorded
 from tests.sweeping import one_in
 
@@ -30,6 +30,9 @@ def test_each_moment_is_shown_where_its_caption_stands(name: str) -> None:
     """The part for a moment contains its number and no other."""
     explanation = recorded(name)
     details = step_details(explanation)
+    if isinstance(explanation, GroupsExplanation) and not explanation.steps:
+        assert not details  # A mistake in the configuration needs no step, so it has no moments.
+        return
     assert len(details) == len(explanation.outline().steps) == len(explanation.data()["steps"])
     size = re.search(r'viewBox="0.00 0.00 ([\d.]+) ([\d.]+)"', svg(explanation.picture()))
     assert size is not None

@@ -67,12 +67,18 @@ NO_MEMBER = "Only A1, A2 and B1 can reach the quorum disk, so no other node can 
             ({"members": NO_B2, "owners": NO_B1}, NO_MEMBER),
             ({"members": NO_B2, "owners": NO_B1, "data": "D"}, NO_MEMBER),
             ({"members": NO_B2, "paths": NO_B1}, NO_MEMBER),
-            ({"keepers": ["A1"], "data": "D"}, "no copy of D. Only A1 may own H, which has D."),
+            (
+                {"keepers": ["A1"], "data": "D"},
+                "no copy of D. Only A1 may own H, which contains D.",
+            ),
             (
                 {"keepers": ["A1"], "more": AFTER_H},
                 "G cannot start: it waits for H, which cannot run",
             ),
-            ({"owners": NO_B2, "more": APART}, "G could run only on B1, beside H."),
+            (
+                {"owners": NO_B2, "more": APART},
+                "G could run only on B1, which violates its anti-affinity with H.",
+            ),
         ],
     ),
 )

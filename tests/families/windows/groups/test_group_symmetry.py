@@ -172,7 +172,22 @@ def test_the_system_at_places_does_the_same_from_any_state(cluster, chance):
     """Also if nodes are in other places than in the file, which no text shows."""
     for claims in _by_system(claims_about_groups(cluster)):
         mutated = {_shape(c): c for c in claims_about_groups(_shape(claims[0]).cluster)}
+        # The twin's resources have lost their programs, so it may infer other dependencies.
+        for claim in (claim for claim in claims if claim.name == "usual-dependencies"):
+            mutated[_shape(claim)] = _at_places(claim)
         _do_the_same(claims, [mutated[_shape(claim)] for claim in claims], chance)
+
+
+def _at_places(claim):
+    shape = _shape(claim)
+    return replace(
+        claim,
+        scenario=replace(claim.scenario, cluster=shape.cluster, assumptions=shape.assumptions),
+        make_property=replace(claim.make_property, group=shape.about),
+        make_cover=replace(claim.make_cover, group=shape.about),
+        path=shape.path,
+        shown_along=shape.shown_along,
+    )
 
 
 def _do_the_same(claims, mutated, chance):
