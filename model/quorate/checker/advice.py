@@ -62,6 +62,8 @@ class Repair:
     changes_promise: bool = False
     diff: str = ""
     is_summarised: bool = False
+    edits: tuple[Edit[Any], ...] = field(default=(), compare=False)
+    """The family's edits behind the `decisions`. An `Adviser` has none."""
 
     @property
     def shows_diff(self) -> bool:
@@ -467,6 +469,7 @@ def _repair(
         unsettled=unsettled(comparison.after),
         diff="".join(f"{line}\n" for line in diff),
         is_summarised=True,
+        edits=tuple(edits),
     )
 
 

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from quorate.checker.claim import Expectation
 from quorate.checker.comparison import Differences
@@ -26,6 +26,9 @@ from quorate.report.findings import Report, report_schema
 from quorate.report.text.results import summary
 from quorate.report.text.specs import are_of_specs
 from quorate.text import escaped
+
+if TYPE_CHECKING:
+    from quorate.checker.advice import Advice
 
 
 @dataclass
@@ -55,6 +58,8 @@ class Checked:
     differences: Sequence[Differences] = ()
     complete: bool = True
     written: Written = field(default_factory=Written)
+    advice: "Advice | None" = field(default=None, kw_only=True)
+    """The result of the search for a fix, if there was one."""
 
     @property
     def name(self) -> str:
