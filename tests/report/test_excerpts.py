@@ -1,0 +1,82 @@
+"""Reports quote the line of a failure, but never one that may contain a secret."""
+
+import os
+from pathlib import Path
+
+import pytest
+
+from quorate.errors import Place
+from quorate.report.excerpts import excerpt
+
+
+def _quoted(folder: Path, text: str, line: int, encoding: str = "utf-8") -> list[str]:
+    (folder / "input").write_bytes(text.encode(encoding))
+    return excerpt(Place(str(folder / "input"), line))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "cp1252"])
+def test_a_line_is_numbered_and_underlined(tmp_path: Path, encoding: str) -> None:
+    lines = _quoted(tmp_path, '\tsite = "Köln"  # ask Kim\r\nvotes = 1\r\n', 1, encoding)
+    assert lines == ['  1 | site = "Köln"', "    | ^^^^^^^^^^^^^"]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "requirepass hunter2",
+        "masterauth hunter2",
+        "sentinel auth-pass main hunter2",
+        "user app on >hunter2 ~* +@all",
+        "url: postgres://app:hunter2@db1/app",
+        "url: https://example.org/witness?code=hunter2",
+        "primitive p stonith:fence_apc \\\n  params ip=192.0.2.1 community=hunter2",
+        "pcs stonith create p fence_own magic=hunter2",
+        '<nvpair id="a" name="passwd" value="hunter2"/>',
+        '<nvpair name="passwd"\nvalue="hunter2"/>',
+        "<a><b>hunter2</b></a>",
+        '{"ttl":30,"magic":"hunter2"}',
+        "environment: [TTL=30, MAGIC=hunter2]",
+        "- REDIS_PASSWORD=hunter2",
+        "- name: DB_PW\n  value: hunter2",
+        "- value: hunter2\n  name: DB_PASSWORD",
+        "- --requirepass\n\n# from the vault\n- hunter2",
+        '"--requirepass",\n"hunter2", "--appendonly"',
+        "password: >\n  one line\n  and hunter2",
+        "passwords:\n- one\n- two\n- hunter2",
+        "redis-server --requirepass \\\nhunter2 --appendonly no",
+        "command: redis-cli -a hunter2 ping",
+        "command: mysql -phunter2",
+        "appendonly no  # hunter2",
+        "Set-ClusterQuorum -CloudWitness -AccessKey hunter2",
+        "blob: hunter2AbCdEfGhIjKlMnOpQrStUvWxYz==",
+        pytest.param("hunter2 " * 100_000, id="huge"),
+    ],
+)
+def test_a_secret_is_never_quoted(tmp_path: Path, text: str) -> None:
+    line = text.partition("hunter2")[0].count("\n") + 1
+    assert "hunter2" not in "".join(_quoted(tmp_path, text, line))
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "appendonly no",
+        "synchronous_mode: false",
+        '{ name = "HV1", site = "East" },',
+        'params ip=192.0.2.100 pcmk_host_map="db1:1;db2:2" pcmk_delay_base="db1:90s"',
+    ],
+)
+def test_a_setting_beside_a_secret_is_quoted(tmp_path: Path, line: str) -> None:
+    assert _quoted(tmp_path, f"requirepass hunter2\n{line}\n", 2)[0] == f"  2 | {line}"
+
+
+def test_invisible_characters_are_escaped(tmp_path: Path) -> None:
+    assert _quoted(tmp_path, "site \x07\u202e", 1)[0] == r"  1 | site \x07\u202e"
+
+
+def test_only_existing_lines_of_regular_files_are_quoted(tmp_path: Path) -> None:
+    assert not _quoted(tmp_path, "one line", 2)
+    if hasattr(os, "mkfifo"):
+        os.mkfifo(tmp_path / "pipe")
+    for name in ("pipe", "missing", ""):
+        assert not excerpt(Place(str(tmp_path / name), 1))
