@@ -21,6 +21,7 @@ from quorate.report.files.labels import Called, always, labels
 from quorate.report.files.output import ArtifactWriter
 from quorate.report.files.renderer import renderer
 from quorate.report.reports import Checked, CheckReport
+from quorate.report.text.specs import are_of_specs
 
 Show: TypeAlias = Callable[[str], object]
 """A callback that receives a progress line about once a second, and an empty line at the end."""
@@ -103,7 +104,7 @@ def check_each(
                 notes = unneeded_guards(selection, checked.results, limits, Progress(progress))
                 noted = replace(checked.loaded, notes=(*checked.loaded.notes, *notes))
                 checked = replace(checked, loaded=noted)
-            yield checked
+            yield with_fix(checked, limits, progress)
 
 
 def check_titles(loaded: Loaded[Any], titles: Set[str]) -> Checked:
@@ -113,7 +114,19 @@ def check_titles(loaded: Loaded[Any], titles: Set[str]) -> Checked:
         selection = replace(selection, only=frozenset(titles))
     with renderer(wanted=False) as render:
         writer = ArtifactWriter(None, render)
-        return check_loaded(loaded, selection, None, Progress(), writer, always(""))
+        return with_fix(check_loaded(loaded, selection, None, Progress(), writer, always("")))
+
+
+def with_fix(checked: Checked, limits: Limits | None = None, progress: Show = ignore) -> Checked:
+    """If a cluster fails, add the first verified fix as `advice`, or why none was found."""
+    loaded, results = checked.loaded, checked.results
+    fails = any(result.is_claim and result.as_expected is False for result in results)
+    if not fails or loaded.family is CLAIM_FILES or are_of_specs(results):
+        return checked
+    from quorate.checker.advice import first_fix  # noqa: PLC0415 - a pass needs no advice
+
+    advice = first_fix(loaded, results, limits or Limits(), Progress(progress))
+    return replace(checked, advice=advice)
 
 
 def check_loaded(  # noqa: PLR0917 - what, how far, where to

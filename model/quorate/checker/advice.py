@@ -4,11 +4,13 @@ import difflib
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
-from time import monotonic
+from math import inf
 from typing import Any, Protocol, TypeAlias, runtime_checkable
 
+from quorate.checker.budget import NO_TIME, Budget
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.comparison import Comparison, by_title, changed_lines
+from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
@@ -26,8 +28,11 @@ repairs a claim."""
 MANY = 10
 """If several changes are equally small, this many are enough to choose from."""
 
+_LEAST_QUERIES, _MOST_CHECKS = 150, 4
+"""The search for a first fix may ask this many queries, or as many as this many checks would."""
+
 ALL_TRIED = "quorate tried every change that it knows, alone and in pairs"
-NO_TIME = "The search timed out before every change was tried."
+NOT_REQUIRED = "quorate searches for fixes only for the properties that a full check requires."
 NO_EDITS = "quorate has no fixes to try for this kind of file."
 
 _NOT_A_FILE = ("quorate's summary of the configuration (not your file)", "after this change")
@@ -64,6 +69,18 @@ class Repair:
     is_summarised: bool = False
     edits: tuple[Edit[Any], ...] = field(default=(), compare=False)
     """The family's edits behind the `decisions`. An `Adviser` has none."""
+    needs: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
+    """For some titles, a part of the `decisions` that is proved to repair that claim by itself.
+    Only `first_fix` looks for such parts."""
+
+    def decisions_for(self, title: str) -> tuple[str, ...]:
+        """The decisions that repair the claim with this title; none if it still fails."""
+        if title not in self.repaired:
+            return ()
+        needed = {text for own in self.repaired for text in self.needs.get(own, self.decisions)}
+        # A decision that no failing claim needs keeps the other decisions from doing harm.
+        part = self.needs.get(title, self.decisions)
+        return tuple(text for text in self.decisions if text in part or text not in needed)
 
     @property
     def shows_diff(self) -> bool:
@@ -116,7 +133,7 @@ class Advice:
     `failing` are the titles of the claims that fail now, and `undecided` those of the undecided
     promises, by reason. Those in `never_happen` are about something that cannot happen. `tried`
     says how far the search went for those that no repair helps; for some, it may have been
-    `not_finished` in time. `forgotten` is a change that no claim needs.
+    `not_finished` within its limit. `forgotten` is a change that no claim needs.
     """
 
     loaded: Loaded[Any]
@@ -163,15 +180,38 @@ class Adviser(Protocol):
         """Search for fixes, with the same arguments and result as `find_advice`."""
 
 
+def first_fix(
+    loaded: Loaded[Any], results: Sequence[Result], limits: Limits, progress: Progress
+) -> Advice:
+    """Find the repair that `find_advice` lists first, unless it promises less, with limited work.
+
+    `results` may be those of only some claims. The repair is verified against all of them.
+    """
+    unsearched = without_search(loaded, results)
+    queries = Selection(loaded.family, loaded.config, plain=True).queries()
+    required = {q.claim.title for q in queries if q.claim.expectation is not Expectation.OPEN}
+    if required.isdisjoint(unsearched.failing):
+        return replace(unsearched, tried=NOT_REQUIRED, not_finished=())
+    work = limits.first_fix_within or max(_LEAST_QUERIES, _MOST_CHECKS * len(queries))
+    limits = replace(limits, first_fix_within=work)
+    advice = attempted(find_advice, loaded, limits, results, inf, progress)
+    if isinstance(advice, Failed):
+        return replace(unsearched, tried=f"The search failed: {advice.why}.")
+    if on_request := {*unsearched.failing} - {*advice.failing}:
+        tried = f"{advice.tried} {NOT_REQUIRED}" if advice.not_helped else NOT_REQUIRED
+        return replace(advice, failing=tuple(sorted({*advice.failing, *on_request})), tried=tried)
+    return advice
+
+
 def find_advice(
     loaded: Loaded[Any],
     limits: Limits,
     known: Sequence[Result] | None = None,
-    until: float = float("inf"),
+    until: float = inf,
     progress: Progress | None = None,
 ) -> Advice:
     """Tries the family's edits, first alone, then for one failure after another, then in pairs.
-    `known` are the results of all claims, if they were decided already. The search ends at `until`,
+    `known` are the results of the claims that were decided already. The search ends at `until`,
     on the monotonic clock."""
     # No edit settles a doubt about the input, so the search compares the models without doubts.
     is_doubted = why_unproved(map(Qualifier.of, loaded.doubts)) is not None
@@ -218,49 +258,101 @@ def _search(
     if isinstance(family, Adviser):
         with progress.doing("searching for fixes"):
             return family.advise(loaded, limits, known, until)
-    results = solve(Selection(family, loaded.config), limits, progress) if known is None else known
-    advice = without_search(loaded, results)
+    budget, shared = Budget(limits.first_fix_within or inf, until), SharedAnswers(family)
+    for result in known or ():
+        shared.add(result)
+    everything = Selection(family, loaded.config)
+    if known is None or not _is_complete(everything, known):
+        known = solve(everything, limits, progress, shared=shared)
+    advice = without_search(loaded, known)
     if not has_edits(loaded) and (advice.failing or not any(family.precautions(loaded.config))):
         return replace(advice, tried=NO_EDITS, not_finished=())
-    shared = SharedAnswers(family)
-    for result in results:
-        shared.add(result)
-    decide = partial(solve, limits=limits, progress=progress, shared=shared)
+
+    def decide(selection: Selection) -> Sequence[Result]:
+        new = {query for query in selection.queries() if shared.get(query) is None}
+        results = solve(selection, limits, progress, shared=shared)
+        budget.charge(result for result in results if result.query in new)
+        return results
+
     if not advice.failing:
-        forgotten = _precaution(loaded, results, decide, until)
+        forgotten = _precaution(loaded, known, decide, budget)
         return replace(advice, tried=f"{ALL_TRIED}.", not_finished=(), forgotten=forgotten)
+    if not limits.first_fix_within:
+        return _with_repairs(advice, known, decide, budget, MANY)
+    advice = _with_repairs(advice, known, decide, budget, 1)
+    return replace(advice, repairs=tuple(_with_needs(loaded, r, decide) for r in advice.repairs))
+
+
+def _is_complete(selection: Selection, results: Sequence[Result]) -> bool:
+    """Whether the results answer exactly what solving the selection would ask."""
+    refuted = {result.claim for result in results if result.counterexample is not None}
+    asked = {query for query in selection.queries() if query.claim.unless_refuted not in refuted}
+    unmodelled = {result.query for result in selection.not_asked()}
+    return asked | unmodelled == {result.query for result in results}
+
+
+def _with_repairs(
+    advice: Advice, results: Sequence[Result], decide: _Decide, budget: Budget, most: int
+) -> Advice:
+    """The advice with up to `most` of the smallest repairs, or else with a partial one."""
+    loaded, family = advice.loaded, advice.loaded.family
     repairs, is_decided = list[Repair](), True
-    in_turn = cache(partial(_one_by_one, loaded, results, decide, until))
+    in_turn = cache(partial(_one_by_one, loaded, results, decide, budget))
     is_several = len(advice.failing) > 1
     for edits in _edited(loaded):
-        if len(repairs) == MANY or (repairs and len(edits) > len(repairs[0].decisions)):
+        if len(edits) > 1 and is_several and not repairs:
+            repairs += (repair for repair in in_turn() if repair.repaired == {*advice.failing})
+        # If a repair needs more changes than a pair has, the failures are most likely independent,
+        # and trying every pair would take minutes and find nothing.
+        is_other_size = repairs and len(edits) != len(repairs[0].decisions)
+        if len(repairs) == most or is_other_size or budget.is_spent:
             break
-        if len(edits) > 1 and is_several and any(_is_long(advice, found) for found in in_turn()):
-            break
-        if monotonic() > until:
-            if not repairs:
-                late = replace(advice, repairs=tuple(in_turn() if is_several else ()))
-                return replace(late, not_finished=tuple(late.not_helped))
-            break
+        budget.charge_candidate()
         if _fails_again(family, edits[-1].config, results, decide):
             continue
         after = decide(Selection(family, edits[-1].config))
         comparison = Comparison(by_title(results), by_title(after))
         is_decided &= not any(result.outcome is Outcome.UNDECIDED for result in after)
         if _is_repaired(comparison, after):
-            repairs.append(_repair(loaded, edits, comparison, advice.failing))
+            repair = _repair(loaded, edits, comparison, advice.failing)
+            if all((repair.config, repair.diff) != (r.config, r.diff) for r in repairs):
+                repairs.append(repair)
     if not repairs and is_several:
         repairs += in_turn()
+    advice = replace(advice, repairs=tuple(repairs))
+    if advice.not_helped and budget.is_spent:
+        return replace(advice, tried=budget.why_spent, not_finished=tuple(advice.not_helped))
     tried = f"{ALL_TRIED}{'' if is_decided else ', but some results are unknown'}."
-    return replace(advice, repairs=tuple(repairs), tried=tried, not_finished=())
+    return replace(advice, tried=tried, not_finished=())
+
+
+def _with_needs(loaded: Loaded[Any], repair: Repair, decide: _Decide) -> Repair:
+    """Find out which claims are repaired by one decision alone, or by the first few."""
+    if len(repair.decisions) == 1 or len(repair.repaired) == 1:
+        return repair
+    family, needs = loaded.family, dict[str, tuple[str, ...]]()
+    alone = [(edit,) for edit in family.edits(loaded.config) if edit.decision in repair.decisions]
+    for edits in (*alone, *(repair.edits[:count] for count in range(2, len(repair.edits)))):
+        for title in _repaired_by(family, edits[-1], repair.repaired - needs.keys(), decide):
+            needs[title] = tuple(edit.decision for edit in edits)
+    return replace(repair, needs=needs)
+
+
+def _repaired_by(
+    family: Family[Any], edit: Edit[Any], failing: Collection[str], decide: _Decide
+) -> list[str]:
+    """The titles of the `failing` claims that hold after the edit."""
+    names = tuple(claim.title for claim in family.claims(edit.config) if claim.title in failing)
+    after = by_title(decide(Selection(family, edit.config, names))) if names else {}
+    return [title for title in names if title in after and after[title].as_expected]
 
 
 def _precaution(
-    loaded: Loaded[Any], results: Sequence[Result], decide: _Decide, until: float
+    loaded: Loaded[Any], results: Sequence[Result], decide: _Decide, budget: Budget
 ) -> Repair | None:
     before = by_title(results)
     for edit, reason in loaded.family.precautions(loaded.config):
-        if monotonic() > until:
+        if budget.is_spent:
             break
         if _breaks_timer(loaded, edit):
             continue
@@ -288,25 +380,16 @@ def _warnings(results: Mapping[str, Result]) -> set[str]:
     return {title for title, result in results.items() if result.outcome is Outcome.OPEN}
 
 
-def _is_long(advice: Advice, repair: Repair) -> bool:
-    """Whether the repair fixes everything, with more changes than a pair has. Failures are then
-    most likely independent, and trying every pair would take minutes and find nothing."""
-    return len(repair.decisions) > MOST_DECISIONS and repair.repaired == {*advice.failing}
-
-
 def _one_by_one(
-    loaded: Loaded[Any], results: Sequence[Result], decide: _Decide, until: float
+    loaded: Loaded[Any], results: Sequence[Result], decide: _Decide, budget: Budget
 ) -> list[Repair]:
     """One repair, or none: edits of which each repairs some more of the claims and harms none. Some
     claims may still fail after all of them."""
     family, config, now = loaded.family, loaded.config, by_title(results)
     edits, untried = list[Edit[Any]](), iter(family.edits(config))
-    while _failing(now) and monotonic() < until and (edit := next(untried, None)):
-        names = tuple(c.title for c in family.claims(edit.config) if c.title in _failing(now))
-        if not names or _breaks_timer(loaded, edit):
-            continue
-        again = decide(Selection(family, edit.config, names))
-        if not any(result.is_claim and result.as_expected for result in again):
+    while _failing(now) and not budget.is_spent and (edit := next(untried, None)):
+        budget.charge_candidate()
+        if _breaks_timer(loaded, edit) or not _repaired_by(family, edit, _failing(now), decide):
             continue
         after = decide(Selection(family, edit.config))
         left = {*_failing(now)} & {*_failing(by_title(after))}

@@ -28,7 +28,8 @@ class Limits:
     `seconds` is the timeout for each query, and `processes` is the number of local workers. If
     `scheduler` is the address of a Dask scheduler, its workers are used instead. Local workers
     keep invariants and traces in the folder `hints`, and check those before they search again. With
-    `render`, they also draw the counterexamples whose models would be slow to build again.
+    `render`, they also draw the counterexamples whose models would be slow to build again. With
+    `first_fix_within`, a search for fixes ends at its first fix, or after about that many queries.
     """
 
     seconds: float = 60.0
@@ -36,6 +37,7 @@ class Limits:
     scheduler: str | None = None
     hints: Path | None = field(default=None, kw_only=True)
     render: bool = field(default=False, kw_only=True)
+    first_fix_within: int | None = field(default=None, kw_only=True)
 
     @property
     def executor(self) -> Executor:

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from time import monotonic
 
+from quorate.checker.budget import Budget
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.family import Family
 from quorate.checker.parallel.run import Limits, run
@@ -89,8 +90,8 @@ LEAST_SECONDS = 0.1
 """The minimal time for a query."""
 
 
-class TimeIsUpError(Exception):
-    """Raised when the time limit is reached, so that nothing more is asked."""
+class BudgetSpentError(Exception):
+    """Raised when the search has reached its limit, so that nothing more is asked."""
 
 
 @dataclass(frozen=True)
@@ -108,15 +109,14 @@ class _Part(Selection):
 @dataclass
 class ClusterAnswers:
     """The results for a cluster and its changed versions, computed on demand. `imported` is the
-    original cluster. `known` are the results for every claim about it; None if nothing was asked
-    yet. After `until`, on the monotonic clock, nothing more is asked: every method that asks
-    queries raises `TimeIsUpError` if there is not enough time for all of them."""
+    original cluster. `known` are the results about it so far. Once the `budget` is spent, every
+    method that would have to ask a query raises `BudgetSpentError`."""
 
     family: Family[Imported]
     imported: Imported
     limits: Limits
     known: Sequence[Result] | None = None
-    until: float = float("inf")
+    budget: Budget = field(default_factory=Budget)
     _answers: KnownAnswers = field(default_factory=KnownAnswers)
     _selections: dict[tuple[Cluster, str | None], Selection] = field(default_factory=dict)
 
@@ -171,12 +171,15 @@ class ClusterAnswers:
     def ask(self, queries: Sequence[Query]) -> None:
         """Finds the missing answers."""
         while wanted := self._answers.to_ask(queries):
-            left = max(self.until - monotonic(), LEAST_SECONDS)
+            if self.budget.is_spent:
+                raise BudgetSpentError
+            left = max(self.budget.until - monotonic(), LEAST_SECONDS)
             limits = replace(self.limits, seconds=min(self.limits.seconds, left))
             with closing(run(wanted, limits, certify=False)) as results:
                 for result in results:
-                    if monotonic() > self.until:
-                        raise TimeIsUpError
+                    if monotonic() > self.budget.until:
+                        raise BudgetSpentError
+                    self.budget.charge([result])
                     self._answers.learn([result])
 
 

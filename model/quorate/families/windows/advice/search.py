@@ -6,14 +6,15 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import groupby
 
-from quorate.checker.advice import NO_TIME, Advice, Repair, unsettled, without_search
+from quorate.checker.advice import Advice, Repair, unsettled, without_search
+from quorate.checker.budget import NO_TIME, Budget
 from quorate.checker.claim import Acceptance, Expectation
 from quorate.checker.comparison import Comparison, by_title
 from quorate.checker.family import Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Outcome, Result
-from quorate.families.windows.advice.answers import ClusterAnswers, TimeIsUpError, changed_to
+from quorate.families.windows.advice.answers import BudgetSpentError, ClusterAnswers, changed_to
 from quorate.families.windows.advice.commands import steps_between
 from quorate.families.windows.advice.decisions import (
     Option,
@@ -36,9 +37,9 @@ from quorate.families.windows.names import MISTAKES, in_any_reading
 from quorate.families.windows.readers import Imported
 from quorate.report.text.results import listed
 
-TRIED = (
-    "quorate tried other witnesses, more votes, more nodes, manual failover and role settings, "
-    "within Microsoft's guidance."
+_TRIED = (
+    "quorate tried other witnesses, more votes, more nodes{} and role settings, within Microsoft's "
+    "guidance."
 )
 
 FEW_NODES = 6
@@ -54,9 +55,12 @@ def advise(
     answers = ClusterAnswers(loaded.family, loaded.config, limits, known)
     before = answers.promised(loaded.config.cluster)
     advice, search = without_search(loaded, before), Search(answers, by_title(before))
-    answers.until = until
+    if limits.first_fix_within:
+        answers.budget = Budget(limits.first_fix_within, until)
+        return _with_first_fix(advice, search)
+    answers.budget = Budget(until=until)
     repairs = list[Repair]()
-    with suppress(TimeIsUpError):
+    with suppress(BudgetSpentError):
         for option in search.options(advice.failing):
             repairs.append(search.repair(option, advice.failing))
         advice = replace(advice, tried=search.tried, not_finished=())
@@ -71,21 +75,38 @@ def advise(
     return replace(advice, not_finished=tuple(unfinished))
 
 
+def _with_first_fix(advice: Advice, search: "Search") -> Advice:
+    try:
+        option = next(search.options(advice.failing), None)
+    except BudgetSpentError:
+        return replace(advice, tried=search.answers.budget.why_spent)
+    advice = replace(advice, tried=search.tried, not_finished=())
+    if option is None:
+        return advice
+    # A verified fix must not be lost for want of the few queries that describe it.
+    search.answers.budget = Budget()
+    repair = search.repair(option, advice.failing)
+    needs = {title: search.part_for(option, title).texts for title in sorted(repair.repaired)}
+    return replace(advice, repairs=(replace(repair, needs=needs),))
+
+
 class Search:
     """A search for changes that fix failed promises. `before` has the results for the promises
-    about the original cluster, by title. Methods raise `TimeIsUpError` as `answers` does."""
+    about the original cluster, by title. Methods raise `BudgetSpentError` as `answers` does."""
 
     def __init__(self, answers: ClusterAnswers, before: Mapping[str, Result]) -> None:
         self.answers, self.before, self.imported = answers, before, answers.imported
         self.doubts = doubts_of(self.imported)
         self.undecided: list[Option] = []
+        self.wants_one_fix = bool(answers.limits.first_fix_within)
 
     @property
     def tried(self) -> str:
         """That nothing was found does not mean that nothing helps."""
+        tried = _TRIED.format("" if self.wants_one_fix else ", manual failover")
         for option in self.undecided:
-            return f"{TRIED} It is unknown whether this change helps: {listed(option.texts)}."
-        return TRIED
+            return f"{tried} It is unknown whether this change helps: {listed(option.texts)}."
+        return tried
 
     def options(self, failing: Sequence[str]) -> Iterator[Option]:
         """The options that repair everything, or else the one that repairs the most."""
@@ -105,8 +126,8 @@ class Search:
         manual = with_settings(start.then(manual_failover(cluster)), self.imported)
         # If the cluster has to change anyway, and that alone is enough, nothing need be given up.
         needed = [m for m in manual if not any({*o.texts} <= {*m.texts} for o in complete)]
-        is_of_sites = any(self._is_of_sites(title) for title in failing)
-        promising_less = self._smallest(needed, failing, first=True) if is_of_sites else []
+        may_promise_less = not self.wants_one_fix and any(map(self._is_of_sites, failing))
+        promising_less = self._smallest(needed, failing, first=True) if may_promise_less else []
         yield from promising_less
         if not complete and not promising_less:
             yield from self._partial(settings, of_quorum, failing)
@@ -123,20 +144,23 @@ class Search:
         """The first candidates that help, and unless only the `first` is wanted, those of the same
         size. Of these, only the ones that leave the fewest unpromised claims refuted count."""
         of_quorum = {title for title in failing if not self.before[title].claim.about}
+        is_in_order = first or self.wants_one_fix
         for _, same_size in groupby(candidates, key=lambda option: len(option.decisions)):
             hopeful = [candidate for candidate in same_size if not self._is_hopeless(candidate)]
             helping = []
             # What is proved for a cloud witness need not be proved again for a share.
-            for candidate in hopeful if first else reversed(hopeful):
+            for candidate in hopeful if is_in_order else reversed(hopeful):
                 if self._left(candidate, "", of_quorum):
                     continue
                 option = self._with_groups(candidate)
                 if self.is_harmless(option) and not self._left(option, None, {*failing}):
                     helping.append(option)
-                    if first:
-                        break
+                    # No later candidate can do better than to add no warning.
+                    if first or (self.wants_one_fix and not self._still_refuted(option, failing)):
+                        return [option]
             if helping:
-                helping.reverse()
+                if not is_in_order:
+                    helping.reverse()
                 warnings = [len(self._still_refuted(option, failing)) for option in helping]
                 return [o for o, n in zip(helping, warnings, strict=True) if n == min(warnings)]
         return []
@@ -287,6 +311,16 @@ class Search:
         after = refuted(option.cluster, None)
         now = refuted(self.imported.cluster, after)
         return tuple(title for title in after if title not in now)
+
+    def part_for(self, option: Option, title: str) -> Option:
+        """A part of the option that repairs this claim by itself, or else the whole option."""
+        start, about = Option(self.imported.cluster), self.before[title].claim.about
+        parts = with_settings([start, *start.then(more_nodes(start.cluster))], self.imported)
+        if about:
+            groups = start.cluster.groups_named(_related(start.cluster, about))
+            parts[:0] = (p for g in groups for p in start.then(about_group(start.cluster, g)))
+        smaller = (part for part in parts if part.texts and {*part.texts} < {*option.texts})
+        return next((part for part in smaller if not self._left(part, about, {title})), option)
 
     def repair(self, option: Option, failing: Sequence[str]) -> Repair:
         after = by_title(self.answers.promised(option.cluster))
