@@ -23,6 +23,7 @@ from quorate.checker.installed import families
 from quorate.checker.model import Model, Scenario
 from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
 from quorate.checker.query import Query, QueryKind, queries_about
+from quorate.checker.single_faults import divided
 from quorate.checker.specs.claims import PropertyOf, spec_claim
 from quorate.checker.specs.files import NO_ERRORS_NEEDED, Settings, SpecScenario
 from quorate.checker.specs.model import SpecModel
@@ -180,7 +181,7 @@ class Claims:
                 (usual, family.claims(config)),
                 (by_name, family.claims_on_request(config)),
             ):
-                for claim in claims:
+                for claim in divided(claims, family.acceptances(config)):
                     limits.setdefault(claim, []).extend(loaded.qualifiers(claim))
                     if (reason := why_unproved(limits[claim])) is None:
                         provable.append(claim)
@@ -245,11 +246,15 @@ class Claims:
                 return True
             return self._key(query) in covered
 
-        for claim in dict.fromkeys(self.usual):
+        # An accepted fault needs no proof, and may be the only fault that can happen.
+        accepted = (c for c in self.usual if c.fault and not has(c, QueryKind.COVER))
+        can_happen = {(claim.subject, claim.whole_title) for claim in accepted}
+        for claim in dict.fromkeys(claim for claim in self.usual if not claim.fault):
             match claim.expectation:
                 case Expectation.HOLDS:
                     if has(claim, QueryKind.COVER):
-                        yield claim, Gap.NEVER_HAPPENS
+                        if (claim.subject, claim.title) not in can_happen:
+                            yield claim, Gap.NEVER_HAPPENS
                     elif not any(has(c, QueryKind.CLAIM) for c in (claim, *self._stronger(claim))):
                         yield claim, Gap.MISSING
                 case Expectation.NEVER_HAPPENS:

@@ -5,9 +5,14 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Self
 
+from quorate.checker.fault_scope import (
+    FaultScope,
+    SingleFault,
+    scope_of,
+)
 from quorate.checker.model import Causes, Context, Mutant, Scenario, Subject
 from quorate.errors import Place
-from quorate.naming import slug
+from quorate.naming import digest, slug
 from quorate.system import Property, Sometimes, Trace
 
 
@@ -219,9 +224,26 @@ class Claim(ClaimKind, ClaimWording, ClaimSearch, ClaimDependencies, ClaimExplan
         return self.scenario.subject
 
     @property
+    def fault_scope(self) -> FaultScope | None:
+        """The faults that the claim is restricted to, if it is one part of a property."""
+        return scope_of(self.scenario)
+
+    @property
+    def fault(self) -> SingleFault | None:
+        """The accepted fault, if the claim is restricted to that alone."""
+        scope = self.fault_scope
+        return scope.faults[0] if scope and not scope.excludes else None
+
+    @property
+    def whole_title(self) -> str:
+        """The title of the whole property, which all of its parts share."""
+        return f"{self.name} of {self.about}" if self.about else self.name
+
+    @property
     def title(self) -> str:
         """The claim's name in reports, including the part of the subject that it is about."""
-        return f"{self.name} of {self.about}" if self.about else self.name
+        fault = self.fault
+        return f"{self.whole_title} with {fault}" if fault else self.whole_title
 
     @property
     def given(self) -> str:
@@ -232,7 +254,9 @@ class Claim(ClaimKind, ClaimWording, ClaimSearch, ClaimDependencies, ClaimExplan
     @property
     def file_name(self) -> str:
         """The base name of the claim's output files, which is unique within its subject."""
-        return self.label or slug(self.title)
+        name = self.label or slug(self.whole_title)
+        # Different faults can have the same slug, as "partition a,b c" and "partition a b,c" do.
+        return f"{name}-{self.fault.kind}-{digest(str(self.fault))}" if self.fault else name
 
     def cover(self, model: Any) -> Sometimes:
         """Return the claim's cover, or raise `ValueError` if it has none."""
@@ -252,6 +276,7 @@ class Claim(ClaimKind, ClaimWording, ClaimSearch, ClaimDependencies, ClaimExplan
             shown=self.shown,
             assuming=self.given,
             because=because,
+            fault_scope=self.fault_scope,
         )
 
     def with_mutants(self, *mutants: Mutant) -> "Claim":
@@ -264,7 +289,8 @@ class Acceptance:
     """An `[[accept]]` entry, which records the `reason` for tolerating a failure or a note.
 
     It names either a `claim` or a `note` id. `group` limits a claim's entry to one group, and is
-    empty for all groups. `place` is the entry's location in the file.
+    empty for all groups. `place` is the entry's location in the file. With a `fault`, the entry
+    accepts only the failures that this fault causes.
     """
 
     claim: str
@@ -272,7 +298,12 @@ class Acceptance:
     reason: str
     place: Place
     note: str = ""
+    fault: SingleFault | None = None
+
+    def is_about(self, claim: Claim) -> bool:
+        """Whether the entry names this property, for any fault."""
+        return self.claim == claim.name and self.group.casefold() in {"", claim.about.casefold()}
 
     def matches(self, claim: Claim) -> bool:
-        is_about = self.group.casefold() in {"", claim.about.casefold()}
-        return is_about and self.claim == claim.name
+        """Whether the entry accepts every counterexample to the claim."""
+        return self.is_about(claim) and self.fault == claim.fault

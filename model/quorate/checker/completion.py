@@ -7,12 +7,15 @@ from quorate.checker.accept import by_generalisation
 from quorate.checker.causes import Relaxed, causes, relax, replay_query
 from quorate.checker.claim import Claim
 from quorate.checker.failures import attempted
+from quorate.checker.fault_scope import (
+    SingleFault,
+)
 from quorate.checker.model import Causes
 from quorate.checker.note_types import Doubt
 from quorate.checker.qualifiers import qualifiers, why_unproved
-from quorate.checker.query import NeverHappens, ProofFound, Query
+from quorate.checker.query import Answer, NeverHappens, ProofFound, Query
 from quorate.checker.results import IMPORTER, MODEL, Result
-from quorate.system import HoldsTo, Trace, Unknown
+from quorate.system import HoldsTo, Refuted, Trace, Unknown
 
 
 def complete_results(results: Sequence[Result], doubts: Sequence[Doubt] = ()) -> list[Result]:
@@ -26,10 +29,11 @@ def complete_results(results: Sequence[Result], doubts: Sequence[Doubt] = ()) ->
     proofs = {r.claim: r.answer for r in results if r.is_claim and isinstance(r.answer, ProofFound)}
     never = {r.claim: r.answer for r in results if isinstance(r.answer, NeverHappens)}
     covered = [_doubted(_without_cover(_from_general(r, proofs), never), doubts) for r in results]
+    covered = _with_other_parts(covered)
     proved = {
         (result.claim.subject, name): result.doubts
         for result in covered
-        if result.is_claim and isinstance(result.answer, ProofFound)
+        if result.is_claim and isinstance(result.answer, ProofFound) and not result.restriction
         for name in (result.claim.name, *result.claim.implies)
     }
 
@@ -46,6 +50,29 @@ def complete_results(results: Sequence[Result], doubts: Sequence[Doubt] = ()) ->
         )
 
     return [*map(completed, covered)]
+
+
+def _with_other_parts(results: Sequence[Result]) -> list[Result]:
+    """Complete each part of a property with accepted faults by what its other parts show."""
+    parts: dict[str, dict[SingleFault | None, Answer]] = {}
+    for result in results:
+        if result.is_claim and result.claim.fault_scope:
+            parts.setdefault(result.claim.whole_title, {})[result.claim.fault] = result.answer
+
+    def completed(result: Result) -> Result:
+        scope = result.claim.fault_scope
+        if scope is None:
+            return result
+        answers = parts.get(result.claim.whole_title, {})
+        can_happen = any(isinstance(answer, ProofFound | Refuted) for answer in answers.values())
+        harmless = (isinstance(answers.get(f), ProofFound | NeverHappens) for f in scope.faults)
+        return replace(
+            result,
+            has_no_fault=can_happen and isinstance(result.answer, NeverHappens),
+            is_whole=scope.excludes and all(harmless),
+        )
+
+    return [*map(completed, results)]
 
 
 def _from_general(result: Result, proofs: Mapping[Claim, ProofFound]) -> Result:

@@ -10,6 +10,9 @@ from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass
 from typing import Any, Protocol, runtime_checkable
 
+from quorate.checker.fault_scope import (
+    FaultScope,
+)
 from quorate.system import System, Trace
 
 
@@ -34,7 +37,7 @@ class Context:
     for the whole. `violation` describes the end of the run, and `mutant` the rule that was broken
     on purpose, if any. `sentence`, `why`, `shown` and `assuming` are those of the claim, and empty
     if only its title is known. `because` says which facts make the run a counterexample, and is
-    None if that was not examined.
+    None if that was not examined. An explanation must not blame a fault outside `fault_scope`.
     """
 
     title: str
@@ -46,6 +49,7 @@ class Context:
     shown: object = None
     assuming: str = ""
     because: "Causes | None" = None
+    fault_scope: FaultScope | None = None
 
 
 @dataclass(frozen=True)

@@ -85,6 +85,8 @@ class Query:
             texts = (*texts, FAIR)
         if self.claim.given and self.claim.given not in texts:
             texts = (*texts, self.claim.given)
+        if scope := self.claim.fault_scope:
+            texts = (*texts, scope.clause)
         if self.mutant is None:
             return texts
         return (*texts, f"broken on purpose: {self.mutant.sentence}")
@@ -122,12 +124,14 @@ class Query:
 
     @property
     def qualifications(self) -> tuple[str, ...]:
-        """What a proof does not show although the title suggests it: a condition, a spec's
-        bounds, and steps that are refused."""
+        """What a proof does not show although the title suggests it: a condition, excluded faults,
+        a spec's bounds, and steps that are refused."""
         provided = self.claim.provided if self.kind is QueryKind.CLAIM else None
         condition = f"only if {provided.sentence}" if provided is not None else ""
         bounds = (f"only within {bound}" for bound in getattr(self.claim.scenario, "bounds", ()))
-        return tuple(filter(None, (condition, *bounds, self.refused)))
+        scope = self.claim.fault_scope
+        faults = f"only if {scope.clause}" if scope else ""
+        return tuple(filter(None, (condition, faults, *bounds, self.refused)))
 
     def model(self) -> Model:
         """The model that the query is about."""

@@ -13,6 +13,9 @@ from quorate.checker.causes import causes, relax, replay_query
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.explanation import Outline, explanation_of, outline_of
 from quorate.checker.failures import Failed, attempted
+from quorate.checker.fault_scope import (
+    SingleFault,
+)
 from quorate.checker.model import Causes, Context, Explanation
 from quorate.checker.note_types import Doubt
 from quorate.checker.qualifiers import Effect, Qualifier, qualifiers
@@ -131,6 +134,11 @@ class Result:
     file accepts the counterexample. A result `is_optional` if a plain `check` does not decide it;
     that it is undecided, or never happens, then fails nothing. `doubts` are the notes that affect
     the claim. `induction` explains why a safety property of a spec is undecided.
+
+    The last fields are about accepted faults. A part of a property `has_no_fault` if every fault
+    that can happen belongs to another part. The part for the remaining faults `is_whole` if the
+    accepted ones were proved harmless too. `accepted_faults` are the single faults that cause a
+    failure which an entry without a `fault` accepts; there are no others if it `lists_all_faults`.
     """
 
     query: Query
@@ -150,6 +158,10 @@ class Result:
     doubts: tuple[Doubt, ...] = ()
     induction: InductionCounterexample | None = None
     rendered: Rendered | None = None
+    has_no_fault: bool = False
+    is_whole: bool = False
+    accepted_faults: tuple[SingleFault, ...] = ()
+    lists_all_faults: bool = False
 
     @property
     def claim(self) -> Claim:
@@ -215,7 +227,14 @@ class Result:
         return (
             *(Qualifier(Effect.CONDITION, text) for text in bounds),
             *(q for q in stated if not (q.side_condition and self.is_met)),
+            *([self.restriction] if self.restriction else []),
         )
+
+    @property
+    def restriction(self) -> Qualifier | None:
+        """The condition that limits the result to some faults, if there is one."""
+        scope = self.claim.fault_scope
+        return Qualifier(Effect.CONDITION, scope.clause) if scope and not self.is_whole else None
 
     @property
     def sentence(self) -> str:
@@ -274,6 +293,10 @@ class Result:
         match self.answer:
             case Unknown(reason=reason):
                 return reason
+            case NeverHappens() if self.has_no_fault:
+                if self.claim.fault:
+                    return "the property does not include this fault"
+                return "every fault has its own [[accept]] entry"
             case NeverHappens(situation=situation):
                 return self.why_never or f"this situation is proved to be unreachable: {situation}"
             case HoldsTo():
@@ -299,6 +322,8 @@ class Result:
                 return wanted in {Expectation.HOLDS, Expectation.OPEN}
             case Refuted():
                 return bool(self.accepted) or wanted in {Expectation.REFUTED, Expectation.OPEN}
+            case NeverHappens() if self.has_no_fault:
+                return True
             case NeverHappens():
                 claimed = self.claim.expectation
                 return True if claimed in {Expectation.NEVER_HAPPENS, Expectation.OPEN} else None
@@ -333,7 +358,7 @@ class Result:
             return Mark.NOTE if self.is_promised or claim.is_generic else Mark.WARNING
         if self.verdict not in {"proved", "proved on condition", "reached"}:
             # A claim file may expect a vacuous claim, but a cluster's check would promise nothing.
-            is_intended = self.is_promised and not claim.topic
+            is_intended = self.has_no_fault or (self.is_promised and not claim.topic)
             return Mark.NOTE if self.is_optional or is_intended else Mark.WARNING
         is_weak = self.refused or (claim.provided and claim.provided.is_chance)
         return Mark.WARNING if is_weak and not self.is_optional else Mark.PASS
@@ -589,6 +614,27 @@ JSON_KEYS = (
         lambda r: r.accepted,
         "Why the file accepts this refutation, which then counts as expected.",
         lambda r: bool(r.accepted),
+    ),
+    JsonKey(
+        "fault",
+        TEXT,
+        lambda r: str(r.claim.fault),
+        "The accepted fault, as a what-if step, if the result is about this fault alone.",
+        lambda r: r.claim.fault is not None,
+    ),
+    JsonKey(
+        "except_faults",
+        TEXTS,
+        lambda r: r.claim.fault_scope and [*map(str, r.claim.fault_scope.faults)],
+        "The accepted faults that this result leaves out. Each has a result of its own.",
+        lambda r: bool(r.claim.fault_scope and r.claim.fault_scope.excludes),
+    ),
+    JsonKey(
+        "accepted_faults",
+        object_schema({"faults": TEXTS, "complete": {"type": "boolean"}}),
+        lambda r: {"faults": [*map(str, r.accepted_faults)], "complete": r.lists_all_faults},
+        "The single faults that refute the property, if an entry without a fault accepts it.",
+        lambda r: bool(r.accepted_faults),
     ),
     JsonKey("engine", TEXT, lambda r: r.answer.engine),
     JsonKey(

@@ -1,10 +1,11 @@
 """Selects the claims to decide about a configuration, and decides them."""
 
 import re
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
+from itertools import islice
 from time import monotonic
 from typing import Any, Self
 
@@ -13,12 +14,18 @@ from quorate.checker.claim import Acceptance, Claim, Expectation
 from quorate.checker.completion import complete_results, explained
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Family, Loaded
+from quorate.checker.fault_scope import (
+    FaultScope,
+    SingleFault,
+    quoted,
+)
 from quorate.checker.note_types import Doubt
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.parallel.executor import ChosenQueries, JoinedQueries
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import SHOWN_COVER, ProofFound, Query, QueryKind, queries_about
 from quorate.checker.results import IMPORTER, Result
+from quorate.checker.single_faults import divided, fault_actions, fault_in, restricted
 from quorate.errors import InputError
 from quorate.evidence.certificates.manifest import COVER
 from quorate.system import Refuted, Unknown
@@ -26,6 +33,10 @@ from quorate.text import escaped, written
 
 PATIENCE = 1.0
 """Seconds before any progress is reported."""
+
+MOST_LISTED = 8
+"""How many accepted properties get a list of their faults, and how long each list can be. Every
+fault in a list costs one more query."""
 
 _MANY = re.compile(r"(?P<name>\S+) of (all )?\d+ groups")
 _UNKNOWN = re.compile(r"\d+ (claims|properties)( of (\d+ groups|(?P<group>.+)))?")
@@ -113,7 +124,10 @@ class Selection:
         acceptances = self.family.acceptances(self.config)
         decided = {result.claim.title for result in results}
         skipped = [c for c in self._applicable() if c.title not in decided] if acceptances else []
-        matched = [*skipped, *(r.claim for r in results if r.accepted)]
+        # An undecided fault may still cause a failure.
+        unknown = (r.claim for r in results if r.claim.fault and r.is_undecided)
+        accepted = (r.claim for r in results if r.accepted)
+        matched = [*divided(skipped, acceptances), *unknown, *accepted]
         notes = loaded.notes_as_accepted()
         used = {note.id for note in notes if note.accepted}
         notes += [
@@ -133,7 +147,7 @@ class Selection:
         """A generic claim is, unless the user names or accepts it, or a setting may affect it."""
         if not claim.is_generic or self.names or why_unknown is not None:
             return False
-        return not any(a.matches(claim) for a in self.family.acceptances(self.config))
+        return not any(a.is_about(claim) for a in self.family.acceptances(self.config))
 
     def _with_promises(self, claims_of: Callable[[Any], Iterable[Claim]]) -> list[Claim]:
         """The claims of the configuration, and those that are named but not promised."""
@@ -155,16 +169,22 @@ class Selection:
 
     @cached_property
     def _queries(self) -> Sequence[tuple[Query, str | None]]:
+        acceptances = self.family.acceptances(self.config)
         return [
             (query, reason)
             for claim in self.claims()
             for reason in [self.family.why_unknown(self.config, claim)]
             if not (self.plain and self._is_optional(claim, reason))
-            for query in queries_about(claim, thorough=self.mutants)
+            for part in divided([claim], acceptances)
+            for query in queries_about(part, thorough=self.mutants)
         ]
 
     def _row(self, name: str, claims: Sequence[Claim]) -> Sequence[str]:
-        """The titles behind a row of the table for several claims that are not asked."""
+        """The titles behind a row of the table for one accepted fault, or for several claims that
+        are not asked."""
+        parts = divided(claims, self.family.acceptances(self.config))
+        if wholes := [c.whole_title for c in parts if c.fault and c.title == _bare(name)]:
+            return wholes
         row = _UNKNOWN.fullmatch(name.strip())
         meant = (c for c in claims if row is not None and row["group"] in {None, c.about})
         return [claim.title for claim in meant if self.family.why_unknown(self.config, claim)]
@@ -181,12 +201,52 @@ class VariantSelection(Selection):
         return [claim for claim in claims if is_called(claim, [*(self.only or self.names)])]
 
 
+@dataclass(frozen=True)
+class _OtherFaults:
+    """Asks whether claims, given by title, have a counterexample without the `excluded` faults."""
+
+    selection: Selection
+    excluded: Mapping[str, tuple[SingleFault, ...]]
+
+    def queries(self) -> Sequence[Query]:
+        return [
+            Query(restricted(claim, FaultScope(faults, excludes=True)), QueryKind.CLAIM)
+            for claim in self.selection.claims()
+            if (faults := self.excluded.get(claim.title))
+        ]
+
+
+def _with_accepted_faults(
+    selection: Selection, results: list[Result], limits: Limits
+) -> list[Result]:
+    """List the faults that each entry without a `fault` covers, by excluding one after another."""
+    broad = (r for r in results if r.accepted and not r.claim.fault and fault_actions(r.claim))
+    listed = {result.title: result for result in islice(broad, MOST_LISTED)}
+    latest = [*listed.values()]
+    while latest:
+        excluded = {}
+        for result in latest:
+            title, scope = result.title, result.claim.fault_scope
+            known, trace = listed[title].accepted_faults, result.counterexample
+            if trace is None:
+                listed[title] = replace(listed[title], lists_all_faults=not result.is_undecided)
+            elif len(known) < MOST_LISTED and (fault := fault_in(result.claim, trace)):
+                listed[title] = replace(listed[title], accepted_faults=(*sorted({*known, fault}),))
+                if scope is None or scope.allows(fault):
+                    excluded[title] = (*(scope.faults if scope else ()), fault)
+        source = _OtherFaults(selection, excluded)
+        answers = run(source.queries(), limits, certify=False, source=source) if excluded else ()
+        latest = complete_results([*answers], selection.doubts)
+    return [listed.get(result.title, result) for result in results] if listed else results
+
+
 def _unused(acceptance: Acceptance, notes: Sequence[Note]) -> Note:
     if not acceptance.note:
         group = f" for {acceptance.group!r}" if acceptance.group else ""
+        fault = f" with the fault {quoted([acceptance.fault])}" if acceptance.fault else ""
         text = (
-            f"the [[accept]] entry for {acceptance.claim!r}{group} matches no finding; correct it "
-            "or"
+            f"the [[accept]] entry for {acceptance.claim!r}{group}{fault} matches no finding; "
+            "correct it or"
         )
     elif any(note.id == acceptance.note for note in notes):
         text = f"the note {acceptance.note!r} cannot be accepted, so this entry does nothing;"
@@ -351,4 +411,8 @@ def solve_together(
                     places.append(place)
             if places:
                 decide(places)
-    return [selection.completed(answered) for selection in selections]
+    completed = ((selection, selection.completed(answered)) for selection in selections)
+    return [
+        _with_accepted_faults(selection, results, limits) if selection.by_user else results
+        for selection, results in completed
+    ]

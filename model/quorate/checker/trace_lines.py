@@ -16,9 +16,15 @@ from quorate._compat import trace_lines as first_release
 from quorate.checker.causes import because
 from quorate.checker.claim import Claim
 from quorate.checker.explanation import explanation_of
+from quorate.checker.fault_scope import (
+    FaultScope,
+    scope_of,
+    with_scope,
+)
 from quorate.checker.installed import default_family, families, family_named, family_of
 from quorate.checker.model import Causes, Context, Explanation, Mutant, Scenario
 from quorate.checker.query import Query, QueryKind
+from quorate.checker.single_faults import fault_actions, restricted
 from quorate.checker.specs.claims import PropertyOf
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel
@@ -46,6 +52,7 @@ SCENARIO_VERSION = "scenario_version"
 """The key under which a family may store the version of its format."""
 
 _CHECKSUM = "crc32"
+_SCOPE = "fault_scope"
 _MALFORMED = (KeyError, TypeError, ValueError, AttributeError, RecursionError)
 
 
@@ -63,7 +70,8 @@ class Families:
             stored = claim.scenario.stored() if isinstance(claim.scenario, SpecScenario) else {}
             return {"own": claim.title, **stored, **broken}
         named = {} if family.name == families().default_name else {"family": family.name}
-        return {**family.encode(claim.scenario), **named, **broken}
+        scope = {_SCOPE: claim.fault_scope.to_json()} if claim.fault_scope else {}
+        return {**family.encode(with_scope(claim.scenario, None)), **named, **scope, **broken}
 
     def read(self, data: Mapping[str, Any]) -> tuple[Scenario, Mutant | None]:
         """The inverse of `written`. Raises `InputError` for a family or a claim file that is
@@ -72,14 +80,17 @@ class Families:
         if "own" in data:
             return self._own(str(data["own"]), data.get("own_scenario"), broken)
         family = family_named(data["family"]) if "family" in data else default_family()
-        scenario = family.decode(data)
+        scope = FaultScope.from_json(data[_SCOPE]) if _SCOPE in data else None
+        scenario = with_scope(family.decode(data), scope)
         return scenario, family.mutant(scenario, broken) if broken else None
 
     def claims(self, scenario: Scenario) -> Iterator[Claim]:
         """Every known claim with this scenario."""
         family = family_of(scenario)
-        known = chain(self.own, family.claims_under(scenario) if family else ())
-        return (claim for claim in known if claim.scenario == scenario)
+        scope, whole = scope_of(scenario), with_scope(scenario, None)
+        for claim in chain(self.own, family.claims_under(whole) if family else ()):
+            if claim.scenario == whole and (scope is None or fault_actions(claim)):
+                yield restricted(claim, scope)
 
     def _own(self, title: str, scenario: object, broken: object) -> tuple[Scenario, Mutant | None]:
         titled = [claim for claim in self.own if claim.title == title]

@@ -6,12 +6,17 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
-from quorate.checker.claim import Expectation, Topic
+from quorate.checker.claim import Claim, Expectation, Topic
 from quorate.checker.comparison import Differences
 from quorate.checker.family import Family, Loaded
+from quorate.checker.fault_scope import (
+    FaultScope,
+    quoted,
+)
 from quorate.checker.notes import Note, NoteKind, worst_first
 from quorate.checker.query import NeverHappens
 from quorate.checker.results import Mark, Outcome, Result, exit_code
+from quorate.checker.single_faults import fault_in, restricted
 from quorate.errors import Place
 from quorate.report.findings import Finding, Report, tally
 from quorate.report.text import specs
@@ -35,7 +40,7 @@ class Question:
 def is_part_of_check(result: Result) -> bool:
     """Whether a result counts. One that only -v decides must not change the checks' marks."""
     is_silent = result.is_optional and result.mark in {Mark.LIMIT, Mark.NOTE, Mark.PASS}
-    return not (is_silent or result.is_implied)
+    return not (is_silent or result.is_implied or result.has_no_fault)
 
 
 def questions(results: Iterable[Result]) -> list[Question]:
@@ -123,7 +128,9 @@ class ReportBuilder:
         yield from state_sentences(self.loaded)
 
     def _conditions(self) -> dict[str, str]:
-        limits = (q for r in self._counted if not self._is_void(r) for q in r.qualifiers)
+        proofs = (result for result in self._counted if not self._is_void(result))
+        # A restriction limits only its own proof, whose line states it.
+        limits = (q for r in proofs for q in r.qualifiers if q != r.restriction)
         return {self._worded(q.text): q.id for q in sorted(limits, key=lambda q: q.is_likely)}
 
     def _proved(self) -> Iterator[str]:
@@ -135,12 +142,15 @@ class ReportBuilder:
                 yield escaped(statement) + _also(proofs.folded_into(result))
             return
         for question in self._questions:
-            if question.mark is Mark.PASS and not any(map(self._is_void, question.results)):
-                topic = question.results[0].claim.topic
+            faults = {r.claim.fault for r in question.results if r.accepted and r.claim.fault}
+            others = [r for r in question.results if not (r.accepted and r.claim.fault)]
+            if others and Mark.worst(others) is Mark.PASS and not any(map(self._is_void, others)):
+                topic = others[0].claim.topic
+                exception = escaped(f", except for {quoted(sorted(faults))}") if faults else ""
                 if isinstance(topic, Topic):
-                    yield escaped(f"{topic.opening} {topic.ending}.")
+                    yield escaped(f"{topic.opening} {topic.ending}") + f"{exception}."
                 else:
-                    yield f"{question.text} Yes."
+                    yield f"{question.text} Yes{exception}."
 
     def _findings(self) -> list[Finding]:
         found = [*self._refutations(), *self._undecided()]
@@ -191,7 +201,7 @@ class ReportBuilder:
             assumed = ", and that ".join(claim.assumptions or [claim.assuming])
             text += f" This assumes that {self._worded(assumed)}."
         text += _also([*dict.fromkeys(r.claim.about for r in same if r.claim.about)][1:])
-        finding = self._finding(first.mark, text + _reason(first.accepted), same)
+        finding = self._finding(first.mark, text + _covered(same) + _reason(first.accepted), same)
         if outline := first.run and first.run.outline:
             steps = replace(outline, notes=()).lines()[:-1]
             why = [f"Why: {' '.join(outline.conclusion[1:])}"] if outline.conclusion[1:] else []
@@ -200,7 +210,7 @@ class ReportBuilder:
             finding = replace(finding, steps=steps, why=why)
         if first.mark is not Mark.FAIL:
             return finding
-        claims = [own.claim for own in same if own.claim.about == claim.about]
+        claims = [_narrowest(own) for own in same if own.claim.about == claim.about]
         return replace(finding, remedies=[*family.remedies(config, claims)], advise=self._advise)
 
     @cached_property
@@ -266,6 +276,23 @@ def _also(others: Sequence[str]) -> str:
     return f" The same applies to {some(others)}." if others else ""
 
 
+def _covered(same: Sequence[Result]) -> str:
+    """Return a sentence with the faults that an entry without a `fault` accepts, if it has any."""
+    faults = sorted({fault for result in same for fault in result.accepted_faults})
+    if not faults:
+        return ""
+    broad = (result for result in same if not result.claim.fault)
+    more = "" if all(result.lists_all_faults for result in broad) else "at least "
+    return escaped(f" The entry has no fault key, and currently covers {more}{quoted(faults)}.")
+
+
+def _narrowest(result: Result) -> Claim:
+    """Return the claim for the counterexample's fault alone, so that remedies accept no more."""
+    trace = result.counterexample
+    fault = None if trace is None else fault_in(result.claim, trace)
+    return restricted(result.claim, FaultScope((fault,))) if fault else result.claim
+
+
 def _reason(accepted: str) -> str:
     return f" Reason: {escaped(accepted)}" if accepted else ""
 
@@ -300,7 +327,8 @@ def distinct_problems(refuted: Sequence[Result], family: Family[Any]) -> Iterato
         # A warning about many roles is explained for only one of them.
         is_common = not result.is_promised and counts[result.claim.name] > FEW
         problem = result.claim.name if is_common else ending(result, family)
-        groups.setdefault((problem, result.claim.subject.name, result.accepted), []).append(result)
+        key = (problem, result.claim.subject.name, result.accepted, result.claim.fault)
+        groups.setdefault(key, []).append(result)
     for same in groups.values():
         same.sort(key=lambda result: result.depth or 0)
         same += [r for r in unfolded if any(is_shown_by(r, own) for own in same)]

@@ -6,6 +6,10 @@ from functools import cached_property
 from typing import Any, get_args
 
 from quorate.checker.claim import Claim, Expectation, Topic
+from quorate.checker.fault_scope import (
+    FaultAction,
+    Restrictable,
+)
 from quorate.checker.model import Context, Explanation
 from quorate.checker.portfolio import Engines
 from quorate.checker.specs.claims import spec_claim
@@ -96,7 +100,7 @@ class QuorumModel(ScenarioModel):
 
 
 @dataclass(frozen=True)
-class QuorumScenario(SpecScenario):
+class QuorumScenario(SpecScenario, Restrictable):
     """The events that a quorum claim allows. With `faults`, which lists the possible kinds of each
     fault, or with what-if `steps`, only these happen. Otherwise everything does, and an operator
     steps in if it `is_forced`."""
@@ -183,6 +187,9 @@ class QuorumScenario(SpecScenario):
     def adders(self) -> bool:
         is_large = bool(self.faults) and len(self.subject.nodes) > MOST_FOR_ADDERS
         return not (is_large or issubclass(self.instance.spec, proof.Majority))
+
+    def fault_actions(self) -> Sequence[FaultAction]:
+        return model.survival_actions(self.faults)
 
     def model(self) -> QuorumModel:
         likely: Sequence[Event] = ()

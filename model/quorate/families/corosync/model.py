@@ -7,6 +7,10 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any
 
+from quorate.checker.fault_scope import (
+    FaultAction,
+)
+from quorate.checker.single_faults import step_kind
 from quorate.families.corosync import spec
 from quorate.families.corosync.config import Cluster
 from quorate.families.corosync.what_if.steps import Event, QuorumStep
@@ -141,6 +145,30 @@ def survival_constants(
         "cuts_off": {name: set(outage.cuts_off) for name, outage in outages.items()},
         "hides_device": {name: set(outage.hides_witness) for name, outage in outages.items()},
     }
+
+
+def survival_actions(
+    faults: Sequence[Collection[str]], nodes: Mapping[str, Iterable[str]] | None = None
+) -> list[FaultAction]:
+    """Return the `fault_actions` of `spec.Survival`. `nodes` has the model's names for nodes."""
+    inputs = {
+        **dict.fromkeys(("crash", "reboot", "planned-stop", "isolation"), ("fail.node",)),
+        "partition": ("fail.side",),
+        "site": ("fail.outage",),
+        "witness": (),
+    }
+    if len(faults) != 1 or not inputs.keys() >= {*faults[0]}:
+        return []
+    return [
+        FaultAction(
+            step_kind(kind),
+            "fail",
+            inputs[kind],
+            when={"fail.kind": kind},
+            members=None if kind == "site" else nodes,
+        )
+        for kind in faults[0]
+    ]
 
 
 def script_constants(steps: Sequence[QuorumStep]) -> dict[str, Any]:

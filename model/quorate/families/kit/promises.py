@@ -1,6 +1,5 @@
 """Turns a cluster's survival requirements into property names, check lines and remedies."""
 
-import json
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -9,6 +8,7 @@ from typing import Any, TypeVar
 from quorate.checker.claim import Acceptance, Claim, Expectation, Topic
 from quorate.checker.family import Waiver
 from quorate.errors import Place
+from quorate.families.kit.accepted_faults import suggested_keys
 from quorate.families.kit.cluster import (
     DEFAULT_PROMISES,
     FAULTS,
@@ -224,6 +224,7 @@ def acceptances(cluster: Cluster) -> list[Acceptance]:
             entry.reason,
             cluster.places.get(f"accept.{n}", Place("")),
             entry.note,
+            entry.fault,
         )
         for n, entry in enumerate(cluster.accepted)
     ]
@@ -245,11 +246,7 @@ def remedies(
     if defaults:
         what = f"set {' and '.join(defaults)} under [survives] in a settings file (--with)"
         yield Waiver(f"This check is required by default. If you do not need it, {what}.")
-    first, *others = (json.dumps(name, ensure_ascii=False) for name in names)
-    more = f"; do the same for {enumerated(others)}" if others else ""
-    about = claims[0].about
-    group = f", group = {json.dumps(about, ensure_ascii=False)}" if about else ""
-    entry = f'with claim = {first}{group} and reason = "..."{more}'
+    entry = f"with {suggested_keys(claims)}"
     yield Waiver(escaped(f"{when}, add [[accept]] to a settings file (--with), {entry}."))
 
 

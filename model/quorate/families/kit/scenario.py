@@ -1,12 +1,17 @@
 """Scenarios whose model is a spec: their cache, symmetry class, mutants and stored form."""
 
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+from copy import copy
 from dataclasses import dataclass, field
 from functools import cache, cached_property, lru_cache
 from typing import Any, ClassVar, Protocol, Self, TypeVar
 
 from quorate.checker.claim import Claim
 from quorate.checker.failures import what_and_where
+from quorate.checker.fault_scope import (
+    Restrictable,
+    scope_of,
+)
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import SpecMutant
 from quorate.checker.specs.model import SpecModel
@@ -99,8 +104,14 @@ class ScenarioModel(SpecModel):
     @cached_property
     def grounding(self) -> Grounding:
         if self.errors or self.without:
-            return SpecModel(self.instance, self.errors, self.without, self.adders).grounding
-        return _grounding(self.instance, adders=self.adders)
+            grounding = SpecModel(self.instance, self.errors, self.without, self.adders).grounding
+        else:
+            grounding = _grounding(self.instance, adders=self.adders)
+        if scope_of(self.scenario):
+            # Other scenarios share the cached grounding.
+            grounding = copy(grounding)
+            grounding.system = self.scenario.restricted(grounding.system)
+        return grounding
 
     def explanation(self, trace: Trace, context: Context) -> Explanation:
         scenario: SpecScenario = self.scenario
@@ -164,7 +175,10 @@ class SpecScenario:
         """
         question = (claim.make_property, claim.make_cover, claim.expectation)
         search = (claim.depth_bound, claim.path, claim.shown_along, self.adders)
-        return _SymmetryClass(self.problem, (question, search))
+        faults = None
+        if isinstance(self, Restrictable) and (scope := self.fault_scope):
+            faults = (scope.excludes, scope.choices(self.fault_actions()))
+        return _SymmetryClass(self.problem, (question, search, faults))
 
     def to_json(self) -> dict[str, Any]:
         return stored.stored(self.family, self)

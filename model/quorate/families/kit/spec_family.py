@@ -9,6 +9,10 @@ from typing import Any, ClassVar, NamedTuple, TypeVar
 
 from quorate.checker.claim import Claim, SideCondition, Topic
 from quorate.checker.family import Loaded
+from quorate.checker.fault_scope import (
+    FaultAction,
+    Restrictable,
+)
 from quorate.checker.files import shown
 from quorate.checker.model import Context
 from quorate.checker.notes import Note, NoteKind
@@ -19,6 +23,7 @@ from quorate.families.kit.cluster import MOST_FAULTS, MOST_NODES, Cluster
 from quorate.families.kit.delays import Delays
 from quorate.families.kit.doubt_scope import NO_LOST_WRITE, has_touched_fault, is_among
 from quorate.families.kit.family import ClusterFamily
+from quorate.families.kit.fault_actions import actions_for
 from quorate.families.kit.narration import Diagnosis, Narrator
 from quorate.families.kit.partial import wording as partial_wording
 from quorate.families.kit.partial.problem import (
@@ -428,7 +433,7 @@ class SpecFamily(ClusterFamily[_C]):
 
 
 @dataclass(frozen=True)
-class ClusterScenario(SpecScenario):
+class ClusterScenario(SpecScenario, Restrictable):
     family_type: type[SpecFamily[Any]]
     subject: Cluster
     faults: Faults
@@ -482,6 +487,9 @@ class ClusterScenario(SpecScenario):
     @cached_property
     def problem(self) -> SpecProblem:
         return self._family._problem(self.subject, self.faults, {})
+
+    def fault_actions(self) -> Sequence[FaultAction]:
+        return actions_for(self.subject, self.faults.kinds)
 
     def model(self) -> ClusterModel:
         return ClusterModel(self.instance, adders=self.adders, scenario=self)

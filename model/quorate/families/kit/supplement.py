@@ -9,6 +9,10 @@ from typing import Any, TypeVar
 from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
+from quorate.families.kit.accepted_faults import (
+    BOTH_NAMES,
+    FaultReader,
+)
 from quorate.families.kit.cluster import (
     DEFAULT_PROMISES,
     FAULTS,
@@ -160,7 +164,7 @@ def supplemented(
         if cluster.witness is None and (risk.witness or risk.paths):
             reason = f"this cluster has no {cluster.witness_name}; remove witness and paths"
             raise InputError(reason, risk_rows[number].place())
-    acceptances = [*table.rows("accept", "claim", "group", "note", "reason")]
+    acceptances = [*table.rows("accept", "claim", "property", "fault", "group", "note", "reason")]
     places = table.origin.places([row.path for row in acceptances])
     cluster = replace(
         cluster,
@@ -171,7 +175,6 @@ def supplemented(
         sites=sites,
         links=tuple(links),
         risks=risks,
-        accepted=tuple(map(_accepted, acceptances)),
         places={**cluster.places, **{f"accept.{n}": place for n, place in enumerate(places)}},
     )
     cluster = cluster.with_sites_of_machines(table.place("nodes"))
@@ -180,6 +183,7 @@ def supplemented(
     rates = ((key, table.table("availability").percent(key)) for key in RATES)
     cluster = replace(cluster, fault_rates=tuple((key, p) for key, p in rates if p is not None))
     cluster = replace(cluster, promises=_promises(cluster, table.table("survives"), read))
+    cluster = replace(cluster, accepted=tuple(_accepted(row, cluster) for row in acceptances))
     return cluster, [*_assumptions(cluster, table.place("sites"))]
 
 
@@ -200,15 +204,21 @@ def _availabilities(cluster: Cluster, table: Table) -> Iterator[Availability]:
         yield Availability(Failing.WITNESS, percent)
 
 
-def _accepted(row: Table) -> Accepted:
-    if "note" not in row.values:
-        return Accepted(row.text("claim"), row.text("reason"), row.get("group", str) or "")
-    if row.values.keys() & {"claim", "group"}:
-        raise InputError(
-            "an [[accept]] entry cannot combine note with claim or group; use separate entries",
-            row.place("note"),
-        )
-    return Accepted("", row.text("reason"), note=row.text("note"))
+def _accepted(row: Table, cluster: Cluster) -> Accepted:
+    if "note" in row.values:
+        for key in (key for key in ("claim", "property", "group", "fault") if key in row.values):
+            reason = f"an [[accept]] entry cannot combine note with {key}; use separate entries"
+            raise InputError(reason, row.place("note"))
+        return Accepted("", row.text("reason"), note=row.text("note"))
+    if {"claim", "property"} <= row.values.keys():
+        raise InputError(BOTH_NAMES, row.place("property"))
+    name = row.text("property" if "property" in row.values else "claim")
+    step = row.get("fault", str)
+    try:
+        fault = None if step is None else FaultReader.of(cluster).read(step, name)
+    except StepError as error:
+        raise InputError(str(error), row.place("fault")) from None
+    return Accepted(name, row.text("reason"), row.get("group", str) or "", fault=fault)
 
 
 def _with_witness(cluster: _C, table: Table) -> _C:

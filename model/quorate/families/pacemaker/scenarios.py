@@ -1,12 +1,17 @@
 """What each kind of claim assumes, and its model."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, assert_never
 
 from quorate.checker.claim import Claim
+from quorate.checker.fault_scope import (
+    FaultAction,
+    Restrictable,
+)
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import spec_claim
+from quorate.families.corosync.model import survival_actions
 from quorate.families.kit.scenario import SpecScenario
 from quorate.families.pacemaker.explanation import explain
 from quorate.families.pacemaker.fencing import spec
@@ -16,7 +21,7 @@ from quorate.spec.interpreter import SpecRun
 
 
 @dataclass(frozen=True)
-class PacemakerScenario(Subsystem, SpecScenario):
+class PacemakerScenario(Subsystem, SpecScenario, Restrictable):
     family = "pacemaker"
 
     def sentences(self) -> Iterator[str]:
@@ -74,6 +79,12 @@ class PacemakerScenario(Subsystem, SpecScenario):
     @property
     def adders(self) -> bool:
         return spec.MajorityTakeover not in self.problem.specs
+
+    def fault_actions(self) -> Sequence[FaultAction]:
+        if self.kind == "crash":
+            hosts = {node: [host] for host, node in self.cut.nodes.items()}
+            return [FaultAction("crash", "crash", ("crash.host",), members=hosts)]
+        return survival_actions([[self.about]]) if self.kind == "race" else ()
 
     def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Explanation:
         return explain(self, instance, run, context)

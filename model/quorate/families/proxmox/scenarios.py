@@ -1,10 +1,14 @@
 """What the claims about guests and watchdogs assume, and their models."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any, Literal, TypeAlias
 
+from quorate.checker.fault_scope import (
+    FaultAction,
+    Restrictable,
+)
 from quorate.checker.model import Context, Explanation
 from quorate.checker.portfolio import Engines
 from quorate.families.corosync import claims as quorum
@@ -59,7 +63,7 @@ class GuestModel(ScenarioModel):
 
 
 @dataclass(frozen=True)
-class GuestScenario(SpecScenario):
+class GuestScenario(SpecScenario, Restrictable):
     """What may happen to the `guests`: the given `faults`; anything, also with a `forced` quorum;
     or anything that changes their placement, which is asked about a `rule`."""
 
@@ -151,6 +155,11 @@ class GuestScenario(SpecScenario):
     def adders(self) -> bool:
         is_large = bool(self.faults) and len(self.subject.cluster.nodes) > _MOST_FOR_ADDERS
         return not is_large and proof.OneManager not in self.problem.own
+
+    def fault_actions(self) -> Sequence[FaultAction]:
+        named = self._named.cut.with_numbered_guests().in_order()
+        pairs = zip(named.cluster.names, self.problem.cut.cluster.names, strict=True)
+        return votes.survival_actions(self.faults, {name: [number] for name, number in pairs})
 
     def model(self) -> GuestModel:
         return GuestModel(self.instance, adders=self.adders, scenario=self)

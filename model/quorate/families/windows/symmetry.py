@@ -28,7 +28,7 @@ def symmetry_class(claim: Claim) -> Hashable | None:
     they are about different clusters. None if the claim has no such key."""
     scenario = claim.scenario
     if isinstance(scenario, MembershipScenario):
-        return membership_class(claim, scenario)
+        return None if scenario.fault_scope else membership_class(claim, scenario)
     from quorate.families.windows.groups.scenario import GroupsScenario
 
     return scenario.symmetry_class(claim) if isinstance(scenario, GroupsScenario) else None

@@ -5,6 +5,9 @@ from dataclasses import replace
 
 from quorate.checker.claim import Claim, Expectation, Topic
 from quorate.checker.family import OnRequest, Waiver
+from quorate.families.kit.accepted_faults import (
+    suggested_keys,
+)
 from quorate.families.windows.claims import after_freeze
 from quorate.families.windows.config import COUNTED, Cluster, Fault
 from quorate.families.windows.config.missing_dependencies import (
@@ -16,7 +19,6 @@ from quorate.families.windows.membership.claims.names import SURVIVES
 from quorate.families.windows.membership.claims.survival import TWO_HARMLESS
 from quorate.families.windows.names import in_any_reading
 from quorate.families.windows.readers import Imported
-from quorate.families.windows.readers.toml_writer import on_one_line
 from quorate.families.windows.unpromised import GROUP_PROMISES
 from quorate.report.text.results import some
 from quorate.text import escaped
@@ -231,10 +233,7 @@ def remedies(config: Imported, claims: Sequence[Claim]) -> Iterator[str]:
         yield Waiver(
             f"{what} is required by default. If you do not need it, set {settings} in {where}."
         )
-    names = [on_one_line(name) for name in dict.fromkeys(claim.name for claim in claims)]
-    group = f", group = {on_one_line(first.about)}" if first.about else ""
-    more = f"; do the same for {some(names[1:])}" if names[1:] else ""
-    entry = f'claim = {names[0]}{group} and reason = "..."{more}'
+    entry = suggested_keys(claims)
     yield Waiver(escaped(f"To accept this failure, add [[accept]] to {where}, with {entry}."))
 
 

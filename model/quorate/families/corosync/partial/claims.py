@@ -1,18 +1,23 @@
 """The claims about partial faults, and the settings that would satisfy them."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
 from quorate.checker.family import ByHand, Commands, Edit
+from quorate.checker.fault_scope import (
+    FaultAction,
+    Restrictable,
+)
 from quorate.checker.model import Context, Explanation
+from quorate.checker.single_faults import step_kind
 from quorate.checker.specs.claims import spec_claim
 from quorate.families.corosync import proof
 from quorate.families.corosync.advice import another_link
 from quorate.families.corosync.claims import MOST_FOR_ADDERS, QuorumModel
-from quorate.families.corosync.config import Cluster
+from quorate.families.corosync.config import COROSYNC, QDEVICE, Cluster
 from quorate.families.corosync.explanation import listed
 from quorate.families.corosync.model import QuorumProblem, has_plain_votes
 from quorate.families.corosync.partial import spec
@@ -45,7 +50,7 @@ _FAULTS = {
 
 
 @dataclass(frozen=True)
-class PartialScenario(PartialFault, SpecScenario):
+class PartialScenario(PartialFault, SpecScenario, Restrictable):
     family = "corosync"
 
     def sentences(self) -> Iterator[str]:
@@ -81,6 +86,17 @@ class PartialScenario(PartialFault, SpecScenario):
             own, bonds = spec.CutRing if cluster.nodes[2:] else spec.CutPair, dict(self.bonds)
             constants["links"] = {n: 1 if n in bonds else self.links for n in cluster.names}
         return QuorumProblem((own,), {}, constants, cluster, counts=False)
+
+    def fault_actions(self) -> Sequence[FaultAction]:
+        if self.times > 1:
+            return ()
+        if self.fault == "cut":
+            return [FaultAction("disconnect", "cut_link", ("cut_link.one", "cut_link.other"))]
+        silence = FaultAction(step_kind(self.fault), "fall_silent", ("fall_silent.node",))
+        if self.fault != "kill":
+            return [silence]
+        device = FaultAction("kill", "kill_qdevice", ("kill_qdevice.node",), given=(QDEVICE,))
+        return [replace(silence, given=(COROSYNC,)), device]
 
     def model(self) -> QuorumModel:
         return QuorumModel(self.instance, adders=self.adders, scenario=self)

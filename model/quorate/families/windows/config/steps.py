@@ -33,7 +33,7 @@ MOST_NODES_WITH_STEPS = 64
 _MOST_CLIQUES = 32
 
 CLUSTER_SERVICE = "clussvc"
-_SERVICE_NAMES = ("cluster service", "cluster-service", "clussvc.exe", CLUSTER_SERVICE)
+SERVICE_NAMES = ("cluster service", "cluster-service", "clussvc.exe", CLUSTER_SERVICE)
 
 
 class StepKind(enum.Enum):
@@ -303,13 +303,13 @@ def _program_step(step: ScriptStep, cluster: Cluster) -> ScriptStep:
     choice = f"{CLUSTER_SERVICE} (the cluster service) or a role"
     typed, on, for_good = program_in(step.text, choice, blanks=True)
     kills = step.kind is StepKind.KILL
-    programs = names_in(typed, [*cluster.group_names, *_SERVICE_NAMES], "program or role")
+    programs = names_in(typed, [*cluster.group_names, *SERVICE_NAMES], "program or role")
     program, *others = (name for side in programs for name in side)
     nodes, *more = names_in(on, cluster.node_names, "node")
     if others or more:
         raise StepError("name one program, and separate its nodes with commas")
     step = replace(step, sides=(frozenset(nodes),))
-    if program in _SERVICE_NAMES:
+    if program in SERVICE_NAMES:
         if not kills and step.nodes - step.after.stopped:
             raise StepError("the cluster service there was not killed or stopped; remove this step")
         return replace(step, may_restart=kills and not for_good)

@@ -4,10 +4,13 @@
 # ruff: noqa: PLC0415
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, assert_never
 
+from quorate.checker.fault_scope import (
+    Restrictable,
+)
 from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.groups.assumptions import Assumptions
@@ -63,6 +66,8 @@ class Groups:
     assumptions: Assumptions
     needs: Needs = as_configured
     rewriting: Callable[[System], System] = as_it_is
+    scope: Restrictable | None = field(default=None, kw_only=True)
+    """The scenario, if it restricts the faults."""
 
     @cached_property
     def state(self) -> GroupsState:
@@ -83,7 +88,7 @@ class Groups:
     @property
     def unbroken(self) -> "Groups":
         """The model without a broken rule."""
-        return Groups(self.cluster, self.assumptions)
+        return Groups(self.cluster, self.assumptions, scope=self.scope)
 
     @property
     def is_unbroken(self) -> bool:
@@ -91,7 +96,7 @@ class Groups:
 
     @cached_property
     def system(self) -> System:
-        return self.rewriting(self._rules)
+        return self.rewriting(self.scope.restricted(self._rules) if self.scope else self._rules)
 
     @cached_property
     def _rules(self) -> System:

@@ -1,11 +1,15 @@
 """Groups of a cluster and what is assumed of them: what a claim about groups is made under."""
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
 
 from quorate.checker.claim import Claim
+from quorate.checker.fault_scope import (
+    FaultAction,
+    Restrictable,
+)
 from quorate.checker.model import Relaxation
 from quorate.errors import QuorateError
 from quorate.families.windows.config import (
@@ -20,6 +24,7 @@ from quorate.families.windows.config.needs import needed_for_pool, needed_for_qu
 from quorate.families.windows.groups.assumption_text import assumed
 from quorate.families.windows.groups.assumptions import (
     Assumptions,
+    Crashes,
     Detection,
     OneDrain,
     read_strictly,
@@ -27,14 +32,17 @@ from quorate.families.windows.groups.assumptions import (
 )
 from quorate.families.windows.groups.explanation.facts import Fact, Kind
 from quorate.families.windows.groups.explanation.violations import Violation
+from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.model import Groups
 from quorate.families.windows.groups.positions import Places
+from quorate.families.windows.groups.state import CHOSEN_NODE
 from quorate.families.windows.groups.symmetry import GroupClass, OwnNames
 from quorate.naming import slug_among
+from quorate.system import action_name
 
 
 @dataclass(frozen=True)
-class GroupsScenario:
+class GroupsScenario(Restrictable):
     """A cluster with the assumptions under which its groups are checked. Satisfies
     `quorate.checker.model.Scenario`, and `Symmetric`, `Relaxable` and `HasEffort`."""
 
@@ -74,10 +82,20 @@ class GroupsScenario:
             return 3
         return 1 if self.assumptions.incident is not None else 2
 
+    def fault_actions(self) -> Sequence[FaultAction]:
+        incident = self.assumptions.incident
+        if incident == Crashes(1):
+            return [FaultAction("crash", action_name(ActionLabel.CRASH), (CHOSEN_NODE,))]
+        if isinstance(incident, OneDrain):
+            return [FaultAction("drain", action_name(ActionLabel.DRAIN), (CHOSEN_NODE,))]
+        if incident is not None or self.assumptions.freezes:
+            return ()
+        # The loss of a site is not an action here. Its properties have a clause for each site.
+        return [FaultAction("lose-site", "", given=(site.name,)) for site in self.cluster.sites]
+
     def model(self) -> "Groups":
-        if self.assumptions.strict:
-            return Groups(read_strictly(self.cluster), self.assumptions)
-        return Groups(self.cluster, self.assumptions)
+        cluster = read_strictly(self.cluster) if self.assumptions.strict else self.cluster
+        return Groups(cluster, self.assumptions, scope=self if self.fault_scope else None)
 
     def symmetry_class(self, claim: Claim) -> "GroupClass | None":
         """The symmetry class of a claim that has this scenario. None if the claim is about sites,

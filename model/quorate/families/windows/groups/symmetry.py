@@ -7,6 +7,10 @@ from functools import cache, cached_property, lru_cache
 from typing import Any
 
 from quorate.checker.claim import Claim, Expectation
+from quorate.checker.fault_scope import (
+    FaultScope,
+    SingleFault,
+)
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.groups.assumptions import Assumptions
 from quorate.families.windows.groups.labels import ActionLabel
@@ -43,6 +47,7 @@ class GroupClass:
     expectation: Expectation
     depth_bound: int
     names: "OwnNames" = field(compare=False, repr=False)
+    fault_scope: FaultScope | None = None
 
     def renamed(self, trace: Trace, of: Any) -> Trace:
         """Converts a run of `of`, which is in the same symmetry class, to this system."""
@@ -74,9 +79,18 @@ class OwnNames:
                     claim.expectation,
                     claim.depth_bound,
                     self,
+                    claim.fault_scope and self._scope_at_places(claim.fault_scope),
                 )
             case _:
                 return None
+
+    def _scope_at_places(self, scope: FaultScope) -> FaultScope:
+        place = {name: str(number) for number, name in enumerate(self.places.nodes)}
+        faults = (
+            SingleFault.of(fault.kind, *([place[name] for name in own] for own in fault.targets))
+            for fault in scope.faults
+        )
+        return FaultScope(tuple(sorted(faults)), scope.excludes)
 
     def _at_places(self, path: Sequence[str]) -> tuple[str, ...]:
         return tuple(self._action_at.get(action, action) for action in path)

@@ -6,6 +6,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
 from typing import assert_never
 
+from quorate.checker.fault_scope import (
+    Restrictable,
+)
 from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster, VoteTable
 from quorate.families.windows.membership.assumptions import UNLIMITED, Assumptions, in_words
@@ -40,6 +43,8 @@ class Membership:
     rule: Callable[[Cluster], Quorum] = Quorum
     rewriting: Callable[[System], System] = as_it_is
     miscounting: Miscounting | None = None
+    scope: Restrictable | None = field(default=None, kw_only=True)
+    """The scenario, if it restricts the faults."""
 
     @cached_property
     def state(self) -> MembershipState:
@@ -52,7 +57,7 @@ class Membership:
     @property
     def unbroken(self) -> "Membership":
         """The model without a broken rule."""
-        return Membership(self.cluster, self.assumptions)
+        return Membership(self.cluster, self.assumptions, scope=self.scope)
 
     @property
     def is_unbroken(self) -> bool:
@@ -68,7 +73,7 @@ class Membership:
 
     @cached_property
     def system(self) -> System:
-        return self.rewriting(self._rules)
+        return self.rewriting(self.scope.restricted(self._rules) if self.scope else self._rules)
 
     @cached_property
     def definitions(self) -> tuple[Definition, ...]:

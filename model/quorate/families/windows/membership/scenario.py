@@ -1,20 +1,39 @@
 """A cluster and the assumptions about it: the scenario of a claim about membership."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 
+from quorate.checker.fault_scope import (
+    FaultAction,
+    Restrictable,
+)
 from quorate.checker.model import Relaxation
+from quorate.checker.single_faults import step_kind
 from quorate.errors import QuorateError
 from quorate.families.windows.config import Cluster
+from quorate.families.windows.config.steps import CLUSTER_SERVICE
 from quorate.families.windows.membership.assumptions import UNLIMITED, Assumptions
 from quorate.families.windows.membership.explanation.causes import Configured, Stated
+from quorate.families.windows.membership.labels import ActionLabel, Halt
 from quorate.families.windows.membership.model import Membership
 from quorate.families.windows.versions import assumed_of_votes
+from quorate.system import action_name
+
+_FAULTS = {
+    ActionLabel.CRASH: ("crash", "node"),
+    ActionLabel.PLANNED_STOP: ("stop", "node"),
+    ActionLabel.ISOLATION: ("isolate", "node"),
+    ActionLabel.PARTITION: ("partition", "side"),
+    ActionLabel.LINK_FAILURE: ("disconnect", "node", "peer"),
+    ActionLabel.WITNESS_FAILURE: ("lose-witness",),
+    ActionLabel.SITE_FAILURE: ("lose-site",),
+}
+"""The what-if step of each fault, followed by the inputs that say what it hits."""
 
 
 @dataclass(frozen=True)
-class MembershipScenario:
+class MembershipScenario(Restrictable):
     """A cluster together with the assumptions under which its membership is modelled."""
 
     family = "windows"
@@ -50,8 +69,25 @@ class MembershipScenario:
         del about
         return relaxations(self)
 
+    def fault_actions(self) -> Sequence[FaultAction]:
+        assumed = self.assumptions
+        budgets = {label: most for label, most in assumed.budgets.items() if most != 0}
+        if [*budgets.values()] != [1] or not budgets.keys() <= _FAULTS.keys():
+            return ()
+        [label] = budgets
+        kind, *inputs = _FAULTS[label]
+        if label is ActionLabel.SITE_FAILURE:
+            sites = (site.name for site in self.cluster.sites)
+            return [FaultAction(kind, action_name(label, site), given=(site,)) for site in sites]
+        given = (CLUSTER_SERVICE,) if assumed.halt is Halt.KILL else ()
+        if assumed.halt:
+            kind = step_kind(assumed.halt.value)
+        elif assumed.is_reboot(0, label):
+            kind = "reboot"
+        return [FaultAction(kind, action_name(label), tuple(inputs), given)]
+
     def model(self) -> Membership:
-        return Membership(self.cluster, self.assumptions)
+        return Membership(self.cluster, self.assumptions, scope=self if self.fault_scope else None)
 
 
 # Facts about the configuration of a cluster, each with the scenario without it. These differ

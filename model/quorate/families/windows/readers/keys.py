@@ -613,6 +613,21 @@ KEYS = (
         otherwise="the entry needs `note`",
     ),
     Key(
+        "accept[].property",
+        Shape.TEXT,
+        "A synonym of `claim`.",
+        'property = "survives-site(1)"',
+        otherwise="the value of `claim`",
+    ),
+    Key(
+        "accept[].fault",
+        Shape.TEXT,
+        "The only fault for which the finding is accepted, as a what-if step. The property must "
+        "hold for all other faults.",
+        'fault = "lose-site East"',
+        otherwise="all faults",
+    ),
+    Key(
         "accept[].note",
         Shape.TEXT,
         "The id of a note to accept instead, which `quorate check` prints after it in brackets.",

@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from quorate._compat.cluster_files import upgraded
-from quorate.checker.claim import Acceptance
 from quorate.checker.files import read_text, shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
@@ -57,6 +56,7 @@ from quorate.families.windows.config import (
 from quorate.families.windows.config.requirements import PARTIAL_FAULTS
 from quorate.families.windows.config.steps import StepError, read_steps
 from quorate.families.windows.config.witnesses import path_in
+from quorate.families.windows.readers.acceptances import read_acceptances
 from quorate.families.windows.readers.affinity_rules import without_open_rules
 from quorate.families.windows.readers.carried_notes import carried_notes
 from quorate.families.windows.readers.checked import Table, checked, respelled
@@ -195,25 +195,7 @@ def _imported(document: Table, origin: Origin) -> Imported:
     )
     all_notes = (*notes_on(not_modelled), *notes, *assumptions)
     imported = Imported(cluster, requirements, all_notes, origin, not_modelled, exposure=exposed)
-    return replace(imported, acceptances=tuple(_acceptances(values["accept"] or (), origin)))
-
-
-def _acceptances(rows: Sequence[Table], origin: Origin) -> Iterator[Acceptance]:
-    places = origin.places([("accept", index) for index in range(len(rows))])
-    for index, (row, place) in enumerate(zip(rows, places, strict=True)):
-        if not row["reason"].strip():
-            raise RefusedKeyError(
-                ("accept", index, "reason"), "the reason is blank; say why the finding is accepted"
-            )
-        claim, group, note = (row[key] or "" for key in ("claim", "group", "note"))
-        if note and (claim or group):
-            reason = "note cannot be combined with claim or group; use separate entries"
-            raise RefusedKeyError(("accept", index, "claim" if claim else "group"), reason)
-        if not (note or claim):
-            raise RefusedKeyError(
-                ("accept", index), "this entry accepts nothing; add a claim or note key"
-            )
-        yield Acceptance(claim, group, row["reason"], place, note)
+    return replace(imported, acceptances=tuple(read_acceptances(values["accept"] or (), imported)))
 
 
 def _requirements(values: Table, written: Table) -> Requirements:

@@ -141,8 +141,8 @@ def _values(imported: Imported) -> Table:
     if imported.acceptances:
         values["accept"] = [
             {
-                key: value
-                for key in ("claim", "group", "note", "reason")
+                key: str(value)
+                for key in ("claim", "group", "fault", "note", "reason")
                 if (value := getattr(a, key))
             }
             for a in imported.acceptances

@@ -1,12 +1,16 @@
 """What is claimed about each group after a whole site is lost."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import combinations
 from typing import assert_never
 
 import z3
 
 from quorate.checker.claim import Claim, SideCondition
+from quorate.checker.fault_scope import (
+    scope_of,
+    sites_in,
+)
 from quorate.families.windows.config import Cluster, DynamicVotes, Group, StaticVotes, bundles
 from quorate.families.windows.config.needs import data_lost_with
 from quorate.families.windows.groups.bits import gathered
@@ -43,7 +47,7 @@ def data_in_reach(model: Groups, name: str) -> Always:
     group, cluster = place.group, model.cluster
     kept = [
         Or(Not(_is_lost(model, site)), _keeps_data(place, site))
-        for site in dispensable_sites(cluster)
+        for site in _in_scope(model, dispensable_sites(cluster))
     ]
     reached = [
         Or(
@@ -64,10 +68,14 @@ def can_run_without_site(model: Groups, name: str) -> Always:
     group = place.group
     left = [
         Or(Not(_is_lost(model, site)), _can_run(place, site))
-        for site in sites_survived(model.cluster)
+        for site in _in_scope(model, sites_survived(model.cluster))
     ]
     owned = Or(empty(group.active), subset(group.owner, group.possible))
     return Always("can-run-without-site", And(*left, owned))
+
+
+def _in_scope(model: Groups, sites: Sequence[str]) -> list[str]:
+    return sites_in(scope_of(model.scope), sites)
 
 
 def _can_run(place: ClaimedPlace, site: str) -> Formula:
@@ -139,7 +147,8 @@ def _owners(place: ClaimedPlace, site: str) -> Members:
 def a_site_is_lost(model: Groups, name: str) -> Sometimes:
     """The cover."""
     del name
-    sites = sites_survived(model.cluster) or dispensable_sites(model.cluster)
+    inhabited = _in_scope(model, sites_survived(model.cluster))
+    sites = inhabited or _in_scope(model, dispensable_sites(model.cluster))
     lost = [_is_lost(model, site) for site in sites]
     return Sometimes("all nodes of a site are lost, and others go on", Or(*lost))
 

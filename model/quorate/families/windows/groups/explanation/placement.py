@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from quorate.checker.fault_scope import sites_in
 from quorate.families.windows.config import Group, ResourceKind
 from quorate.families.windows.config.needs import (
     awaited_in_vain,
@@ -248,7 +249,7 @@ def _data_lost(last: LastStep, site: str) -> Fact:
 
 def _lost_sites(last: LastStep) -> Iterator[str]:
     cluster, members = last.run.cluster, last.end.members
-    names = (site.name for site in cluster.sites)
+    names = sites_in(last.run.context.fault_scope, (site.name for site in cluster.sites))
     return (site for site in names if members and members.isdisjoint(cluster.nodes_in(site)))
 
 

@@ -201,7 +201,7 @@ def is_broken_by_one(claim: Claim) -> bool:
     witness, or the loss of a site. This is counted from the votes and proves nothing; it spares a
     question when looking for a cluster for which the claim holds."""
     match claim.scenario:
-        case MembershipScenario(cluster=cluster, assumptions=assumed):
+        case MembershipScenario(cluster=cluster, assumptions=assumed, fault_scope=None):
             if claim.make_property is not properties.survives or assumed.in_order or assumed.halt:
                 return False
             promised = promised_under(assumed)

@@ -1,0 +1,205 @@
+"""Restricts a model to one fault, or to all faults but some.
+
+A scope only adds guards to the actions that inject faults. So if a run has at most one fault, the
+scope that excludes some faults and the scopes of each of these together allow every run.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Self, TypeAlias
+
+from quorate.system import Action, Bits, Enumeration, Formula, Single, Step, System, Variable
+from quorate.system.connectives import And, Not, Or
+from quorate.text import enumerated
+
+Names: TypeAlias = tuple[str, ...]
+_Arguments: TypeAlias = tuple[tuple[str, frozenset[str]], ...]
+"""Inputs of an action, each with its value as a set of the model's names."""
+
+_TWO_SIDED = {"partition", "disconnect"}
+
+
+@dataclass(frozen=True, order=True)
+class SingleFault:
+    """One fault, which `str` writes as a what-if step.
+
+    `kind` is the step's first word, and `targets` are its lists of names: the nodes, the site, the
+    two sides, or the program and its node.
+    """
+
+    kind: str
+    targets: tuple[Names, ...] = ()
+
+    @classmethod
+    def of(cls, kind: str, *targets: Iterable[str]) -> Self:
+        """Build the fault in its normal form, so that different spellings compare equal."""
+        lists = [tuple(sorted({*names})) for names in targets]
+        return cls(kind, tuple(sorted(lists) if kind in _TWO_SIDED else lists))
+
+    def __str__(self) -> str:
+        names = (" on " if self.kind == "kill" else " ").join(map(",".join, self.targets))
+        return f"{self.kind} {names}" if names else self.kind
+
+
+def quoted(faults: Iterable[SingleFault], last: str = "and") -> str:
+    """List faults for a sentence, each as it is written in a settings file."""
+    steps = (str(fault).replace("\\", "\\\\").replace('"', '\\"') for fault in faults)
+    return enumerated([f'"{step}"' for step in steps], last)
+
+
+@dataclass(frozen=True)
+class FaultAction:
+    """Declares that the steps of an `action` are faults of a `kind`.
+
+    The fault's targets are the `given` names, followed by the values of the `inputs`. A partition
+    has one input, for either side. If the action also injects other kinds, `when` has the input and
+    the value that select this one. `members` translates the user's names into the model's, if they
+    differ. An empty `action` means that the property itself consults the scope.
+    """
+
+    kind: str
+    action: str
+    inputs: Names = ()
+    given: Names = ()
+    when: Mapping[str, str] = field(default_factory=dict)
+    members: Mapping[str, Iterable[str]] | None = None
+
+    def arguments(self, fault: SingleFault) -> Iterator[_Arguments]:
+        """Yield each choice of inputs with which the action injects this fault."""
+        given, chosen = fault.targets[: len(self.given)], fault.targets[len(self.given) :]
+        if fault.kind != self.kind or given != tuple((name,) for name in self.given):
+            return
+        values = [*map(self._in_model, chosen)]
+        fixed = [(name, frozenset({value})) for name, value in self.when.items()]
+        if all(values):
+            for ordered in (values, values[::-1]) if self.kind in _TWO_SIDED else (values,):
+                yield (*fixed, *zip(self.inputs, ordered, strict=False))
+
+    def _in_model(self, names: Names) -> frozenset[str]:
+        if self.members is None:
+            return frozenset(names)
+        return frozenset(member for name in names for member in self.members.get(name, ()))
+
+    def fault_in(self, step: Step, system: System) -> SingleFault | None:
+        """Return the fault that a step injects, or None if it is another kind of step."""
+        if step.action != self.action:
+            return None
+        inputs = {variable.name: variable for variable in system.action[step.action].inputs}
+        if any(step.inputs[n] != _value(inputs[n], {value}) for n, value in self.when.items()):
+            return None
+        targets = []
+        for name in self.inputs:
+            every = _names(inputs[name])
+            chosen = {member for bit, member in enumerate(every) if step.inputs[name] >> bit & 1}
+            targets += [chosen, {*every} - chosen] if self.kind == "partition" else [chosen]
+        if self.members is not None:
+            known = self.members.items()
+            targets = [{name for name, own in known if side.intersection(own)} for side in targets]
+        return SingleFault.of(self.kind, *([name] for name in self.given), *targets)
+
+
+def _names(variable: Variable) -> Names:
+    assert isinstance(variable.sort, Enumeration | Bits | Single)
+    return variable.sort.names
+
+
+def _value(variable: Variable, names: Iterable[str]) -> int:
+    indexes = [*map(_names(variable).index, names)]
+    return indexes[0] if isinstance(variable.sort, Enumeration) else sum(1 << i for i in indexes)
+
+
+def _is_chosen(action: Action, arguments: _Arguments) -> Formula:
+    inputs = {variable.name: variable for variable in action.inputs}
+    wanted = [(inputs[name], names) for name, names in arguments]
+    # A model leaves out what cannot fail, such as a site from which failover is manual.
+    if not all(names.issubset(_names(variable)) for variable, names in wanted):
+        return Or()
+    return And(*(v.term == v.sort.literal(_value(v, names)) for v, names in wanted))
+
+
+@dataclass(frozen=True)
+class FaultScope:
+    """Allows only the `faults` or, if it `excludes` them, only the others."""
+
+    faults: tuple[SingleFault, ...]
+    excludes: bool = False
+
+    @property
+    def clause(self) -> str:
+        """The restriction, as a clause that follows "if"."""
+        return f"the fault is {'not ' if self.excludes else ''}{quoted(self.faults, 'or')}"
+
+    def allows(self, fault: SingleFault) -> bool:
+        return (fault in self.faults) != self.excludes
+
+    def choices(self, actions: Sequence[FaultAction]) -> tuple[tuple[str, _Arguments], ...]:
+        """Return the faults in the model's own names, as actions with their inputs."""
+        return tuple(
+            (declared.action, arguments)
+            for declared in actions
+            for fault in self.faults
+            for arguments in declared.arguments(fault)
+        )
+
+    def applied(self, system: System, actions: Sequence[FaultAction]) -> System:
+        """Return the system in which these actions inject only the faults in the scope."""
+        choices, injecting = self.choices(actions), {declared.action for declared in actions}
+
+        def guarded(action: Action) -> Action:
+            is_named = Or(*(_is_chosen(action, a) for name, a in choices if name == action.name))
+            is_allowed = Not(is_named) if self.excludes else is_named
+            return replace(action, guard=(*action.guard, is_allowed))
+
+        every = tuple(guarded(a) if a.name in injecting else a for a in system.actions)
+        # The nodes that a fault names are no longer interchangeable with the others.
+        return replace(system, actions=every, symmetries=())
+
+    def to_json(self) -> dict[str, Any]:
+        faults = [[fault.kind, *map(list, fault.targets)] for fault in self.faults]
+        return {"faults": faults, "excludes": self.excludes}
+
+    @classmethod
+    def from_json(cls, data: Mapping[str, Any]) -> Self:
+        """The inverse of `to_json`. Raises `KeyError`, `TypeError` or `ValueError` for bad data."""
+        faults = tuple(
+            SingleFault.of(str(kind), *(map(str, names) for names in targets))
+            for kind, *targets in data["faults"]
+        )
+        if not faults or (len(faults) > 1 and not data["excludes"]):
+            raise ValueError("its list of faults is invalid")
+        return cls(faults, bool(data["excludes"]))
+
+
+@dataclass(frozen=True)
+class Restrictable:
+    """A base class for scenarios whose model can be restricted to some faults.
+
+    The scope is a field so that everything that is cached or shared by scenario tells a restricted
+    model from the whole. A symmetry class must do the same.
+    """
+
+    # "optional" keeps the kit from storing an empty scope, which earlier releases would refuse.
+    fault_scope: FaultScope | None = field(default=None, kw_only=True, metadata={"optional": True})
+
+    def fault_actions(self) -> Sequence[FaultAction]:
+        """Return the actions that inject the fault, or nothing if a run can have several faults."""
+        raise NotImplementedError
+
+    def restricted(self, system: System) -> System:
+        """Apply the scope to a system. The scenario's model must do this."""
+        scope = self.fault_scope
+        return scope.applied(system, self.fault_actions()) if scope else system
+
+
+def sites_in(scope: FaultScope | None, sites: Iterable[str]) -> list[str]:
+    """Return the sites whose loss the scope allows, for a model without an action for that."""
+    return [s for s in sites if scope is None or scope.allows(SingleFault.of("lose-site", [s]))]
+
+
+def scope_of(scenario: object) -> FaultScope | None:
+    return scenario.fault_scope if isinstance(scenario, Restrictable) else None
+
+
+def with_scope(scenario: Any, scope: FaultScope | None) -> Any:
+    """Return the scenario with another scope. Raises `TypeError` if it cannot have one."""
+    return scenario if scope == scope_of(scenario) else replace(scenario, fault_scope=scope)

@@ -1,0 +1,106 @@
+"""Divides a property about one fault into a part for each accepted fault, and one for the rest."""
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from quorate.checker.causes import replay_query
+from quorate.checker.claim import Acceptance, Claim
+from quorate.checker.fault_scope import (
+    FaultAction,
+    FaultScope,
+    Restrictable,
+    SingleFault,
+    with_scope,
+)
+from quorate.checker.query import Query, QueryKind
+from quorate.errors import EvidenceError
+from quorate.system import Trace
+
+_STEPS = {
+    "crash": "crash",
+    "witness-host": "crash",
+    "reboot": "reboot",
+    "planned-stop": "stop",
+    "isolation": "isolate",
+    "partition": "partition",
+    "witness": "lose-witness",
+    "site": "lose-site",
+    "link": "disconnect",
+    "cut": "disconnect",
+    "freeze": "freeze",
+    "stalled-disk": "stall-disk",
+    "kill": "kill",
+}
+"""The what-if step for each fault, as it is called in `survives-FAULT` and `...-after-FAULT`."""
+_OTHER_PROPERTIES = {
+    "can-be-drained": "drain",
+    "can-run-without-site": "lose-site",
+    "data-in-reach": "lose-site",
+    "reset-needs-quorate-side": "partition",
+}
+_NAME = re.compile(r"(?:survives|[a-z-]+-after)-([a-z-]+)(?:\(1\))?")
+
+
+def step_kind(fault: str) -> str:
+    """Return the what-if step for a fault of [survives]. Some faults are named like their step."""
+    return _STEPS.get(fault, fault)
+
+
+def fault_kind(name: str) -> str | None:
+    """Return the kind of what-if step that a property is about, if it is about a single one."""
+    name = name.partition("-if-")[0]
+    match = _NAME.fullmatch(name)
+    return _STEPS.get(match[1]) if match else _OTHER_PROPERTIES.get(name)
+
+
+def fault_actions(claim: Claim) -> Sequence[FaultAction]:
+    """Return the actions that inject the claim's fault, or nothing if it is not about one fault."""
+    scenario = claim.scenario
+    if isinstance(scenario, Restrictable) and fault_kind(claim.name):
+        return scenario.fault_actions()
+    return ()
+
+
+def restricted(claim: Claim, scope: FaultScope | None) -> Claim:
+    """Return the part of an unrestricted claim that is about the faults in the scope."""
+    if scope is None:
+        return claim
+    return replace(
+        claim,
+        scenario=with_scope(claim.scenario, scope),
+        sentence=f"if {scope.clause}, then {claim.sentence}",
+        # A part proves no other claim, and a broken rule may matter only for another part.
+        implies=(),
+        mutants=(),
+    )
+
+
+def divided(claims: Iterable[Claim], acceptances: Sequence[Acceptance]) -> Iterator[Claim]:
+    """Yield the claims, replacing each that has accepted faults with its parts."""
+    for claim in claims:
+        faults = sorted({a.fault for a in acceptances if a.fault and a.is_about(claim)})
+        if faults and fault_actions(claim):
+            yield restricted(claim, FaultScope(tuple(faults), excludes=True))
+            yield from (restricted(claim, FaultScope((fault,))) for fault in faults)
+        else:
+            yield claim
+
+
+def fault_in(claim: Claim, counterexample: Trace) -> SingleFault | None:
+    """Return the fault in a counterexample, if it has one and the claim is about one fault."""
+    for declared in fault_actions(claim):
+        if declared.action:
+            system = Query(claim, QueryKind.CLAIM).model().system
+            for step in counterexample.steps:
+                if fault := declared.fault_in(step, system):
+                    return fault
+            continue
+        fault = SingleFault.of(declared.kind, declared.given)
+        if claim.fault_scope is None or claim.fault_scope.allows(fault):
+            with suppress(EvidenceError):
+                part = restricted(claim, FaultScope((fault,)))
+                replay_query(Query(part, QueryKind.CLAIM), counterexample)
+                return fault
+    return None

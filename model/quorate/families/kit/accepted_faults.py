@@ -1,0 +1,167 @@
+"""Reads the `fault` of an `[[accept]]` entry, and suggests such entries. Windows uses this too."""
+
+import json
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+
+from quorate.checker.claim import Claim
+from quorate.checker.fault_scope import SingleFault, quoted
+from quorate.checker.single_faults import fault_kind, step_kind
+from quorate.families.kit import steps
+from quorate.families.kit.cluster import Cluster
+from quorate.families.kit.names import StepError, bare, names_in
+from quorate.text import abridged, enumerated, written
+
+BOTH_NAMES = "claim and property mean the same; keep only one of them"
+
+_KINDS = {
+    "split": "partition",
+    "cut": "disconnect",
+    "lose-link": "disconnect",
+    "standby": "drain",
+    "maintenance": "drain",
+}
+"""The kinds of `SingleFault` that the grammar of steps calls by another name."""
+_ARGUMENTS = {
+    "lose-site": " SITE",
+    "lose-witness": "",
+    "partition": " A,B C,D",
+    "disconnect": " A B",
+    "kill": " PROGRAM on NODE",
+}
+_FIXED_FAULT = ("survives-risk(", "comes-back-after-risk(", "survives-cut(", "survives-steps(")
+_MOST_SUGGESTED = 3
+
+
+@dataclass(frozen=True, kw_only=True)
+class FaultReader:
+    """The names that a cluster's faults can have.
+
+    `hosts` and `sites` map names to nodes, `links` to sites, and `programs` map each spelling to a
+    program. `witness` is the word for the witness, if there is one. `counts` says how many partial
+    faults of each kind must be survived. `pods` are the nodes that one fault can hit together.
+    """
+
+    hosts: Mapping[str, Collection[str]]
+    sites: Mapping[str, Collection[str]]
+    links: Mapping[str, Sequence[str]]
+    programs: Mapping[str, str]
+    witness: str | None
+    counts: Mapping[str, int]
+    pods: Collection[str] = ()
+    has_open_zones: bool = False
+
+    @classmethod
+    def of(cls, cluster: Cluster) -> "FaultReader":
+        support = cluster.fault_support
+        spellings = {**support.aliases, **{name: name for name in support.programs}}
+        return cls(
+            hosts={**{name: [name] for name in cluster.names}, **cluster.machines},
+            sites={site.name: cluster.nodes_in(site.name) for site in cluster.sites},
+            links={link.name: link.sites for link in cluster.all_links},
+            programs={word: name for word, name in spellings.items() if name in support.programs},
+            witness=cluster.witness_name if cluster.witness else None,
+            counts=dict(cluster.promises.partial),
+            pods=cluster.pods,
+            has_open_zones=bool(cluster.in_any_zone),
+        )
+
+    def read(self, text: str, name: str) -> SingleFault:
+        """Parse a fault of the named property. Raises `StepError` with a remedy."""
+        wanted = self._kind_of(name)
+        word, rest = steps.word_and_rest(text)
+        example = f'"{wanted}{_ARGUMENTS.get(wanted, " NODE")}"'
+        if bool(rest) == (wanted == "lose-witness") and bare(word) in {bare(wanted), ""}:
+            raise StepError(f"this is not a valid fault; write {example}")
+        kind, _ = steps.kind_and_rest(text, steps.STEP_KINDS, "NODE", self.witness or "witness")
+        if kind == "lose-site" == fault_kind(name) and self.has_open_zones:
+            raise StepError(
+                'the files do not show which pods are in a zone; name the pods, as in "crash A,B"'
+            )
+        if _KINDS.get(kind, kind) != wanted:
+            raise StepError(f"{written(name)} is about another kind of fault; write {example}")
+        return SingleFault.of(wanted, *self._targets(kind, text.strip(), rest))
+
+    def _kind_of(self, name: str) -> str:
+        kind = fault_kind(name)
+        if name.startswith(_FIXED_FAULT):
+            raise StepError(f"{written(name)} already names its fault; remove the fault key")
+        repeated = {step_kind(fault) for fault, times in self.counts.items() if times > 1}
+        if kind is None or kind in repeated:
+            raise StepError(not_about_one_fault(name))
+        return "crash" if kind == "lose-site" and self.has_open_zones else kind
+
+    def _targets(self, kind: str, text: str, rest: str) -> Sequence[Collection[str]]:
+        match kind:
+            case "lose-witness":
+                if self.witness is None:
+                    raise StepError("this cluster has no witness; remove the entry")
+                return ()
+            case "lose-site":
+                return [[_one(rest, self.sites, "site")]]
+            case "lose-link":
+                return [self.sites[site] for site in self.links[_one(rest, self.links, "link")]]
+            case "cut":
+                return steps.ends_in(rest, self.hosts, self.sites)[1]
+            case "split":
+                return self._sides(rest)
+            case "kill":
+                choice = enumerated(sorted({*self.programs.values()}), "or")
+                typed, node, _ = steps.program_in(text, choice, blanks=True)
+                for word, program in self.programs.items():
+                    if bare(word) == bare(typed):
+                        return [[program], self._nodes(node)]
+                raise StepError(f"the property does not cover {written(typed)!r}; use {choice}")
+            case _:
+                return [self._nodes(rest)]
+
+    def _nodes(self, text: str) -> set[str]:
+        lists = names_in(text, [*self.hosts], "node")
+        nodes = {node for names in lists for name in names for node in self.hosts[name]}
+        if len(nodes) > 1 and not nodes.issubset(self.pods):
+            raise StepError("a single fault hits one node; write an entry for each node")
+        steps.check_commas(lists)
+        return nodes
+
+    def _sides(self, text: str) -> Sequence[Collection[str]]:
+        meanings = {**self.sites, **self.hosts}
+        lists = names_in(text, [*meanings], "node or site")
+        first, *others = ({node for name in names for node in meanings[name]} for names in lists)
+        rest = {node for nodes in self.hosts.values() for node in nodes} - first
+        if not (first and rest) or others not in ([], [rest]):
+            raise StepError(
+                'a single partition has two sides; put each node on one, as in "partition A,B C,D"'
+            )
+        return first, rest
+
+
+def _one(text: str, known: Collection[str], what: str) -> str:
+    first, *others = (name for names in names_in(text, [*known], what) for name in names)
+    if others:
+        raise StepError(f"a single fault hits one {what}; write an entry for each {what}")
+    return first
+
+
+def not_about_one_fault(name: str) -> str:
+    return (
+        f"{written(name)} is not a property about a single fault; correct the name, or remove the "
+        "fault key to accept the whole property"
+    )
+
+
+def suggested_keys(claims: Sequence[Claim]) -> str:
+    """Return the keys of the entry that accepts the first claim, and name the further entries."""
+    first = claims[0]
+    keys = {"claim": first.name, "group": first.about, "fault": str(first.fault or "")}
+    entry = ", ".join(f"{key} = {_string(value)}" for key, value in keys.items() if value)
+    others = dict.fromkeys(
+        _string(claim.name) + (f" with fault = {quoted([claim.fault])}" if claim.fault else "")
+        for claim in claims
+        if claim.name != first.name
+    )
+    more = f"; do the same for {enumerated(abridged([*others], _MOST_SUGGESTED))}" if others else ""
+    return f'{entry} and reason = "..."{more}'
+
+
+def _string(text: str) -> str:
+    return json.dumps(text, ensure_ascii=False)

@@ -1,0 +1,54 @@
+"""Reads the `[[accept]]` entries of a cluster file or a settings file."""
+
+from collections.abc import Iterator, Sequence
+
+from quorate.checker.claim import Acceptance
+from quorate.checker.fault_scope import SingleFault
+from quorate.families.kit.accepted_faults import BOTH_NAMES, FaultReader, not_about_one_fault
+from quorate.families.kit.names import StepError
+from quorate.families.windows.config import links_of
+from quorate.families.windows.config.requirements import AFTER_FREEZE, PARTIAL_FAULTS
+from quorate.families.windows.config.steps import CLUSTER_SERVICE, SERVICE_NAMES
+from quorate.families.windows.readers.checked import Table
+from quorate.families.windows.readers.imported import Imported
+from quorate.families.windows.readers.key import RefusedKeyError
+
+
+def read_acceptances(rows: Sequence[Table], imported: Imported) -> Iterator[Acceptance]:
+    """Yield the entry in each row. Raises `RefusedKeyError` for an invalid one."""
+    places = imported.origin.places([("accept", index) for index in range(len(rows))])
+    for index, (row, place) in enumerate(zip(rows, places, strict=True)):
+        path = ("accept", index)
+        if not row["reason"].strip():
+            reason = "the reason is blank; say why the finding is accepted"
+            raise RefusedKeyError((*path, "reason"), reason)
+        if row["claim"] and row["property"]:
+            raise RefusedKeyError((*path, "property"), BOTH_NAMES)
+        name, note = row["claim"] or row["property"] or "", row["note"] or ""
+        for key in ("claim", "property", "group", "fault"):
+            if note and row[key]:
+                reason = f"note cannot be combined with {key}; use separate entries"
+                raise RefusedKeyError((*path, key), reason)
+        if not (note or name):
+            raise RefusedKeyError(path, "this entry accepts nothing; add a claim or note key")
+        try:
+            fault = None if row["fault"] is None else _fault(row["fault"], name, imported)
+        except StepError as error:
+            raise RefusedKeyError((*path, "fault"), str(error)) from None
+        yield Acceptance(name, row["group"] or "", row["reason"], place, note, fault)
+
+
+def _fault(step: str, name: str, imported: Imported) -> SingleFault:
+    if name == AFTER_FREEZE:
+        # Unlike its namesakes in other families, this property allows any number of faults.
+        raise StepError(not_about_one_fault(name))
+    cluster = imported.cluster
+    reader = FaultReader(
+        hosts={node: [node] for node in cluster.node_names},
+        sites={site.name: cluster.nodes_in(site.name) for site in cluster.sites},
+        links={link.name: link.sites for link in links_of(cluster, imported.exposure)},
+        programs=dict.fromkeys(SERVICE_NAMES, CLUSTER_SERVICE),
+        witness="witness" if cluster.witness else None,
+        counts={fault: imported.requirements.partial_times(fault) for fault in PARTIAL_FAULTS},
+    )
+    return reader.read(step, name)
