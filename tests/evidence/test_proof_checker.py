@@ -14,7 +14,7 @@ from quorate.evidence.obligation import Discharged, Obligation, Role
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.families.windows.config import QUORUM_RULES
 from quorate.families.windows.membership import Membership
-from quorate.system import Bits, Definition, Integer, Variable
+from quorate.system import Bits, Definition, Integer, Single, Variable
 from tests.corpus.cases import ONLY, SHARE, SPLIT, cluster, run
 from tests.sweeping import one_in
 
@@ -335,3 +335,23 @@ def test_the_steps_of_many_nodes_are_seen_with_small_sets(rule, monkeypatch):
     for obligation in Obligations(system).invariant(system.offered):
         if obligation.role is Role.CONSECUTION:
             assert contradicts(asked, obligation)
+
+
+@pytest.mark.parametrize("value", range(8))
+def test_the_cases_of_a_hard_step_leave_out_no_value_not_even_one_outside_the_sort(value):
+    node = Variable("node", Single(("a", "b", "c")))
+    # With such a wide set, an obligation counts as hard from the start.
+    possible = (z3.BitVec("wide", 65) != 0, node.term == value)
+    step = Obligation(Role.CONSECUTION, "step", possible, inputs=(node,))
+    assert proof_checker._cases(step)
+    assert not contradicts(ProofChecker(()), step)
+    assert contradicts(ProofChecker(()), replace(step, formulas=(*possible, node.term != value)))
+
+
+@pytest.mark.parametrize("undecided", range(3))
+def test_one_undecided_case_prevents_the_proof(monkeypatch, undecided):
+    answers = (z3.unknown if case == undecided else z3.unsat for case in range(3))
+    monkeypatch.setattr(proof_checker, "_ask", lambda *_: next(answers))
+    node = Variable("node", Single(("a",)))
+    step = Obligation(Role.CONSECUTION, "step", (z3.BitVec("wide", 65) != 0,), inputs=(node,))
+    assert not contradicts(ProofChecker(()), step)

@@ -31,6 +31,7 @@ from quorate.system import (
     Unknown,
     Verdict,
 )
+from quorate.system.interpreter import Interpreter
 from quorate.workers.race import LOG, announce
 
 NEAR = 6
@@ -68,7 +69,7 @@ class Checker:
         What could not be checked in time is tried again by the next query."""
         if self._known is None:
             lemmas = tuple(self.system.offered)
-            if not self.acceptor.has_accepted(lemmas):
+            if self.acceptor.error_in_lemmas(lemmas) is not None:
                 lemmas = self.engines.invariants(self.system, lemmas, self.remaining_seconds)
             if self.acceptor.error_in_lemmas(lemmas) is not None:
                 lemmas = ()
@@ -422,6 +423,10 @@ class Checker:
     @cached_property
     def _paths(self) -> Paths:
         return Paths(self.system)
+
+    @cached_property
+    def interpreter(self) -> Interpreter:
+        return Interpreter(self.system)
 
     @cached_property
     def acceptor(self) -> Acceptor:

@@ -82,12 +82,13 @@ def _run_at_rest(system: System, claim: LeadsTo, remaining_seconds: Remaining) -
     return settling.search(system, claim, remaining_seconds)
 
 
-def _quick(system: System) -> Mapping[str, Searcher]:
+def quick_engines(system: System, effort: int = _QUICK_EFFORT) -> Mapping[str, Searcher]:
+    """The default of `Unbounded.quick`, in which IC3 gives up after this `effort`."""
     if state_bits(system) > _QUICK_BITS:
         return {}
     if not system.is_enumerable:
         return {integers.K_INDUCTION: partial(integers.k_induction, most_terms=_QUICK_TERMS)}
-    engines: dict[str, Searcher] = {ic3.ENGINE: partial(ic3.search, effort=_QUICK_EFFORT)}
+    engines: dict[str, Searcher] = {ic3.ENGINE: partial(ic3.search, effort=effort)}
     if 0 < len(large_sets(system)) <= _QUICK_SETS:
         engines[ic3.OVER_COUNTS] = partial(ic3.over_counts, effort=_QUICK_EFFORT)
     return engines
@@ -143,7 +144,7 @@ class Unbounded:
     process that may use `megabytes`. None is asked about a system of more than `most_bits`.
     """
 
-    quick: Callable[[System], Mapping[str, Searcher]] = _quick
+    quick: Callable[[System], Mapping[str, Searcher]] = quick_engines
     guessers: tuple[Guesser, ...] = (_guessed_about_sets,)
     parallel: Callable[[System], Mapping[str, Searcher]] = _parallel
     megabytes: int = 2_000

@@ -23,6 +23,7 @@ from quorate.system.connectives import And, Not
 from quorate.system.counting.bit_laws import Counts, needs_laws
 from quorate.system.cpu_time import solved
 from quorate.system.steps import after
+from quorate.system.terms import TermNode
 from quorate.system.transforms.splitting import in_parts
 
 ENGINE = "induction"
@@ -183,11 +184,11 @@ class _Step:
             *(lemma.reads for lemma in (*invariants, *kept)),
             *(self.action.reads_after(lemma.reads) for lemma in candidates),
         )
-        solver = z3.SimpleSolver()
+        instances = (instance.formula for instance in self.action.instances_about(known))
+        before += (self._expanded(stage, f) for f in (*self.action.guard_about(known), *instances))
+        has_numbers = any(TermNode.of(f).has_numbers for f in (*before, *left.values()))
+        solver = z3.SimpleSolver() if has_numbers or self.by_laws else z3.SolverFor("QF_FD")
         solver.add(And(*before))
-        solver.add(And(*(self._expanded(stage, part) for part in self.action.guard_about(known))))
-        instances = self.action.instances_about(known)
-        solver.add(And(*(self._expanded(stage, instance.formula) for instance in instances)))
         lost: list[Lemma] = []
         while left:
             solver.push()

@@ -182,6 +182,7 @@ def kept(  # noqa: PLR0917 - the parts of a step, in their order
         name,
         (*before, *action.full_guard, *_formulas(action.instances), Not(then)),
         theorem_names((*instances, *action.instances)),
+        inputs=action.inputs,
     )
 
 

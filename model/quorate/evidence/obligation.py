@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from quorate.evidence.cores import SuggestedCores
-from quorate.system import Definition, Formula
+from quorate.system import Definition, Formula, Variable
 from quorate.system.counting.bit_laws import Use
 from quorate.system.smtlib import script
 from quorate.system.terms import identity
@@ -42,6 +42,8 @@ class Obligation:
     core: tuple[Formula, ...] = ()
     """Some of the formulas, which may be unsatisfiable by themselves, and which other obligations
     have too. A hint for the proof checker, which does not trust it."""
+    inputs: tuple[Variable, ...] = ()
+    """The inputs of the step. A hard obligation is split into cases by one of them."""
 
     @property
     def expected(self) -> str:

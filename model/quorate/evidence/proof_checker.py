@@ -18,7 +18,7 @@ import z3
 from quorate.errors import EvidenceError
 from quorate.evidence.invariants import with_laws
 from quorate.evidence.obligation import Discharged, Obligation, Role
-from quorate.system import Bits, Definition, Formula, Term
+from quorate.system import Bits, Definition, Formula, Single, Term
 from quorate.system.connectives import And, Not, Or, equal
 from quorate.system.counting.bit_laws import Counts
 from quorate.system.cpu_time import solved
@@ -188,13 +188,16 @@ class ProofChecker:
             encodings = [self._translation.formula(formula) for formula in obligation.formulas]
         except (TypeError, z3.Z3Exception):
             return z3.unknown
-        answer = self._asked_in_bits(encodings, obligation.role, remaining_seconds)
+        answer = self._asked_in_bits(encodings, obligation, remaining_seconds)
         pairs = zip(encodings, obligation.formulas, strict=True)
         is_as_written = all(encoded.formula is formula for encoded, formula in pairs)
         return answer if answer == z3.unsat or is_as_written else z3.unknown
 
     def _asked_in_bits(
-        self, encodings: Sequence[InBits], role: Role, remaining_seconds: Callable[[], float]
+        self,
+        encodings: Sequence[InBits],
+        obligation: Obligation,
+        remaining_seconds: Callable[[], float],
     ) -> Any:
         formulas = [encoded.formula for encoded in encodings]
         applications = together(encodings)
@@ -215,7 +218,15 @@ class ProofChecker:
             if not same:
                 solver.set("max_conflicts", _EASY)
             answer = _ask(solver, formulas, seconds)
-        return _ask(_blasted(role), formulas, seconds) if answer == z3.unknown else answer
+        if answer != z3.unknown:
+            return answer
+        if cases := _cases(obligation):
+            answers = (
+                _ask(_blasted(), [*formulas, case], min(seconds, remaining_seconds()))
+                for case in cases
+            )
+            return next((answer for answer in answers if answer != z3.unsat), z3.unsat)
+        return _ask(_blasted(by_conflicts=obligation.role is Role.PROGRESS), formulas, seconds)
 
     def _contradict_among_few(
         self, formulas: Sequence[Formula], applications: Sequence[Application], seconds: float
@@ -259,6 +270,18 @@ class ProofChecker:
     @cached_property
     def _translation(self) -> Translation:
         return Translation(self.definitions)
+
+
+def _cases(obligation: Obligation) -> Sequence[Formula]:
+    """Return a case for each node that may take the step, and one for everything else.
+
+    The last case negates the others, so no state is left out whatever the inputs are said to be.
+    """
+    for variable in obligation.inputs:
+        if isinstance(sort := variable.sort, Single) and len(sort.names) <= _NARROW:
+            cases = [equal(variable.term, sort.literal(value)) for value in sort.values()]
+            return [*cases, Not(Or(*cases))]
+    return ()
 
 
 def _core(obligation: Obligation) -> Obligation | None:
@@ -319,12 +342,12 @@ def _finite() -> Any:
     return solver
 
 
-def _blasted(role: Role) -> Any:
+def _blasted(*, by_conflicts: bool = False) -> Any:
     """A solver for formulas that are simplified and bit-blasted first. Some steps take a hundred
     conflicts or a hundred thousand, depending on luck, if the search continues with recently active
-    variables. With those that recently led to conflicts, it takes few."""
+    variables. `by_conflicts` prefers those that recently led to conflicts, which takes few."""
     sat = z3.With("sat", "simplify.delay", _CONFLICTS)
-    if role is Role.PROGRESS:
+    if by_conflicts:
         sat = z3.With(sat, "branching.heuristic", "chb")
     return z3.Then(*_SIMPLIFIED, "bit-blast", "aig", sat).solver()
 

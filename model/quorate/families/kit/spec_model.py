@@ -3,12 +3,12 @@
 import inspect
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property, reduce
+from functools import cached_property, partial, reduce
 from typing import Any, get_args
 
 import z3
 
-from quorate.checker.portfolio import Engines
+from quorate.checker.portfolio import Engines, quick_engines
 from quorate.checker.specs.model import for_some
 from quorate.errors import InputError
 from quorate.families.kit import spec
@@ -18,6 +18,7 @@ from quorate.families.kit.partial.spec import PartialFaults
 from quorate.families.kit.placement.problem import drained, placed
 from quorate.families.kit.placement.spec import Drains
 from quorate.families.kit.promises import DRAINS, Faults
+from quorate.families.kit.repetition import breaks_once_settled
 from quorate.families.kit.scenario import ScenarioModel, SpecProblem
 from quorate.families.kit.situation import Situation
 from quorate.families.kit.steps import read_steps
@@ -31,6 +32,9 @@ MODELLED_FAULTS: Sequence[str] = get_args(spec.Kind)
 
 _WITH_FAULTS = (spec.AnyFaults, spec.CountedFaults, spec.GivenSteps)
 _SETTLED = "_once_settled"
+
+_IC3_EFFORT = 80_000_000
+"""Ten times the usual effort, which is enough for counted faults on seven hosts."""
 
 
 def problem_of(
@@ -174,7 +178,13 @@ class ClusterModel(ScenarioModel):
 
     def engines(self, default: Engines) -> Engines:
         """Choose the engines. Lemma inference uses the spec, where faults do not wait."""
-        return super().engines(default) if self.has_any_faults else default
+        if self.has_any_faults:
+            return super().engines(default)
+        if default.unbounded is None:
+            return default
+        # IC3 decides these systems, and the parallel round would only start it again.
+        quick = partial(quick_engines, effort=_IC3_EFFORT)
+        return replace(default, unbounded=replace(default.unbounded, quick=quick))
 
     def confirm(self, trace: Trace, claim: Property) -> None:
         super().confirm(trace, replace(claim, name=claim.name.removesuffix(_SETTLED)))
@@ -208,6 +218,10 @@ class HoldsOnceSettled:
         if not isinstance(always, Always):
             raise TypeError(f"{self.method} is not marked with @q.always")
         return Always(self.method + _SETTLED, Or(model.is_busy, always.formula))
+
+    def is_broken_again(self, model: ClusterModel, old: ClusterModel, trace: Trace) -> bool:
+        """Implements `Repeatable`."""
+        return breaks_once_settled(model.instance, self.method, old.run(trace))
 
 
 @dataclass(frozen=True)
