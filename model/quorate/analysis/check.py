@@ -12,6 +12,7 @@ from quorate.checker.comparison import Differences
 from quorate.checker.family import Loaded
 from quorate.checker.model import Subject
 from quorate.checker.parallel.run import Limits
+from quorate.checker.query import QueryKind
 from quorate.checker.results import Result
 from quorate.checker.selection import Progress, Selection, VariantSelection, solve, solve_together
 from quorate.checker.specs.files import Settings, Sizes
@@ -22,6 +23,7 @@ from quorate.report.files.output import ArtifactWriter
 from quorate.report.files.renderer import renderer
 from quorate.report.reports import Checked, CheckReport
 from quorate.report.text.specs import are_of_specs
+from quorate.workers.pool import keeping_workers
 
 Show: TypeAlias = Callable[[str], object]
 """A callback that receives a progress line about once a second, and an empty line at the end."""
@@ -86,7 +88,7 @@ def check_each(
     """Run `check`, yielding each cluster's results as soon as they are ready.
 
     Set `explain` to save time if you will read every counterexample. `plain` omits generic
-    properties.
+    properties, and lets the traces of covers vary between runs.
     """
     with renderer(wanted=output is not None) as render:
         writer = ArtifactWriter(optional_path(output), render)
@@ -97,14 +99,16 @@ def check_each(
             # A wrong name is reported before any work is done.
             selection.queries()
         for loaded, selection, called in zip(every, selections, file_labels(every), strict=True):
-            checked = check_loaded(
-                loaded, selection, limits, Progress(progress), writer, called, explain=explain
-            )
+            with keeping_workers():
+                checked = check_loaded(
+                    loaded, selection, limits, Progress(progress), writer, called, explain=explain
+                )
+                checked = with_fix(checked, limits, progress)
             if mutants:
                 notes = unneeded_guards(selection, checked.results, limits, Progress(progress))
                 noted = replace(checked.loaded, notes=(*checked.loaded.notes, *notes))
                 checked = replace(checked, loaded=noted)
-            yield with_fix(checked, limits, progress)
+            yield checked
 
 
 def check_titles(loaded: Loaded[Any], titles: Set[str]) -> Checked:
@@ -112,7 +116,7 @@ def check_titles(loaded: Loaded[Any], titles: Set[str]) -> Checked:
     selection = Selection.of(loaded)
     if any(claim.title not in titles for claim in selection.claims()):
         selection = replace(selection, only=frozenset(titles))
-    with renderer(wanted=False) as render:
+    with renderer(wanted=False) as render, keeping_workers():
         writer = ArtifactWriter(None, render)
         return with_fix(check_loaded(loaded, selection, None, Progress(), writer, always("")))
 
@@ -142,6 +146,8 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
     """Check the selected properties, including under other versions, and write the output."""
     family, config, limits = loaded.family, loaded.config, limits or Limits()
     writes, complete = writer.folder is not None, not (selection.names or selection.only)
+    if selection.plain and not writes:
+        limits = replace(limits, borrowing=(QueryKind.COVER,))
     variants = [*family.variants(config)]
     others = [
         VariantSelection(

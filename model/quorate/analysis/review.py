@@ -34,6 +34,7 @@ from quorate.report.html.review import Review, ReviewBuilder, Reviewer, page
 from quorate.report.html.spec_review import SpecReview, spec_page, spec_review
 from quorate.report.reports import Checked, CheckReport, Written
 from quorate.report.text.specs import are_of_specs
+from quorate.workers.pool import keeping_workers
 
 SEARCH_SECONDS = 45.0
 """The search for a repair may delay the page by at most this."""
@@ -109,8 +110,10 @@ def review_each(
                 refuse_foreign(path, by=html)
         for loaded, called, html in zip(every, file_labels(every), pages, strict=True):
             selection, progress = Selection.of(loaded), Progress(show)
-            checked = check_loaded(loaded, selection, limits, progress, writer, called)
-            yield _review(checked, html, render, limits or Limits(), progress)
+            with keeping_workers():
+                checked = check_loaded(loaded, selection, limits, progress, writer, called)
+                reviewed = _review(checked, html, render, limits or Limits(), progress)
+            yield reviewed
 
 
 def _of_cluster(

@@ -14,10 +14,13 @@ from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
+from quorate.checker.query import QueryKind
 from quorate.checker.results import Outcome, Result
 from quorate.checker.selection import Progress, Selection, SharedAnswers, solve
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED, Place
+from quorate.system import Trace
 from quorate.text import escaped
+from quorate.workers.pool import keeping_workers
 
 _Decide: TypeAlias = Callable[[Selection], Sequence[Result]]
 
@@ -180,6 +183,20 @@ class Adviser(Protocol):
         """Search for fixes, with the same arguments and result as `find_advice`."""
 
 
+@runtime_checkable
+class Repeatable(Protocol):
+    """A `Claim.make_property` that can try a counterexample without building a system."""
+
+    def is_broken_again(self, model: Any, old: Any, trace: Trace) -> bool:
+        """Whether a run like this trace of the `old` model certainly breaks the property."""
+
+
+def _for_search(limits: Limits) -> Limits:
+    """The limits for changed configurations, whose cover traces and invariants nobody reads."""
+    kinds = QueryKind.CLAIM, QueryKind.COVER
+    return replace(limits, hints=None, render=False, borrowing=kinds)
+
+
 def first_fix(
     loaded: Loaded[Any], results: Sequence[Result], limits: Limits, progress: Progress
 ) -> Advice:
@@ -216,7 +233,8 @@ def find_advice(
     # No edit settles a doubt about the input, so the search compares the models without doubts.
     is_doubted = why_unproved(map(Qualifier.of, loaded.doubts)) is not None
     known = None if is_doubted or known is None else [replace(r, doubts=()) for r in known]
-    advice = _search(loaded, limits, known, until, progress or Progress())
+    with keeping_workers():
+        advice = _search(loaded, limits, known, until, progress or Progress())
     return _without_doubted_proofs(advice) if is_doubted else advice
 
 
@@ -257,7 +275,7 @@ def _search(
     family = loaded.family
     if isinstance(family, Adviser):
         with progress.doing("searching for fixes"):
-            return family.advise(loaded, limits, known, until)
+            return family.advise(loaded, _for_search(limits), known, until)
     budget, shared = Budget(limits.first_fix_within or inf, until), SharedAnswers(family)
     for result in known or ():
         shared.add(result)
@@ -270,7 +288,7 @@ def _search(
 
     def decide(selection: Selection) -> Sequence[Result]:
         new = {query for query in selection.queries() if shared.get(query) is None}
-        results = solve(selection, limits, progress, shared=shared)
+        results = solve(selection, _for_search(limits), progress, shared=shared)
         budget.charge(result for result in results if result.query in new)
         return results
 
@@ -280,7 +298,8 @@ def _search(
     if not limits.first_fix_within:
         return _with_repairs(advice, known, decide, budget, MANY)
     advice = _with_repairs(advice, known, decide, budget, 1)
-    return replace(advice, repairs=tuple(_with_needs(loaded, r, decide) for r in advice.repairs))
+    repairs = (_with_needs(loaded, repair, by_title(known), decide) for repair in advice.repairs)
+    return replace(advice, repairs=tuple(repairs))
 
 
 def _is_complete(selection: Selection, results: Sequence[Result]) -> bool:
@@ -326,23 +345,30 @@ def _with_repairs(
     return replace(advice, tried=tried, not_finished=())
 
 
-def _with_needs(loaded: Loaded[Any], repair: Repair, decide: _Decide) -> Repair:
+def _with_needs(
+    loaded: Loaded[Any], repair: Repair, before: Mapping[str, Result], decide: _Decide
+) -> Repair:
     """Find out which claims are repaired by one decision alone, or by the first few."""
     if len(repair.decisions) == 1 or len(repair.repaired) == 1:
         return repair
     family, needs = loaded.family, dict[str, tuple[str, ...]]()
     alone = [(edit,) for edit in family.edits(loaded.config) if edit.decision in repair.decisions]
     for edits in (*alone, *(repair.edits[:count] for count in range(2, len(repair.edits)))):
-        for title in _repaired_by(family, edits[-1], repair.repaired - needs.keys(), decide):
+        failing = {title: before[title] for title in repair.repaired - needs.keys()}
+        for title in _repaired_by(family, edits[-1], failing, decide):
             needs[title] = tuple(edit.decision for edit in edits)
     return replace(repair, needs=needs)
 
 
 def _repaired_by(
-    family: Family[Any], edit: Edit[Any], failing: Collection[str], decide: _Decide
+    family: Family[Any], edit: Edit[Any], failing: Mapping[str, Result], decide: _Decide
 ) -> list[str]:
     """The titles of the `failing` claims that hold after the edit."""
-    names = tuple(claim.title for claim in family.claims(edit.config) if claim.title in failing)
+    names = tuple(
+        claim.title
+        for claim in family.claims(edit.config)
+        if claim.title in failing and not _is_broken_again(claim, failing[claim.title])
+    )
     after = by_title(decide(Selection(family, edit.config, names))) if names else {}
     return [title for title in names if title in after and after[title].as_expected]
 
@@ -389,7 +415,8 @@ def _one_by_one(
     edits, untried = list[Edit[Any]](), iter(family.edits(config))
     while _failing(now) and not budget.is_spent and (edit := next(untried, None)):
         budget.charge_candidate()
-        if _breaks_timer(loaded, edit) or not _repaired_by(family, edit, _failing(now), decide):
+        failing = {title: now[title] for title in _failing(now)}
+        if _breaks_timer(loaded, edit) or not _repaired_by(family, edit, failing, decide):
             continue
         after = decide(Selection(family, edit.config))
         left = {*_failing(now)} & {*_failing(by_title(after))}
@@ -415,10 +442,22 @@ def _fails_again(
     """Whether the last failing claim still fails after an edit. Most edits repair no claim, and one
     claim is quicker to decide than all."""
     failing = _failing(by_title(before))
-    if not any(claim.title == failing[-1] for claim in family.claims(config)):
+    claim = next((claim for claim in family.claims(config) if claim.title == failing[-1]), None)
+    if claim is None:
         return False
+    if _is_broken_again(claim, by_title(before)[claim.title]):
+        return True
     again = by_title(decide(Selection(family, config, (failing[-1],)))).get(failing[-1])
     return again is not None and again.is_promised and again.as_expected is False
+
+
+def _is_broken_again(claim: Claim, old: Result) -> bool:
+    """Whether the `old` counterexample is known to refute the claim about an edited cluster."""
+    made, trace = claim.make_property, old.counterexample
+    if trace is None or not isinstance(made, Repeatable):
+        return False
+    model = claim.scenario.model
+    return attempted(lambda: made.is_broken_again(model(), old.query.model(), trace)) is True
 
 
 def has_edits(loaded: Loaded[Any]) -> bool:

@@ -13,6 +13,7 @@ from quorate.checker.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.certify import manifest_path, statement
 from quorate.checker.claim import Expectation
 from quorate.checker.decide import Checker
+from quorate.checker.earlier import EarlierEvidence
 from quorate.checker.failures import attempted, what_and_where
 from quorate.checker.hints import Hint
 from quorate.checker.model import Model
@@ -78,6 +79,8 @@ def decide_batch(
     discharged: Discharged | None = None,
     built: Callable[[], object] = lambda: None,
     hints: Path | None = None,
+    earlier: EarlierEvidence | None = None,
+    borrowing: Sequence[QueryKind] = (),
 ) -> Iterator[Result]:
     """The results, in order.
 
@@ -85,11 +88,13 @@ def decide_batch(
     `seconds`. With `certify`, proofs come with their certificates. `built` is called when the
     system is complete, and again whenever the time begins anew. Obligations in `discharged` are not
     checked again, and new ones are added to it. The folder `hints` keeps evidence between runs.
+    New evidence is added to `earlier`, from which the kinds of queries in `borrowing` borrow.
 
     Exceptions do not end the work. If building the model or making a claim fails, the answer is
     unknown, with the reason. Only `TruthValueError` is passed on.
     """
     clock, discharged = Clock(seconds, begins=built), discharged or Discharged()
+    earlier = earlier or EarlierEvidence()
     try:
         model = queries[0].model()
         engines = engines or Engines()
@@ -123,7 +128,17 @@ def decide_batch(
             assert explicit is not None
             result = explicit.decide(query, None)
         else:
-            symbolic = partial(_symbolic, checker, model, query, clock, hint=hint, certify=certify)
+            symbolic = partial(
+                _symbolic,
+                checker,
+                model,
+                query,
+                clock,
+                hint=hint,
+                earlier=earlier,
+                may_borrow=query.kind in borrowing,
+                certify=certify,
+            )
             result = explicit.decide(query, symbolic) if explicit else symbolic(seconds)
         yield bounds.applied_to(result) if bounds else result
 
@@ -136,6 +151,8 @@ def _symbolic(
     seconds: float,
     *,
     hint: Hint | None,
+    earlier: EarlierEvidence,
+    may_borrow: bool,
     certify: bool,
 ) -> Result:
     clock.seconds = seconds
@@ -144,7 +161,10 @@ def _symbolic(
     try:
         asked = _asked(model, query)
         claim = asked.never if isinstance(asked, Sometimes) else asked
-        recalled = clock.tried(partial(_recalled, hint, checker, model, claim)) if hint else None
+        recall = partial(_recalled, checker, model, query, claim)
+        recalled = clock.tried(partial(recall, hint.recall)) if hint else None
+        if may_borrow and not recalled:
+            recalled = clock.tried(partial(recall, partial(earlier.recall, query)))
         if recalled:
             verdict = recalled
         elif not isinstance(model, SpecModel):
@@ -153,8 +173,10 @@ def _symbolic(
             verdict = checker.reach(asked, query.claim.path, query.claim.depth_bound, walk=True)
         else:
             verdict = _spec_verdict(checker, model, query, asked)
-        if hint and not recalled:
-            attempted(hint.keep, checker, claim, verdict)
+        if not recalled:
+            earlier.keep(query, checker.system, verdict)
+            if hint:
+                attempted(hint.keep, checker, claim, verdict)
         accept = checker.acceptor.by_invariant
         answer = accept(asked, verdict) if isinstance(verdict, Proved) else verdict
     except (Exception, SystemExit) as error:
@@ -171,9 +193,15 @@ def _symbolic(
     return Result(query, answer, clock.elapsed(), files, situation=situation)
 
 
-def _recalled(hint: Hint, checker: Checker, model: Model, claim: Property) -> Verdict:
-    verdict = hint.recall(checker, claim)
-    is_cover = hint.query.kind is QueryKind.COVER
+def _recalled(
+    checker: Checker,
+    model: Model,
+    query: Query,
+    claim: Property,
+    recall: Callable[[Checker, Property], Verdict],
+) -> Verdict:
+    verdict = recall(checker, claim)
+    is_cover = query.kind is QueryKind.COVER
     if isinstance(verdict, Refuted) and isinstance(model, SpecModel) and not is_cover:
         model.confirm(verdict.trace, claim)
     return verdict

@@ -6,9 +6,10 @@ and another process continues with the remaining ones.
 
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
 from dataclasses import dataclass
-from functools import partial
+from functools import cached_property, partial
 from math import inf
 from multiprocessing.process import BaseProcess
 from time import monotonic
@@ -26,6 +27,7 @@ from quorate.workers.processes import (
     start_method,
     started,
 )
+from quorate.workers.transfer import Decoder, Encoder, Objects, objects_in
 
 GRACE = 1.0
 """Seconds that a process is given to notice that its time is up."""
@@ -34,7 +36,7 @@ START = 60.0
 """Seconds in which a process has to be ready for its first task; loading takes one."""
 
 LIFETIME = 20.0
-"""Seconds after which a process is given no further task, so that its caches do not pile up."""
+"""CPU seconds after which a process is given no further task, so that its caches do not pile up."""
 
 TICK = 1.0
 """The longest time, in seconds, that a step waits."""
@@ -65,29 +67,60 @@ class _Idle:
     """The message with which a worker asks for a task."""
 
 
+@dataclass(frozen=True)
+class _Setup:
+    """The message that gives a worker the setup of a pool."""
+
+    encoded: bytes
+
+
 @dataclass
 class _Worker(Generic[_Task]):
     """A process and its task. The task is sent when the process `is_ready`."""
 
     process: BaseProcess
     pipe: Pipe
+    encoder: Encoder | None
+    """Encodes the setups of later pools; None if the worker is not to be kept for them."""
     task: _Task
-    started_at: float
     heard_at: float
+    is_taken_over: bool = False
     is_ready: bool = False
     cpu_when_heard: float = 0.0
     last_look: tuple[float, float] | None = None
     """The time, and the CPU seconds with descendants, when it was last found to be late."""
 
 
+_KEPT = ContextVar[list[_Worker[Any]] | None]("kept workers", default=None)
+
+
+@contextmanager
+def keeping_workers() -> Iterator[None]:
+    """Let each pool take over the idle workers of earlier ones, with all that they have cached.
+
+    Leaving the outermost of these contexts ends the workers. A generator must not yield within it.
+    """
+    if _KEPT.get() is not None:
+        yield
+        return
+    kept = list[_Worker[Any]]()
+    token = _KEPT.set(kept)
+    try:
+        yield
+    finally:
+        _KEPT.reset(token)
+        for worker in kept:
+            ended(worker.process, worker.pipe)
+
+
 class Pool(Generic[_Task, _Message]):
     """Up to `processes` workers, and the tasks that are `waiting` for one. Leaving the context ends
-    all workers.
+    all workers, except that `keeping_workers` keeps the idle ones.
 
-    Each worker calls `setup` once to get its handler. Where processes are spawned, `setup` is
-    pickled. A worker is killed if it sends nothing for `seconds`, unless it is still working and
-    has had less CPU time than that. It goes on with the first task that is `related` to its last
-    one, or else with the first of all.
+    Each worker calls `setup` once to get its handler. It is pickled, except for a newly forked
+    worker, which calls `forked_setup` instead if there is one. A worker is killed if it sends
+    nothing for `seconds`, unless it is still working and has had less CPU time than that. It goes
+    on with the first task that is `related` to its last one, or else with the first of all.
     """
 
     def __init__(
@@ -97,10 +130,13 @@ class Pool(Generic[_Task, _Message]):
         processes: int,
         seconds: float,
         related: Callable[[_Task, _Task], bool] = lambda _last, _next: True,
+        *,
+        forked_setup: Callable[[], Handler[_Task, _Message]] | None = None,
     ) -> None:
         self.waiting = deque(tasks)
         self._related = related
         self._setup = setup
+        self._forked_setup = forked_setup or setup
         self._size = at_once(processes)
         self._seconds = seconds
         self._workers: list[_Worker[_Task]] = []
@@ -122,14 +158,48 @@ class Pool(Generic[_Task, _Message]):
         the pool shrinks. Raises `OSError` if there is no room for any."""
         while self.waiting and len(self._workers) < self._size:
             try:
-                process, pipe = started(start_method(), _serve, self._setup)
+                worker = self._taken_over(self.waiting[0]) or self._started(self.waiting[0])
             except OSError:
                 if not self._workers:
                     raise
                 self._size = len(self._workers)
                 return
-            now = monotonic()
-            self._workers.append(_Worker(process, pipe, self.waiting.popleft(), now, now))
+            self._workers.append(worker)
+            self.waiting.popleft()
+
+    def _started(self, task: _Task) -> _Worker[_Task]:
+        method = start_method()
+        if method.inherits:
+            encoder = None if self._inherited is None else Encoder(self._inherited)
+            process, pipe = started(method, _serve, self._forked_setup, self._inherited or {})
+        else:
+            encoder = Encoder({})
+            process, pipe = started(method, _serve, _Setup(encoder.encode(self._setup)), {})
+        return _Worker(process, pipe, encoder, task, monotonic())
+
+    @cached_property
+    def _inherited(self) -> Objects | None:
+        """What a forked worker need never be sent; None if such a worker is not to be kept."""
+        # A setup with closures or solver terms cannot be pickled, which fails in several ways.
+        with suppress(Exception):
+            return None if _KEPT.get() is None else objects_in(self._setup)
+        return None
+
+    def _taken_over(self, task: _Task) -> _Worker[_Task] | None:
+        if not (kept := _KEPT.get()):
+            return None
+        # The worker stays in the list meanwhile, so that an interrupt ends it.
+        process, pipe, encoder = kept[-1].process, kept[-1].pipe, kept[-1].encoder
+        assert encoder is not None
+        try:
+            pipe.send(_Setup(encoder.encode(self._setup)))
+        except Exception:
+            # The worker has died, or only a fork can pass on this setup.
+            ended(process, pipe)
+            kept.pop()
+            return None
+        kept.pop()
+        return _Worker(process, pipe, encoder, task, monotonic(), is_taken_over=True)
 
     def step(self) -> Iterator[tuple[_Task, _Message | NoResult]]:
         """The messages that arrive within a tick, each with its task. A `NoResult` is the last
@@ -168,6 +238,11 @@ class Pool(Generic[_Task, _Message]):
         try:
             message = received(worker.process, worker.pipe)
         except Exception:
+            if worker.is_taken_over and not worker.is_ready:
+                # The task is not to blame, and a new worker may be able to do it.
+                self._stop(worker)
+                self.waiting.appendleft(worker.task)
+                return
             # The process has ended, perhaps in the middle of a message, or sends garbage.
             reason = f"the worker process {how_it_ended(worker.process, GRACE)}"
             yield worker.task, self._lose(worker, reason, timed_out=False)
@@ -185,8 +260,11 @@ class Pool(Generic[_Task, _Message]):
     def _assign(self, worker: _Worker[_Task]) -> None:
         """Workers are reused, since similar systems share most of their terms and obligations."""
         if worker.is_ready:
-            if not self.waiting or monotonic() - worker.started_at >= LIFETIME:
+            if worker.cpu_when_heard >= LIFETIME:
                 self._stop(worker)
+                return
+            if not self.waiting:
+                self._release(worker)
                 return
             related = (n for n, task in enumerate(self.waiting) if self._related(worker.task, task))
             index = next(related, 0)
@@ -196,6 +274,14 @@ class Pool(Generic[_Task, _Message]):
         # If the process has ended, the next step notices it.
         with suppress(OSError):
             worker.pipe.send(worker.task)
+
+    def _release(self, worker: _Worker[_Task]) -> None:
+        kept = _KEPT.get()
+        if kept is None or worker.encoder is None:
+            self._stop(worker)
+        else:
+            kept.append(worker)
+            self._workers.remove(worker)
 
     def _lose(self, worker: _Worker[_Task], reason: str, *, timed_out: bool) -> NoResult:
         seconds = monotonic() - worker.heard_at
@@ -207,13 +293,20 @@ class Pool(Generic[_Task, _Message]):
         self._workers.remove(worker)
 
 
-def _serve(pipe: Pipe, /, setup: Callable[[], Handler[Any, Any]]) -> None:
+def _serve(
+    pipe: Pipe, /, setup: Callable[[], Handler[Any, Any]] | _Setup, inherited: Objects
+) -> None:
     """Does tasks until the other end closes the pipe. Runs in a worker."""
-    handle = setup()
+    _KEPT.set(None)  # The workers that a fork finds there belong to its parent.
+    decoder = Decoder(inherited)
+    handle = decoder.decode(setup.encoded)() if isinstance(setup, _Setup) else setup()
     while True:
         pipe.send(_Idle())
         try:
-            handle(pipe.recv(), pipe.send)
+            if isinstance(message := pipe.recv(), _Setup):
+                handle = decoder.decode(message.encoded)()
+            else:
+                handle(message, pipe.send)
         except TruthValueError as error:
             pipe.send(error)
             return
@@ -230,7 +323,7 @@ def map_unordered(
     no process can be started, and the `TruthValueError` of a task."""
     unfinished = set(range(len(tasks)))
     with Pool(partial(_caller, function), enumerate(tasks), processes, seconds) as pool:
-        while unfinished:
+        while pool.waiting or pool.running:
             pool.fill()
             for (index, _), result in pool.step():
                 # A process may die after it has sent its result.

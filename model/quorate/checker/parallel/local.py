@@ -7,11 +7,12 @@ answers the remaining queries of the batch.
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from typing import TypeAlias
 
 from quorate.checker.batch import decide_batch
+from quorate.checker.earlier import EarlierEvidence
 from quorate.checker.parallel.executor import (
     Batch,
     ChosenQueries,
@@ -21,7 +22,7 @@ from quorate.checker.parallel.executor import (
     Watch,
     Work,
 )
-from quorate.checker.query import Query
+from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel
@@ -29,7 +30,7 @@ from quorate.errors import InputError
 from quorate.evidence.obligation import Discharged
 from quorate.system import Unknown
 from quorate.workers.pool import Handler, News, NoResult, Pool
-from quorate.workers.processes import at_once, start_method
+from quorate.workers.processes import at_once
 from quorate.workers.race import RUNNING
 
 PORTFOLIO = "portfolio"
@@ -56,13 +57,26 @@ class LocalProcesses:
     engines: _Engines = field(default=lambda _: None, compare=False)
     hints: Path | None = None
     render: bool = False
+    borrowing: tuple[QueryKind, ...] = ()
 
     def results(self, work: Work, watch: Watch) -> Iterator[Result]:
         """Yields a result for each query, as `Executor` specifies."""
-        source = GivenQueries(work.queries) if start_method().inherits else work.source
-        setup = partial(_handler, source, work.seconds, work.certify, self.hints, self.render)
-        batches = work.batches(at_once(self.processes))
-        with Pool(setup, batches, self.processes, work.seconds, partial(_related, work)) as pool:
+        handler = partial(
+            _handler,
+            seconds=work.seconds,
+            certify=work.certify,
+            hints=self.hints,
+            render=self.render,
+            borrowing=self.borrowing,
+        )
+        with Pool(
+            partial(handler, work.source),
+            work.batches(at_once(self.processes)),
+            self.processes,
+            work.seconds,
+            partial(_related, work),
+            forked_setup=partial(handler, GivenQueries(work.queries)),
+        ) as pool:
             yield from _Progress(work, pool).results(watch, self.engines)
 
 
@@ -128,15 +142,27 @@ def _unknown(queries: Sequence[Query], reason: str, seconds: float = 0.0) -> lis
     return [Result(query, Unknown(reason, PORTFOLIO), seconds, {}) for query in queries]
 
 
+@cache
+def _memory() -> tuple[Discharged, EarlierEvidence]:
+    """What this worker has found out in all its pools. No other process calls this."""
+    return Discharged(), EarlierEvidence()
+
+
 def _handler(
-    source: Source, seconds: float, certify: bool, hints: Path | None, render: bool
+    source: Source,
+    *,
+    seconds: float,
+    certify: bool,
+    hints: Path | None,
+    render: bool,
+    borrowing: Sequence[QueryKind],
 ) -> Handler[Batch, _Message]:
     """Runs in a worker."""
     try:
         all_queries = GivenQueries(source.queries())
     except (Exception, SystemExit) as error:
         return partial(_refuse, f"the worker process could not rebuild the queries: {error}")
-    discharged = Discharged()
+    discharged, earlier = _memory()
 
     def answer(batch: Batch, send: Callable[[_Message], None]) -> None:
         try:
@@ -152,6 +178,8 @@ def _handler(
             discharged=discharged,
             built=lambda: send(_Built()),
             hints=hints,
+            earlier=earlier,
+            borrowing=borrowing,
         ):
             reply = Reply.of(result)
             if render and result.run and _is_compiled_here(result.query):

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from quorate.checker.parallel.executor import Executor, GivenQueries, Source, Watch, Work
 from quorate.checker.parallel.local import LocalProcesses
-from quorate.checker.query import Query
+from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.symmetry import Representatives
 from quorate.errors import InputError
@@ -30,6 +30,7 @@ class Limits:
     keep invariants and traces in the folder `hints`, and check those before they search again. With
     `render`, they also draw the counterexamples whose models would be slow to build again. With
     `first_fix_within`, a search for fixes ends at its first fix, or after about that many queries.
+    The kinds of queries in `borrowing` may reuse the invariants and cover traces of other systems.
     """
 
     seconds: float = 60.0
@@ -38,6 +39,7 @@ class Limits:
     hints: Path | None = field(default=None, kw_only=True)
     render: bool = field(default=False, kw_only=True)
     first_fix_within: int | None = field(default=None, kw_only=True)
+    borrowing: tuple[QueryKind, ...] = field(default=(), kw_only=True)
 
     @property
     def executor(self) -> Executor:
@@ -51,7 +53,9 @@ class Limits:
                     "quorate[distributed]"
                 ) from error
             return dask_workers.Scheduler(self.scheduler)
-        return LocalProcesses(self.processes, hints=self.hints, render=self.render)
+        return LocalProcesses(
+            self.processes, hints=self.hints, render=self.render, borrowing=self.borrowing
+        )
 
 
 def run(

@@ -4,7 +4,8 @@ failover. Each is completed by what the groups need, and proved by checking the 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from itertools import groupby
+from functools import cached_property
+from itertools import groupby, islice
 
 from quorate.checker.advice import Advice, Repair, unsettled, without_search
 from quorate.checker.budget import NO_TIME, Budget
@@ -115,13 +116,10 @@ class Search:
         cluster = self.imported.cluster
         start = Option(cluster)
         of_quorum = [title for title in failing if not self.before[title].claim.about]
-        settings = with_settings([start], self.imported) if of_quorum else [start]
-        larger = [
-            option
-            for more in start.then(more_nodes(cluster))
-            for option in with_settings([more], self.imported)
-        ]
-        complete = self._smallest(settings, failing) or self._smallest(larger, failing, first=True)
+        settings = self._with_settings if of_quorum else [start]
+        complete = self._smallest(settings, failing) or self._smallest(
+            self._larger, failing, first=True
+        )
         yield from complete
         manual = with_settings(start.then(manual_failover(cluster)), self.imported)
         # If the cluster has to change anyway, and that alone is enough, nothing need be given up.
@@ -131,6 +129,15 @@ class Search:
         yield from promising_less
         if not complete and not promising_less:
             yield from self._partial(settings, of_quorum, failing)
+
+    @cached_property
+    def _with_settings(self) -> list[Option]:
+        return with_settings([Option(self.imported.cluster)], self.imported)
+
+    @cached_property
+    def _larger(self) -> list[Option]:
+        larger = Option(self.imported.cluster).then(more_nodes(self.imported.cluster))
+        return [option for more in larger for option in with_settings([more], self.imported)]
 
     def _is_of_sites(self, title: str) -> bool:
         claim = self.before[title].claim if title in self.before else None
@@ -143,27 +150,58 @@ class Search:
     ) -> list[Option]:
         """The first candidates that help, and unless only the `first` is wanted, those of the same
         size. Of these, only the ones that leave the fewest unpromised claims refuted count."""
-        of_quorum = {title for title in failing if not self.before[title].claim.about}
-        is_in_order = first or self.wants_one_fix
         for _, same_size in groupby(candidates, key=lambda option: len(option.decisions)):
             hopeful = [candidate for candidate in same_size if not self._is_hopeless(candidate)]
-            helping = []
-            # What is proved for a cloud witness need not be proved again for a share.
-            for candidate in hopeful if is_in_order else reversed(hopeful):
-                if self._left(candidate, "", of_quorum):
-                    continue
-                option = self._with_groups(candidate)
-                if self.is_harmless(option) and not self._left(option, None, {*failing}):
-                    helping.append(option)
-                    # No later candidate can do better than to add no warning.
-                    if first or (self.wants_one_fix and not self._still_refuted(option, failing)):
-                        return [option]
-            if helping:
-                if not is_in_order:
-                    helping.reverse()
-                warnings = [len(self._still_refuted(option, failing)) for option in helping]
-                return [o for o, n in zip(helping, warnings, strict=True) if n == min(warnings)]
+            if first:
+                helping = (o for o in self._completed(hopeful, failing) if self._helps(o, failing))
+                best = [*islice(helping, 1)]
+            elif self.wants_one_fix:
+                best = self._first_of_best(hopeful, failing)
+            else:
+                best = self._best(hopeful, failing)
+            if best:
+                return best
         return []
+
+    def _best(self, candidates: Sequence[Option], failing: Sequence[str]) -> list[Option]:
+        """The options that help with the fewest warnings. Those with more are not even proved."""
+        by_warnings = dict[int, list[Option]]()
+        # What is proved for a cloud witness need not be proved again for a share.
+        for option in self._completed(reversed(candidates), failing):
+            by_warnings.setdefault(len(self._still_refuted(option, failing)), []).append(option)
+        for count in sorted(by_warnings):
+            if helping := [option for option in by_warnings[count] if self._helps(option, failing)]:
+                return helping[::-1]
+        return []
+
+    def _first_of_best(self, candidates: Sequence[Option], failing: Sequence[str]) -> list[Option]:
+        """The first option of `_best`, or the best one so far when the budget is spent."""
+        best, fewest = list[Option](), tuple[str, ...]()
+        try:
+            for candidate in candidates:
+                # An option that has the same warnings as an earlier one cannot have fewer.
+                if best and {*fewest} <= {
+                    *self._refuted(self._with_groups(candidate).cluster, fewest)
+                }:
+                    continue
+                for option in self._completed([candidate], failing):
+                    warnings = self._still_refuted(option, failing)
+                    if (not best or len(warnings) < len(fewest)) and self._helps(option, failing):
+                        best, fewest = [option], warnings
+                if best and not fewest:
+                    break
+        except BudgetSpentError:
+            if not best:
+                raise
+        return best
+
+    def _completed(self, candidates: Iterable[Option], failing: Sequence[str]) -> Iterator[Option]:
+        """The candidates that repair the claims about quorum, with what their groups need."""
+        of_quorum = {title for title in failing if not self.before[title].claim.about}
+        return (self._with_groups(c) for c in candidates if not self._left(c, "", of_quorum))
+
+    def _helps(self, option: Option, failing: Sequence[str]) -> bool:
+        return self.is_harmless(option) and not self._left(option, None, {*failing})
 
     def _partial(
         self, candidates: Sequence[Option], of_quorum: Sequence[str], failing: Sequence[str]
@@ -294,31 +332,29 @@ class Search:
     def _still_refuted(self, option: Option, failing: Sequence[str]) -> tuple[str, ...]:
         """The unpromised claims that `check` would warn about afterwards, and does not now."""
         is_small = len(option.cluster.nodes) <= FEW_NODES
-
-        def refuted(cluster: Cluster, titles: Collection[str] | None) -> list[str]:
-            def is_wanted(query: Query) -> bool:
-                is_named = query.title in (failing if titles is None else titles)
-                is_open = query.expectation is Expectation.OPEN and query.kind is QueryKind.CLAIM
-                return (
-                    is_open
-                    and not query.claim.is_generic
-                    and (is_named or (is_small and titles is None))
-                )
-
-            results = self.answers.results(cluster, None, is_wanted)
-            return [r.title for r in results if r.trace is not None and not r.accepted]
-
-        after = refuted(option.cluster, None)
-        now = refuted(self.imported.cluster, after)
+        after = self._refuted(option.cluster, None if is_small else failing)
+        now = self._refuted(self.imported.cluster, after)
         return tuple(title for title in after if title not in now)
+
+    def _refuted(self, cluster: Cluster, titles: Collection[str] | None) -> list[str]:
+        """The unpromised claims that are refuted, among those with these titles or among all."""
+
+        def is_wanted(query: Query) -> bool:
+            is_named = titles is None or query.title in titles
+            is_open = query.expectation is Expectation.OPEN and query.kind is QueryKind.CLAIM
+            return is_open and is_named and not query.claim.is_generic
+
+        results = self.answers.results(cluster, None, is_wanted)
+        return [r.title for r in results if r.trace is not None and not r.accepted]
 
     def part_for(self, option: Option, title: str) -> Option:
         """A part of the option that repairs this claim by itself, or else the whole option."""
         start, about = Option(self.imported.cluster), self.before[title].claim.about
-        parts = with_settings([start, *start.then(more_nodes(start.cluster))], self.imported)
+        parts = [*self._with_settings, *self._larger]
         if about:
             groups = start.cluster.groups_named(_related(start.cluster, about))
-            parts[:0] = (p for g in groups for p in start.then(about_group(start.cluster, g)))
+            decisions = (d for group in groups for d in about_group(start.cluster, group))
+            parts = [*start.then(d for d in decisions if d.text in option.texts), *parts]
         smaller = (part for part in parts if part.texts and {*part.texts} < {*option.texts})
         return next((part for part in smaller if not self._left(part, about, {title})), option)
 

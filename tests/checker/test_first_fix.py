@@ -1,0 +1,122 @@
+"""The fix that a failing check names, and the shortcuts of the search for it."""
+
+import multiprocessing
+from dataclasses import replace
+
+import pytest
+from click.testing import CliRunner
+
+import quorate
+from benchmarks.clusters import two_sites_file
+from benchmarks.databases import sentinel_files, written
+from quorate.analysis.check import check_titles
+from quorate.checker import advice
+from quorate.checker.budget import NO_WORK
+from quorate.checker.comparison import by_title
+from quorate.checker.parallel.run import Limits
+from quorate.checker.selection import Selection, solve
+from quorate.cli import main
+
+LIMITS = Limits(processes=1)
+
+
+@pytest.fixture
+def example(tmp_path, monkeypatch):
+    def write(name):
+        monkeypatch.chdir(tmp_path)
+        assert CliRunner().invoke(main, ["init", name]).exit_code == 0
+        [path] = tmp_path.iterdir()
+        return path
+
+    return write
+
+
+def checked(path, limits=LIMITS, **options):
+    [cluster] = quorate.check(path, limits=limits, **options).clusters
+    return cluster
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name", ["sql-no-witness", "corosync-split-brain", "pacemaker-late-fencing", "etcd-two-zones"]
+)
+def test_the_fix_is_the_first_of_advise_with_any_number_of_workers(example, name):
+    path = example(name)
+    [fix] = checked(path).advice.repairs
+    assert fix.to_json() == quorate.advise(path, limits=Limits(processes=3)).repairs[0].to_json()
+
+
+@pytest.mark.spawn
+def test_a_fix_for_one_chosen_property_is_verified_against_all(example):
+    before = multiprocessing.active_children()
+    cluster = checked(example("corosync-split-brain"), claims=["no-split-brain"])
+    # Only removing two_node would repair this property, but the cluster would not survive a crash.
+    [fix] = cluster.advice.repairs
+    assert "QDevice" in fix.edits[0].decision
+    assert check_titles(cluster.loaded, {"no-split-brain"}).advice.repairs == (fix,)
+    assert check_titles(cluster.loaded, {"survives-crash(1)"}).advice is None
+    assert {*multiprocessing.active_children()} <= {*before}
+
+
+@pytest.mark.slow
+@pytest.mark.spawn
+def test_independent_failures_of_windows_get_their_own_decisions(example):
+    [fix] = checked(example("sql-no-witness")).advice.repairs
+    witness, dependency = fix.decisions
+    assert fix.decisions_for("survives-crash(1)") == (witness,)
+    assert fix.decisions_for("no-lost-write of SQL") == (dependency,)
+    assert fix.decisions_for("no-split-brain") == ()
+    needed_by_none = replace(fix, decisions=(*fix.decisions, "add a node"))
+    assert needed_by_none.decisions_for("survives-crash(1)") == (witness, "add a node")
+
+
+@pytest.mark.slow
+def test_independent_failures_of_a_database_get_their_own_decisions(tmp_path):
+    files = {
+        name: text.replace("appendonly yes", 'save ""').replace("6379 2", "6379 3")
+        for name, text in sentinel_files().items()
+    }
+    [fix] = checked(written(tmp_path, files)).advice.repairs
+    assert fix.decisions_for("no-loss-on-restart") == ("set appendonly to yes",)
+    assert fix.decisions_for("survives-crash(1)") == ("set quorum to 2",)
+
+
+@pytest.mark.slow
+def test_promising_less_is_no_fix(tmp_path, monkeypatch):
+    for decisions in ("decisions._witnesses", "search.more_nodes"):
+        monkeypatch.setattr(f"quorate.families.windows.advice.{decisions}", lambda *_: ())
+    path = two_sites_file(tmp_path)
+    assert quorate.advise(path, limits=LIMITS).repairs[0].changes_promise
+    found = checked(path).advice
+    assert (found.repairs, found.not_finished) == ((), ())
+    assert "manual failover" not in found.tried
+
+
+@pytest.mark.parametrize(
+    "name", ["corosync-split-brain", pytest.param("sql-no-witness", marks=pytest.mark.slow)]
+)
+def test_a_search_that_runs_out_of_work_says_so(example, name):
+    found = checked(example(name), replace(LIMITS, first_fix_within=1)).advice
+    assert (found.repairs, found.tried, found.not_finished) == ((), NO_WORK, found.failing)
+
+
+def test_an_error_in_the_search_does_not_cost_the_verdict(example, monkeypatch):
+    monkeypatch.setattr(advice, "find_advice", lambda *_: 1 / 0)
+    found = checked(example("corosync-split-brain")).advice
+    assert found.not_finished == ("no-split-brain",)
+    assert "ZeroDivisionError" in found.tried
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["patroni-same-site", "etcd-two-zones"])
+def test_the_engines_refute_every_edit_that_the_replay_in_python_rules_out(example, name):
+    title = "survives-site(1)"
+    cluster = checked(example(name))
+    family, old = cluster.loaded.family, by_title(cluster.results)[title]
+    ruled_out = [
+        Selection(family, edit.config, (title,))
+        for edit in family.edits(cluster.loaded.config)
+        for claim in family.claims(edit.config)
+        if claim.title == title and advice._is_broken_again(claim, old)
+    ]
+    assert {by_title(solve(edit, LIMITS))[title].verdict for edit in ruled_out} == {"refuted"}
