@@ -5,12 +5,12 @@ import inspect
 import json
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cache, cached_property
 from importlib.metadata import version
 from pathlib import Path
 from typing import Any, TypeAlias
 
-from quorate.analysis.check import Show, ignore, placed
+from quorate.analysis.check import Show, ignore, placed, with_fix
 from quorate.analysis.discovery import Found, Scan
 from quorate.analysis.loading import AnyPath
 from quorate.checker.causes import replay_query
@@ -271,11 +271,16 @@ def _decide(
                 claim = replace(claim, run=text, line=line, in_names_of=other)
             yield claim
 
+    @cache
+    def completed(index: int) -> Sequence[Result]:
+        pairs = fleet.representatives[index].items()
+        return members[index].selection.completed(known[other].answering(q) for q, other in pairs)
+
     def audited(index: int) -> tuple[_Member, AuditedCluster, bool]:
-        member, pairs = members[index], fleet.representatives[index].items()
-        results = member.selection.completed(known[other].answering(own) for own, other in pairs)
-        results = placed(member.loaded, [*map(_without_causes, results)])
-        report = Checked(member.selection.noted(member.loaded, results), results).report
+        member = members[index]
+        results = placed(member.loaded, [*map(_without_causes, completed(index))])
+        checked = Checked(member.selection.noted(member.loaded, results), results)
+        report = with_fix(checked, limits).report
         cluster = AuditedCluster(
             member.file,
             report.name,
@@ -293,12 +298,18 @@ def _decide(
         return member, cluster, is_final
 
     yield from (audited(index) for index, queries in enumerate(missing) if not queries)
+    failing = []
     for result in run(fleet.queries(), limits, certify=False, source=fleet, watch=progress.waiting):
         known[result.query] = result
         for index in needed_by[result.query]:
             missing[index].remove(result.query)
             if not missing[index]:
-                yield audited(index)
+                if any(result.mark is Mark.FAIL for result in completed(index)):
+                    failing.append(index)
+                else:
+                    yield audited(index)
+    # The search for a fix needs workers of its own, so it waits until these have finished.
+    yield from map(audited, failing)
 
 
 def _note(note: Note) -> str:

@@ -362,6 +362,13 @@ class Reporter(Protocol[C_contra]):
         """For each claim, the line of the file that it is about."""
         return [None] * len(claims)
 
+    def place_of_fix(self, config: C_contra, edit: Edit[Any], claim: Claim) -> Place | None:
+        """Return the line that an edit changes to repair the claim, or where its addition belongs.
+
+        If there is none, reports show the claim's own place.
+        """
+        return None
+
     def remarks(
         self, config: C_contra, claims: Sequence[Claim], *, complete: bool
     ) -> Iterable[str]:

@@ -6,7 +6,7 @@ labels, places, conditions and counts agree. `quorate.report.builder` makes it.
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from quorate.checker.family import Waiver
@@ -23,6 +23,18 @@ from quorate.checker.results import (
 )
 from quorate.errors import NOT_USABLE, InputError, Place
 from quorate.text import abridged, escaped, number_of
+
+
+@dataclass(frozen=True)
+class Fix:
+    """The result of the search for a failure's fix. There are no `changes` if it found none."""
+
+    text: str
+    changes: tuple[str, ...] = ()
+    is_verified: bool = False
+
+    def to_json(self) -> dict[str, Any]:
+        return {"text": self.text, "changes": [*self.changes], "verified": self.is_verified}
 
 
 @dataclass(frozen=True)
@@ -43,6 +55,7 @@ class Finding:
     why: Sequence[str] = ()
     remedies: Sequence[str] = ()
     advise: str = ""
+    fix: Fix | None = None
 
     @property
     def ids(self) -> list[str]:
@@ -60,9 +73,13 @@ class Finding:
     def fixes(self) -> list[str]:
         """The lines that say how to fix the problem, or else how to accept it."""
         fixes = [text for text in self.remedies if not isinstance(text, Waiver)]
+        has_changes = self.fix and self.fix.changes
         if self.advise:
-            fixes.append(f"{'Verified fixes' if fixes else 'Fix'}: {self.advise}")
-        return fixes or [*self.remedies]
+            purpose = "Commands and other options" if has_changes else "For a full search"
+            fixes.append(f"{purpose}: {self.advise}")
+        if not (fixes or has_changes):
+            fixes = [*self.remedies]
+        return [self.fix.text, *fixes] if self.fix else fixes
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -72,7 +89,23 @@ class Finding:
             "properties": [result.query.stored_title for result in self.results],
             "place": place_json(self.place),
             "fixes": self.fixes,
+            **({"fix": self.fix.to_json()} if self.fix else {}),
         }
+
+
+def by_fix(findings: Iterable[Finding]) -> list[list[Finding]]:
+    """Group the failures that have the same fix at the same place. Other findings stand alone."""
+    groups: dict[object, list[Finding]] = {}
+    for index, finding in enumerate(findings):
+        key = (finding.place, finding.fix) if finding.fix and finding.fix.changes else index
+        groups.setdefault(key, []).append(finding)
+    return [*groups.values()]
+
+
+def with_all_remedies(group: Sequence[Finding]) -> Finding:
+    """Return the first finding of a group, with the remedies of the others as well."""
+    lines = [line for finding in group for line in finding.remedies]
+    return replace(group[0], remedies=[*dict.fromkeys(lines)]) if group[1:] else group[0]
 
 
 @dataclass(frozen=True)
@@ -136,6 +169,13 @@ class Report:
     def finding_of(self, result: Result) -> Finding | None:
         return next((f for f in self.findings if any(own is result for own in f.results)), None)
 
+    def place_of(self, result: Result) -> Place | None:
+        """Return the place of the result's fix, or else the result's own place."""
+        finding = self.finding_of(result) if result.mark is Mark.FAIL else None
+        if finding and finding.fix and finding.results[0].claim.about == result.claim.about:
+            return finding.place
+        return result.place
+
     def remarks(self) -> Iterator[tuple[str, str]]:
         """Yield the label, if any, and the text of each line that must accompany the verdict."""
         for condition, note_id in self.conditions.items():
@@ -162,7 +202,8 @@ def report_schema() -> dict[str, Any]:
     """Return the JSON Schema of `Report.to_json`."""
     finding = {"mark": MARK, "text": TEXT, "place": PLACE}
     finding |= dict.fromkeys(("ids", "properties", "fixes"), TEXTS)
-    findings = {"type": "array", "items": object_schema(finding)}
+    fix = object_schema({"text": TEXT, "changes": TEXTS, "verified": {"type": "boolean"}})
+    findings = {"type": "array", "items": object_schema(finding, fix=fix)}
     lists = dict.fromkeys(("proved", "conditions", "skipped", "versions", "scope"), TEXTS)
     return object_schema(
         {"mark": MARK, "tally": TEXT, "findings": findings, **lists, "caveat": TEXT}

@@ -19,6 +19,7 @@ from quorate.checker.results import (
     Result,
     exit_code,
     object_schema,
+    place_json,
 )
 from quorate.errors import NOT_USABLE, InputError, Place
 from quorate.report.builder import ReportBuilder, check_exit_code
@@ -76,7 +77,12 @@ class Checked:
     @cached_property
     def report(self) -> Report:
         """The findings, proofs and conditions, which every output format renders."""
-        return ReportBuilder(self.loaded, self.results, self.differences, self.complete).report()
+        report = ReportBuilder(self.loaded, self.results, self.differences, self.complete).report()
+        if self.advice is None:
+            return report
+        from quorate.report.fixes import with_fixes  # noqa: PLC0415 - a pass needs no advice
+
+        return with_fixes(report, self.advice)
 
     def to_json(self) -> dict[str, Any]:
         placement = placement_of(self.loaded.family, self.loaded.config)
@@ -86,7 +92,7 @@ class Checked:
             **({"placement": [*map(_placed, placement)]} if placement else {}),
             "report": self.report.to_json(),
             "notes": [*map(_note, self.loaded.notes)],
-            "findings": [result.to_json() for result in self.results],
+            "findings": [*map(self._result_json, self.results)],
             "asked_by_name": [
                 c.name for c in self.loaded.family.claims_on_request(self.loaded.config)
             ],
@@ -94,6 +100,10 @@ class Checked:
             "pictures": [Place.of(path).source for path in self.written.drawn],
             **({"not_drawn": self.written.failed} if self.written.failed else {}),
         }
+
+    def _result_json(self, result: Result) -> dict[str, Any]:
+        place = self.report.place_of(result)
+        return result.to_json() | ({"place": place_json(place)} if place else {})
 
 
 def _placed(row: Placed) -> dict[str, Any]:

@@ -22,6 +22,7 @@ from quorate.checker.trace_lines import Replayed
 from quorate.errors import Place
 from quorate.families.corosync import claims as quorum
 from quorate.families.corosync.config import Cluster
+from quorate.families.corosync.fix_places import changed_places
 from quorate.families.corosync.note_types import NOTES
 from quorate.families.corosync.partial import claims as partial
 from quorate.families.corosync.partial.config import Failover
@@ -31,6 +32,7 @@ from quorate.families.corosync.recognition import CorosyncFiles
 from quorate.families.corosync.settings import export_program
 from quorate.families.corosync.timers import TIMERS
 from quorate.families.kit.family import ClusterFamily
+from quorate.families.kit.fix_places import best_place
 from quorate.families.kit.supplement import Table
 from quorate.report.text.reproduction import Reproduction
 from quorate.report.text.what_if import WhatIf
@@ -172,6 +174,9 @@ class Corosync(CorosyncFiles, QuorumFamily[Cluster]):
 
     def places(self, config: Cluster, claims: Sequence[Claim]) -> Sequence[Place | None]:
         return [quorum.place_of(config, claim) for claim in claims]
+
+    def place_of_fix(self, config: Cluster, edit: Edit[Cluster], claim: Claim) -> Place | None:
+        return best_place(changed_places(config, edit.config), quorum.place_of(config, claim))
 
     def describe(self, config: Cluster) -> str:
         return config.description

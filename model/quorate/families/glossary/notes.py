@@ -13,7 +13,6 @@ from quorate.checker.note_types import (
     Undecided,
 )
 from quorate.families.glossary.entries import Entry
-from quorate.report.manual import page_path
 
 _SCOPES = {
     "windows": "Windows",
@@ -73,5 +72,5 @@ def _entry(scope: str, name: str, note: NoteType) -> Entry:
     elif not isinstance(note.effect, NoEffect):
         effect += " An [[accept]] entry for the note changes no verdict."
     accept = (f'note = "{name}"',) if can_accept else ()
-    source = str(page_path(f"sources/{_SOURCES[scope]}.md")) if scope in _SOURCES else ""
+    source = f"docs/sources/{_SOURCES[scope]}.md" if scope in _SOURCES else ""
     return Entry(scope, note.meaning, source, effect, note.remedy or remedy, accept)

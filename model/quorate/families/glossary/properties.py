@@ -9,7 +9,6 @@ from functools import cache
 from importlib.resources import files
 
 from quorate.families.glossary.entries import Entry
-from quorate.report.manual import page_path
 from quorate.text import capital
 
 _DATA = tomllib.loads(files(__package__).joinpath("properties.toml").read_text(encoding="utf-8"))
@@ -31,11 +30,16 @@ class Section:
     sources: Sequence[str] = ()
     variants: Sequence[str] = ()
     effect: str = ""
-    remedy: str = "Run `quorate advise FILE` to search for a verified fix."
+    remedy: str = "Remove the cause of the counterexample, which `quorate check FILE -v` shows."
+    remedies: Mapping[str, str] = field(default_factory=dict)
     citations: Mapping[str, str] = field(default_factory=dict)
 
+    def remedy_for(self, name: str) -> str:
+        own = (text for pattern, text in self.remedies.items() if fnmatchcase(name, pattern))
+        return next(own, self.remedy)
+
     def source(self, name: str) -> str:
-        pages = (str(page_path(f"sources/{page}.md")) for page in self.sources)
+        pages = (f"docs/sources/{page}.md" for page in self.sources)
         return self.citations.get(name) or ", ".join(pages)
 
 
@@ -65,7 +69,7 @@ def entries(name: str, full_name: str = "", group: str = "") -> list[Entry]:
             f"{meaning} {section.context}".strip(),
             section.source(name),
             section.effect or _EFFECT,
-            section.remedy,
+            section.remedy_for(name),
             () if section.effect else accept,
         )
         for scope, section in sections().items()

@@ -37,8 +37,8 @@ def table() -> Mapping[str, list[Entry]]:
     """Return the rules by id. Each page numbers its rules independently."""
     found: dict[str, list[Entry]] = {}
     for name, scope in SCOPES.items():
-        path = page_path(f"sources/{name}.md")
-        page = path.read_text(encoding="utf-8")
+        path = f"docs/sources/{name}.md"
+        page = page_path(f"sources/{name}.md").read_text(encoding="utf-8")
         for match in (*_ROW.finditer(page), *_ITEM.finditer(page)):
             line = page.count("\n", 0, match.start()) + 1
             origin = match.groupdict().get("source")

@@ -19,6 +19,7 @@ from quorate.families.corosync.family import QuorumFamily
 from quorate.families.corosync.note_types import NOTES as COROSYNC_NOTES
 from quorate.families.corosync.partial.config import Failover
 from quorate.families.kit import stored
+from quorate.families.kit.fix_places import best_place
 from quorate.families.pacemaker.claims import claims_of, claims_under, place_of, why_unknown
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.notes import some_of
@@ -104,6 +105,11 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
 
     def places(self, config: Config, claims: Sequence[Claim]) -> Sequence[Place | None]:
         return [place_of(config, claim) for claim in claims]
+
+    def place_of_fix(self, config: Config, edit: Edit[Config], claim: Claim) -> Place | None:
+        from quorate.families.pacemaker.advice.places import changed_places  # noqa: PLC0415
+
+        return best_place(changed_places(config, edit.config), place_of(config, claim))
 
     def describe(self, config: Config) -> str:
         services = [r for r in config.resources if not r.members[0].is_fence_device]

@@ -17,6 +17,7 @@ from quorate.families.corosync.config import Cluster
 from quorate.families.corosync.family import QuorumFamily
 from quorate.families.corosync.note_types import NOTES as COROSYNC_NOTES
 from quorate.families.corosync.partial.config import Failover
+from quorate.families.kit.fix_places import best_place
 from quorate.families.proxmox.claims import (
     claims_on_request,
     guest_claims,
@@ -26,6 +27,7 @@ from quorate.families.proxmox.claims import (
     with_doubt,
 )
 from quorate.families.proxmox.config import Config, Storage, fault_support
+from quorate.families.proxmox.fix_places import changed_places
 from quorate.families.proxmox.note_types import NOTES
 from quorate.families.proxmox.partial import failover_of
 from quorate.families.proxmox.readers.export import export_script
@@ -124,6 +126,10 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
 
     def places(self, config: Config, claims: Sequence[Claim]) -> Sequence[Place | None]:
         return [place_of(config, claim) for claim in claims]
+
+    def place_of_fix(self, config: Config, edit: Edit[Config], claim: Claim) -> Place | None:
+        guest = claim.about if claim.about in config.guest else ""
+        return best_place(changed_places(config, edit.config, guest), place_of(config, claim))
 
     def symmetry_class(self, claim: Claim) -> Hashable | None:
         scenario = claim.scenario

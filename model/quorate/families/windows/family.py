@@ -12,7 +12,16 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.checker.advice import Advice
 from quorate.checker.claim import Acceptance, Claim
-from quorate.checker.family import Chapter, ConfigFile, Example, Family, Loaded, Transient, Variant
+from quorate.checker.family import (
+    Chapter,
+    ConfigFile,
+    Edit,
+    Example,
+    Family,
+    Loaded,
+    Transient,
+    Variant,
+)
 from quorate.checker.files import MOST_BYTES
 from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Mutant, Scenario
@@ -220,6 +229,11 @@ class Windows(Family[Imported]):
 
     def places(self, config: Imported, claims: Sequence[Claim]) -> Sequence[Place | None]:
         return claim_places(config, claims)
+
+    def place_of_fix(self, config: Imported, edit: Edit[Imported], claim: Claim) -> Place | None:
+        from quorate.families.windows.advice.places import place_of_fix
+
+        return place_of_fix(config, edit, claim)
 
     def transient(self, claim: Claim) -> Transient | None:
         if not claim.about:

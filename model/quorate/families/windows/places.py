@@ -5,6 +5,7 @@ from collections.abc import Sequence
 
 from quorate.checker.claim import Claim
 from quorate.errors import Place
+from quorate.families.kit.origin import KeyPath, Origin
 from quorate.families.windows.config import COUNTED, Attribute, Element, Item, Requirements
 from quorate.families.windows.config.groups import Group
 from quorate.families.windows.config.missing_dependencies import (
@@ -26,10 +27,17 @@ def claim_places(imported: Imported, claims: Sequence[Claim]) -> Sequence[Place]
         for c in claims
     ]
     distinct = list(dict.fromkeys([(Attribute.RULE,), *elements]))
-    places = dict(zip(distinct, imported.origin.places([*map(key_path, distinct)]), strict=True))
-    # A promise that is made by default has no line, and code hosts annotate only lines.
-    quorum = places[distinct[0]]
-    return [quorum if places[e].line is None and quorum.line else places[e] for e in elements]
+    written = written_places(imported.origin, [*map(key_path, distinct)])
+    places = dict(zip(distinct, written, strict=True))
+    # A promise that is made by default is not in the file.
+    quorum = written[0] or Place(imported.origin.source)
+    return [places[element] or quorum for element in elements]
+
+
+def written_places(origin: Origin, paths: Sequence[KeyPath]) -> list[Place | None]:
+    """Return the place of each key or of its table, or None if the user's files have neither."""
+    exported = {*origin.elsewhere.values()}
+    return [place if place.line or place in exported else None for place in origin.places(paths)]
 
 
 def _in_group(claim: Claim, index: int, group: Group) -> Element:

@@ -53,7 +53,7 @@ def _suite(name: str, report: Report, results: Sequence[Result]) -> ET.Element:
         return case
 
     for result, title in zip(results, numbered(r.title for r in results), strict=True):
-        case = add_case(title, result.place, result.seconds)
+        case = add_case(title, report.place_of(result), result.seconds)
         if result.mark is not Mark.PASS or result.qualifiers:
             ET.SubElement(case, *_status(report, result)).text = case_text(report, result)
     errors = report.findings if report.exit_code == NOT_USABLE else ()

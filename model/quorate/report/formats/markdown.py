@@ -8,9 +8,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
 from quorate.checker.results import Mark
-from quorate.report.findings import NOUNS, Finding, Report
+from quorate.report.excerpts import excerpt
+from quorate.report.findings import NOUNS, Finding, Report, by_fix, with_all_remedies
 from quorate.report.text.summary import verdict
-from quorate.text import capital, escaped, number_of
+from quorate.text import agreeing, capital, escaped, number_of
 
 MOST_CHARACTERS = 60_000
 """GitHub's limit of 65,536 characters for a comment, less some room for what a host adds."""
@@ -38,12 +39,12 @@ def _blocks(reports: Sequence[Report], *, folds: bool) -> Iterator[str]:
         if len(reports) > 1:
             yield f"### {_code(str(report.place))} {_plain(report.verdict)}"
         yield _plain(report.description)
-        for finding in report.marked(Mark.FAIL, Mark.UNKNOWN):
-            yield from _finding(finding, folds=folds)
+        for group in by_fix(report.marked(Mark.FAIL, Mark.UNKNOWN)):
+            yield from _group(group, folds=folds)
         if folds:
             for mark, noun in NOUNS.items():
                 if same := report.marked(mark):
-                    blocks = (block for own in same for block in _finding(own, folds=False))
+                    blocks = (block for own in same for block in _group([own], folds=False))
                     yield _folded(number_of(len(same), noun), blocks)
             if statements := [f"- {_plain(statement)}" for statement in report.proved]:
                 title = f"{number_of(len(statements), 'check')} proved"
@@ -52,9 +53,15 @@ def _blocks(reports: Sequence[Report], *, folds: bool) -> Iterator[str]:
             yield f"**{capital(label)}:** {_plain(text)}" if label else _plain(text)
 
 
-def _finding(finding: Finding, *, folds: bool) -> Iterator[str]:
-    headline = f"**{capital(finding.mark.value)}:** {_plain(finding.text)}"
-    yield f"{headline}<br>\n{_code(str(finding.place))} {_code(finding.tag.strip())}"
+def _group(group: Sequence[Finding], *, folds: bool) -> Iterator[str]:
+    """Yield one finding, or several failures that have the same fix."""
+    finding = with_all_remedies(group)
+    headlines = [f"**{capital(own.mark.value)}:** {_plain(own.text)}" for own in group]
+    tags = dict.fromkeys(own.tag.strip() for own in group)
+    yield "<br>\n".join((*headlines, " ".join(map(_code, (str(finding.place), *tags)))))
+    # A line that could not be read may contain anything, so errors in the input quote none.
+    if finding.mark is Mark.FAIL and finding.results and (quoted := excerpt(finding.place)):
+        yield _fenced(quoted)
     for is_verbatim, lines in groupby(finding.fixes, lambda line: line.startswith(" ")):
         if is_verbatim:
             yield _fenced(line.removeprefix("  ") for line in lines)
@@ -62,8 +69,9 @@ def _finding(finding: Finding, *, folds: bool) -> Iterator[str]:
             for line in lines:
                 words = line.removesuffix(finding.advise)
                 yield _plain(words) + _code(line[len(words) :])
-    if folds and finding.steps:
-        yield _folded("Counterexample", [_fenced((*finding.steps, *finding.why))])
+    runs = [_fenced((*own.steps, *own.why)) for own in group if own.steps]
+    if folds and runs:
+        yield _folded(agreeing(runs, "Counterexample", "Counterexamples"), runs)
 
 
 def _folded(title: str, blocks: Iterable[str]) -> str:

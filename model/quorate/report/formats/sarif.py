@@ -132,7 +132,7 @@ def _results(report: Report, identities: Sequence[str]) -> Iterator[dict[str, An
         # Each requirement has its own alert, so that dismissing one cannot hide another.
         required = [r for r in finding.results if r.mark in {Mark.FAIL, Mark.UNKNOWN}]
         for result in required if required or note else finding.results[:1]:
-            locations = _locations(result.place or finding.place, result.title)
+            locations = _locations(report.place_of(result) or finding.place, result.title)
             yield {
                 **alert,
                 "ruleId": result.claim.name,

@@ -153,6 +153,12 @@ class AuditedCluster:
         return f"{problem} ({len(others)} more)" if others else problem
 
     @property
+    def fixes(self) -> list[str]:
+        """One sentence for each distinct fix of the cluster's failures."""
+        findings = self.report["findings"] if self.report else ()
+        return [*dict.fromkeys(finding["fix"]["text"] for finding in findings if "fix" in finding)]
+
+    @property
     def caveat(self) -> str:
         """The main limit of the model of this cluster's family, if it has one."""
         family = families().get(self.family)
@@ -278,6 +284,8 @@ def lines(audit: FleetAudit, *, quiet: bool = False) -> Iterator[str]:
             [("result", "cluster", "family", "file", "what goes wrong", ""), *rows]
         )
         yield from (line.rstrip() for line in table.splitlines())
+    if fixes := [f"{written(c.file)}: {fix}" for c in audit.clusters for fix in c.fixes]:
+        yield from ("", *map(flowing, fixes), "Commands and other options: quorate advise FILE")
     if not quiet:
         counts = [f"{count} {word}" for word, count in audit.totals().items()]
         yield ""

@@ -131,19 +131,7 @@ class Review:
         return next((run.anchor for run in self.runs if run.result is first), None)
 
     def fix(self, finding: Finding) -> str:
-        """Describe the best verified fix for a failure, or why there is none."""
-        if finding.mark is not Mark.FAIL:
-            return ""
-        advice = self.advice
-        failing = {result.title for result in finding.results}.intersection(advice.failing)
-        repair = max(advice.repairs, key=lambda own: len(own.repaired & failing), default=None)
-        if repair and repair.repaired & failing:
-            label = "Fix" if failing <= repair.repaired else "Partial fix"
-            cost = " This relaxes the requirements." if repair.changes_promise else ""
-            return f"{label}: {listed(repair.phrases)}.{cost}"
-        if failing.intersection(advice.not_finished):
-            return "The search for a fix did not finish; run quorate advise for a full search."
-        return "No verified fix was found."
+        return finding.fix.text if finding.fix else ""
 
     def shared_fix(self, findings: Sequence[Finding]) -> str:
         """Return the fix that several failures have in common, if they have only that one."""
@@ -153,7 +141,7 @@ class Review:
     def remedies(self, finding: Finding) -> Sequence[str]:
         """Return the family's general advice on a failure that has no verified fix."""
         is_left = any(result.title in self.advice.not_helped for result in finding.results)
-        return replace(finding, advise="").fixes if is_left else ()
+        return replace(finding, advise="", fix=None).fixes if is_left else ()
 
 
 def page(review: Review) -> str:
@@ -186,7 +174,7 @@ class ReviewBuilder:
         ]
         review = Review(
             source=checked.loaded.source,
-            report=checked.report,
+            report=self._report(),
             answers=[*map(self._worded, answers)],
             plan=made("the cluster diagram", self.plan, None),
             configuration=self.parts.listed("the configuration", self.configuration),
@@ -271,6 +259,12 @@ class ReviewBuilder:
     def json_keys(self) -> Mapping[str, Any]:
         """More keys for the data beside the page."""
         return {}
+
+    def _report(self) -> Report:
+        """Return the report of `check`, with the fixes of the longer search if it lacks some."""
+        if self.checked.advice and not self.checked.advice.not_helped:
+            return self.checked.report
+        return replace(self.checked, advice=self.advice).report
 
     def _map(self, review: Review) -> ClusterMap | None:
         loaded, family = self.checked.loaded, self.checked.loaded.family

@@ -204,6 +204,8 @@ def change_lines(before: Checked, after: Checked) -> Iterator[str]:
             yield from run_lines(result)
             yield from replay_lines(result)
     yield from reason_lines(changed)
+    failures = filter(None, map(after.report.finding_of, changed))
+    yield from map(flowing, dict.fromkeys(own.fix.text for own in failures if own.fix))
     warned = {note.text for note in before.loaded.notes if note.is_warning}
     yield from (note_line(n) for n in after.loaded.notes if n.is_warning and n.text not in warned)
     yield from (summary.line("only if", text) for text in after.report.conditions)

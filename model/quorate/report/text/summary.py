@@ -8,7 +8,15 @@ from dataclasses import replace
 
 from quorate.checker.results import Mark, Result
 from quorate.errors import worst_exit_code
-from quorate.report.findings import Finding, Report, conditions_sentence, tally
+from quorate.report.excerpts import excerpt
+from quorate.report.findings import (
+    Finding,
+    Report,
+    by_fix,
+    conditions_sentence,
+    tally,
+    with_all_remedies,
+)
 from quorate.report.text import specs
 from quorate.report.text.notes import at_line, remedy_lines
 from quorate.report.text.results import some
@@ -81,19 +89,32 @@ def coloured(line: str) -> str:
 def _findings(same: Sequence[Finding], *, verbose: bool, steps: bool) -> Iterator[str]:
     """Yield the findings that have one mark."""
     shown = same if verbose else same[:_MOST_FINDINGS]
-    for number, finding in enumerate(shown):
-        place = at_line(finding.note) if finding.note else ""
-        yield line(finding.mark.value, f"{finding.text}{place}{finding.tag}")
+    for number, group in enumerate(by_fix(shown)):
+        for own in group:
+            place = at_line(own.note) if own.note else ""
+            yield line(own.mark.value, f"{own.text}{place}{own.tag}")
+        finding = with_all_remedies(group)
         if finding.mark is Mark.FAIL:
             yield escaped(f"  --> {finding.place}")
-            if steps and finding.results[0].run:
-                yield from (flowing(f"  {own}") for own in _steps(finding, number, verbose=verbose))
+            yield from (f"  {text}" for text in excerpt(finding.place))
+            if steps:
+                yield from (flowing(f"  {text}") for text in _runs(group, number, verbose=verbose))
         waivers = (text for text in finding.remedies if verbose and text not in finding.fixes)
         yield from remedy_lines((*finding.fixes, *waivers))
         if finding.mark is Mark.FAIL or finding.fixes:
             yield ""
     if hidden := len(same) - len(shown):
         yield line(same[0].mark.value, f"Add -v to see {hidden} more.")
+
+
+def _runs(group: Sequence[Finding], number: int, *, verbose: bool) -> Iterator[str]:
+    """Yield the first counterexample of some failures with one fix, or with `verbose` all."""
+    refuted = [failure for failure in group if failure.results[0].run]
+    for failure in refuted if verbose else refuted[:1]:
+        if group[1:] and (verbose or number < _MOST_COUNTEREXAMPLES):
+            others = "" if verbose else " (-v shows the others)"
+            yield escaped(f"Counterexample for {failure.results[0].title}{others}:")
+        yield from _steps(failure, number, verbose=verbose)
 
 
 def _steps(failure: Finding, number: int, *, verbose: bool) -> list[str]:

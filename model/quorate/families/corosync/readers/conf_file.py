@@ -177,6 +177,8 @@ def read_conf(
         reason = "corosync does not start with this provider; write corosync_votequorum"
         raise InputError(reason, places["quorum.provider"])
     nodes, has_ids = _nodes(settings)
+    for member, row in zip(nodes, settings.nodes, strict=True):
+        places[f"votes.{member.name}"] = row.places.get("quorum_votes", row.places[""])
     options: dict[str, Any] = {}
     if values.get("quorum.provider") == "corosync_votequorum":
         switches = ("two_node", "wait_for_all", "last_man_standing", "auto_tie_breaker")

@@ -245,6 +245,11 @@ def with_settings(cluster: Cluster, table: Table) -> tuple[Cluster, list[Note]]:
         for row in table.rows("nodes", *cluster.node_keys)
         if row.name("watchdog", ("hardware", "software"), "kinds of watchdog") == "hardware"
     }
+    witness = table.table("witness")
+    places = {f"witness.{key}": witness.place(key) for key in witness.values}
+    for row in table.rows("nodes", *cluster.node_keys):
+        places[f"watchdog.{row.name('name', cluster.names, 'nodes')}"] = row.place("watchdog")
+    cluster = replace(cluster, places={**cluster.places, **places})
     return replace(cluster, hardware_watchdogs=tuple(sorted(filter(None, hardware)))), [*notes]
 
 

@@ -1,6 +1,7 @@
 """Finds the members of etcd: in a member list, or else in the options of their first start."""
 
 import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
@@ -263,8 +264,14 @@ def _with_zones(
         reading.note(NoteKind.NOW, place, f"not ready: {named(down)}", id="members-down")
     if doubted := [host for host in down if host in untested]:
         reading.condition(SURVIVAL, f"etcd runs on {named(doubted)}, where the node is not ready")
+    zoned = {host: row for host, row in own.items() if row.zone}
+    places = {f"{host}.site": row.place for host, row in zoned.items()}
+    if zoned:
+        sizes = Counter(zones.values())
+        places["site"] = max(reversed(zoned.values()), key=lambda row: sizes[row.zone]).place
     return replace(
         cluster,
+        places={**cluster.places, **places},
         nodes=tuple(Host(name, site=zones.get(name)) for name in cluster.names),
         sites=tuple(map(Site, sorted({*zones.values()}))),
         now=Now(tuple(down)),

@@ -70,6 +70,8 @@ class KubernetesNode:
     zone: str
     is_ready: bool
     is_control_plane: bool
+    place: Place
+    """The line that has the zone, if there is one."""
 
 
 def kubernetes_nodes(file: Text) -> Iterator[KubernetesNode]:
@@ -80,13 +82,18 @@ def kubernetes_nodes(file: Text) -> Iterator[KubernetesNode]:
 def _node_objects(file: Text) -> Iterator[KubernetesNode]:
     from quorate.families.deployment.kubernetes.documents import objects_in  # noqa: PLC0415
     from quorate.families.deployment.kubernetes.nodes import zone_of  # noqa: PLC0415
+    from quorate.families.deployment.kubernetes.objects import ZONE_LABELS  # noqa: PLC0415
 
     roles = [f"node-role.kubernetes.io/{role}" for role in ("control-plane", "master")]
     for node in objects_in(file.text, file.source):
         rows = node["status.addresses"].items
         address = next((r["address"].text for r in rows if r["type"].text == "InternalIP"), "")
         is_control_plane = any(role in node.labels for role in roles)
-        yield KubernetesNode(node.name, address, zone_of(node), node.is_ready, is_control_plane)
+        labels = node["metadata.labels"].entries
+        place = next((labels[key].place for key in ZONE_LABELS if key in labels), node.place)
+        yield KubernetesNode(
+            node.name, address, zone_of(node), node.is_ready, is_control_plane, place
+        )
 
 
 def _node_rows(file: Text) -> Iterator[KubernetesNode]:
@@ -110,4 +117,5 @@ def _node_rows(file: Text) -> Iterator[KubernetesNode]:
             label[1] if label else row.get("ZONE", "").removeprefix("<none>"),
             row["STATUS"].startswith("Ready"),
             bool(re.search("control-plane|master", row["ROLES"])),
+            line.place,
         )

@@ -17,8 +17,9 @@ from quorate.families.kit.databases.partial_claims import (
     property_names,
     risk_in_words,
 )
-from quorate.families.kit.databases.places import place_of
+from quorate.families.kit.databases.places import changed_places, member_places, place_of
 from quorate.families.kit.databases.servers import Servers
+from quorate.families.kit.fix_places import best_place
 from quorate.families.kit.narration import Diagnosis
 from quorate.families.kit.partial.faults import WritesAndFaults
 from quorate.families.kit.partial.names import base_and_fault
@@ -300,6 +301,15 @@ class DatabaseFamily(SpecFamily[_D]):
 
     def places(self, config: _D, claims: Sequence[Claim]) -> Sequence[Place | None]:
         return [place_of(config, config.programs, claim.name) for claim in claims]
+
+    def place_of_fix(self, config: _D, edit: Edit[_D], claim: Claim) -> Place | None:
+        changed = (
+            *changed_places(config, edit.config, config.placement),
+            *member_places(
+                config, config.placement, config.programs, edit.config.programs, claim.name
+            ),
+        )
+        return best_place(changed, place_of(config, config.programs, claim.name))
 
     def placement(self, config: _D) -> Sequence[Placed]:
         return config.placement

@@ -68,10 +68,10 @@ def _either(pcs: str, other: str) -> Steps:
 
 
 def option_name(config: Config, field: str) -> str:
-    return config.option_name(_old_name(field))
+    return config.option_name(old_name(field))
 
 
-def _old_name(field: str) -> str:
+def old_name(field: str) -> str:
     return _OPTIONS.get(field, field.replace("_", "-"))
 
 
@@ -88,7 +88,7 @@ def set_option(config: Config, field: str, value: bool | int) -> Commands:
             text = f"{to}ms" if to % 1000 else str(to // 1000)
         return _either(f"property set {name}={text}", f"crm configure property {name}={text}")
 
-    if _old_name(field) in config.places or old != getattr(Config, field):
+    if old_name(field) in config.places or old != getattr(Config, field):
         return steps(setting(value), setting(old))
     # Only the latest versions of crmsh can remove an option.
     unset = f"crm_attribute --type crm_config --name {name} --delete"

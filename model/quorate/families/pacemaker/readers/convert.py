@@ -73,6 +73,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
     levels = [level for level in constraints.levels() if level.node in corosync.names]
     locations = [*_exclusive(cib, constraints.locations, named, corosync.names)]
     lock = options.settings.get("shutdown-lock")
+    last_option = next(reversed([*options.settings.values()]), None)
     try:
         config = Config(
             corosync.name,
@@ -109,7 +110,8 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
                 key: cib.place(s.element)
                 for key, s in options.settings.items()
                 if key in names_read(CLUSTER_OPTIONS)
-            },
+            }
+            | ({"crm_config": cib.place(last_option.element)} if last_option else {}),
         )
     except Refused as error:
         raise InputError(str(error), cib.source) from None

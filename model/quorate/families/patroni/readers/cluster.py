@@ -1,8 +1,8 @@
 """Makes one cluster of the members' files, the outputs of patronictl, and etcd."""
 
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import fields, replace
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError, Place
@@ -98,7 +98,8 @@ def read_cluster(reading: Reading) -> PatroniCluster:
         timers_place=running["ttl"].place,
         skips_restart=skips_restart(running),
     )
-    cluster = replace(cluster, places=_places(cluster, running, files))
+    settings = _setting_places(running, {nodes[name]: servers[name] for name in setups})
+    cluster = replace(cluster, places=_places(cluster, running, files) | dict(settings))
     cluster = _with_watchdogs(reading, cluster)
     _check_assumptions(reading, cluster, running, status)
     _note_unseen(reading, cluster, [name for name in setups if not setups[name].is_whole])
@@ -137,6 +138,23 @@ def _places(cluster: PatroniCluster, running: Value, files: Sequence[Value]) -> 
         "no-dual-activity-": [file["watchdog"] for file in files if file],
     }
     return {key: values[0].place for key, values in suspects.items() if values}
+
+
+def _setting_places(running: Value, servers: Mapping[str, Server]) -> Iterator[tuple[str, Place]]:
+    """Yield the place of each setting that a fix may change, or else of a related setting."""
+    for key in (field.name for field in fields(Dynamic)):
+        related = running["synchronous_mode" if key.startswith("synchronous") else "ttl"]
+        yield f"dynamic.{key}", (running[key] or related).place
+    for host, server in servers.items():
+        own = server.own
+        settings = {
+            "nofailover": own["tags.nofailover"] or own["tags.failover_priority"],
+            "nosync": own["tags.nosync"] or own["tags.sync_priority"],
+            "rewinds": server.setting("postgresql.use_pg_rewind"),
+            "safety_margin": own["watchdog.safety_margin"],
+            "synchronous_commit": server.parameter("synchronous_commit"),
+        }
+        yield from ((f"{host}.{name}", value.place) for name, value in settings.items())
 
 
 def _with_watchdogs(reading: Reading, cluster: PatroniCluster) -> PatroniCluster:

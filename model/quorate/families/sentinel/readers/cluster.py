@@ -28,6 +28,18 @@ from quorate.families.sentinel.readers.access import Access, is_forwarded
 from quorate.families.sentinel.readers.setups import Directive, Setup, read_setups
 from quorate.families.sentinel.readers.status import Status, entries_in, place_of
 
+_SERVER_SETTINGS = {
+    "priority": ("replica-priority",),
+    "min_replicas": ("min-replicas-to-write", "min-replicas-max-lag"),
+    "max_lag": ("min-replicas-max-lag", "min-replicas-to-write"),
+    "persistence": ("appendonly", "save"),
+}
+_SENTINEL_SETTINGS = {
+    "quorum": ("sentinel.monitor",),
+    "down_after": ("sentinel.down-after-milliseconds", "sentinel.monitor"),
+}
+"""The directive behind each field that a fix may change, and the one beside which it belongs."""
+
 
 @dataclass(frozen=True, order=True)
 class _Id:
@@ -66,6 +78,7 @@ class _Group:
         for setup in self.servers:
             for path in setup.data_files:
                 self.assembly.stores(self.processes[setup], path)
+        self.setting_places: dict[str, Place] = {}
         self.mentioned: dict[tuple[str, ...], Process] = {}
         self.flags = dict(self._outputs())
         sources = (server.source for server in self.servers if server.source)
@@ -296,6 +309,10 @@ class _Group:
                     "about the majority"
                 )
                 reading.unknown(ALL, setup.place, reason)
+            self._record_places(own.host, setup, _SENTINEL_SETTINGS, self.name)
+            for directive in self._known("known-sentinel", setup):
+                if self._id(directive) not in running:
+                    self.setting_places[f"{own.host}.gone"] = directive.place
             yield Monitor(
                 own.host,
                 setup.last("sentinel.monitor", self.name)[2].number(1, least=1),
@@ -394,6 +411,8 @@ class _Group:
                     "after a restart, this server replicates from a server that no longer exists",
                 )
             reading.check_storage(setup.value("dir"))
+            if own in given:
+                self._record_places(nodes[own], setup, _SERVER_SETTINGS)
             yield Server(
                 nodes[own],
                 (shown.get(own) or setup.value("replica-priority")).number(0),
@@ -439,7 +458,16 @@ class _Group:
         self.status.compare_infos(access.setups, len(servers) - 1, known)
         if master in members and members[master].is_down:
             self.status.not_ready(members[master].place, "the master is down")
-        return replace(cluster, places=self._places(cluster, [*members.values()]))
+        return replace(
+            cluster, places=self._places(cluster, [*members.values()]) | self.setting_places
+        )
+
+    def _record_places(
+        self, host: str, setup: Setup, settings: Mapping[str, Sequence[str]], *group: str
+    ) -> None:
+        for name, keys in settings.items():
+            written = (setup.last(key, *group).place for key in keys if setup.every(key, *group))
+            self.setting_places[f"{host}.{name}"] = next(written, setup.place)
 
     def _places(self, cluster: SentinelCluster, servers: Sequence[Setup]) -> dict[str, Place]:
         """Return the settings to blame for a failure, under the keys of `kit.databases.places`."""

@@ -64,7 +64,7 @@ def file_diff(before: Imported, after: Imported) -> tuple[str, str]:
     """The changed lines, and the unified diff, of the cluster file, or of the supplement of an
     export. If a file cannot be edited so that it reads as `after`, as with keys of an earlier
     release, there is no diff, and the lines are those that `convert` writes."""
-    old, new, text = _values(before), _values(after), before.origin.text
+    old, new, text = spelled_out(before), spelled_out(after), before.origin.text
     has_new_witness = is_moved(before.cluster.witness, after.cluster.witness)
     repaired = {(a.claim, a.group) for a in before.acceptances if a not in after.acceptances}
 
@@ -85,7 +85,7 @@ def file_diff(before: Imported, after: Imported) -> tuple[str, str]:
         else:
             path = before.origin.source
             edited = _edited(text, old, new, obsolete)
-            if _values(parse_native(edited, path)) != new:
+            if spelled_out(parse_native(edited, path)) != new:
                 raise InputError("the edited file describes a different cluster")
     except (InputError, TOMLKitError):
         return changed_lines(comparable_text(before), comparable_text(after)), ""
@@ -99,7 +99,7 @@ def _lines(text: str) -> list[str]:
     return re.findall(r"[^\n]*\n|[^\n]+", text)
 
 
-def _values(imported: Imported) -> dict[str, Any]:
+def spelled_out(imported: Imported) -> dict[str, Any]:
     """The document of the cluster, also with values that a file may or may not spell out."""
     cluster = imported.cluster
     values = document(cluster, imported.requirements, (), imported.exposure)

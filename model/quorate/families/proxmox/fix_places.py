@@ -1,0 +1,21 @@
+"""Finds the lines below /etc/pve that a fix would change."""
+
+from collections.abc import Iterator
+
+from quorate.errors import Place
+from quorate.families.corosync import fix_places as corosync
+from quorate.families.proxmox.config import Config
+
+
+def changed_places(before: Config, after: Config, guest: str) -> Iterator[Place | None]:
+    """Yield the changed places. A fix may cover many guests, of which only `guest` counts."""
+    yield from corosync.changed_places(before.cluster, after.cluster)
+    place = before.places.get
+    for rule in after.node_rules:
+        if rule not in before.node_rules and (not guest or guest in rule.guests):
+            yield place(rule.key) or place(guest)
+    if before.replications != after.replications:
+        yield place(f"replication.{guest}")
+    yield from (place(f"storage.{s.name}") for s in before.storages if s not in after.storages)
+    if before.ceph != after.ceph:
+        yield place("ceph")

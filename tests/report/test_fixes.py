@@ -1,0 +1,143 @@
+"""A failure names its fix and the line to change, and a warning has a remedy that works."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+import quorate as api
+from quorate.analysis.examples import cluster_examples
+from quorate.analysis.explain import explain
+from quorate.checker.results import Mark
+from quorate.families.glossary.properties import Section
+from quorate.report.excerpts import excerpt
+from quorate.report.formats.markdown import markdown_text
+from tests.cli.running import quorate
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
+
+ROOT = Path(__file__).parents[2]
+
+
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def example(name, changes=None):
+    """Write an example, and replace some texts in all of its files."""
+    quorate("init", name)
+    [path] = Path().iterdir()
+    for file in filter(Path.is_file, (path, *path.rglob("*"))):
+        for old, new in (changes or {}).items():
+            file.write_text(file.read_text("utf-8").replace(old, new), "utf-8")
+    return path
+
+
+def failures(*paths, **options):
+    [report] = api.check(*paths, **options).reports
+    return report.marked(Mark.FAIL)
+
+
+@pytest.mark.parametrize(
+    ("name", "changes", "line"),
+    [
+        ("corosync-split-brain", {}, "two_node: 1"),
+        ("corosync-three-nodes", {"nodeid: 1": "nodeid: 1\nquorum_votes: 3"}, "quorum_votes: 3"),
+        ("etcd-two-zones", {}, "cp2    Ready"),
+        ("etcd-kubernetes", {"maxUnavailable: 1": "maxUnavailable: 2"}, "maxUnavailable: 2"),
+        ("pacemaker-late-fencing", {}, "property cib-bootstrap-options"),
+        ("pacemaker-drbd", {"enabled=true": "enabled=false"}, "stonith-enabled=false"),
+        ("pacemaker-drbd", {"Mandatory": "Optional"}, "order drbd-then-nfs"),
+        ("patroni-same-site", {}, "synchronous_mode: true"),
+        ("patroni-synchronous", {"ttl: 30": "ttl: 30\npause: true"}, "pause: true"),
+        ("proxmox-one-replica", {}, "vm: 101"),
+        ("sentinel-no-persistence", {}, 'save ""'),
+        ("sentinel-three-hosts", {"6379 2": "6379 3"}, "6379 3"),
+        ("sentinel-three-hosts", {"appendonly yes": 'save ""\nappendonly no'}, "appendonly no"),
+        ("sql-no-witness", {}, "depends_on"),
+        ("stretched-cluster", {'"HV4", ': '"HV4", votes = 0, '}, "votes = 0"),
+        (
+            "stretched-cluster",
+            {"-cloud-": "-file-share-", 'account"': 'account"\nsite = "East"'},
+            '| site = "East"',
+        ),
+    ],
+)
+def test_a_failure_quotes_the_line_that_its_fix_changes(name, changes, line):
+    found = failures(example(name, changes))
+    assert all(failure.fix.is_verified for failure in found)
+    assert line in excerpt(found[-1].place)[0]
+
+
+def test_a_fix_can_be_in_a_settings_file():
+    path = example("corosync-qdevice")
+    node = api.load(path).config.names[0]
+    Path("sites.toml").write_text(f'[witness]\non_node = "{node}"\n', "utf-8")
+    places = {str(failure.place) for failure in failures(path, supplement="sites.toml")}
+    assert places == {"sites.toml:2: witness.on_node"}
+
+
+def test_a_failure_in_an_export_names_a_key_of_the_export():
+    [checked] = api.check(ROOT / "docs" / "cluster.json").clusters
+    for report in (checked.report, replace(checked, advice=None).report):
+        assert {f.place.key for f in report.marked(Mark.FAIL)} == {"Quorum.QuorumType"}
+
+
+def test_failures_with_one_fix_are_reported_together():
+    path = example("sql-no-witness")
+    commands = (["check"], ["check", "-q"], ["check", "-v"], ["review", "-o", "out"])
+    texts = [quorate(*command, path).stdout for command in commands]
+    for text in (*texts, markdown_text(api.check(path).reports)):
+        assert text.count("Fix: add a file share witness (verified).") == 1
+        assert text.count('8 | mode = "node-majority"') == 1
+        assert "3 failures" in text
+
+
+def test_only_a_proof_verifies_a_fix():
+    [checked] = api.check(example("etcd-two-zones")).clusters
+    advice = checked.advice
+
+    def fix_with(*repairs):
+        return replace(checked, advice=replace(advice, repairs=repairs)).report.findings[0].fix
+
+    unproved, missing = fix_with(replace(advice.repairs[0], unsettled=advice.failing)), fix_with()
+    assert unproved.text.endswith("(not verified, because survives-site(1) would be unknown).")
+    assert missing.text.startswith("No fix was found.")
+    assert (unproved.is_verified, missing.is_verified) == (False, False)
+
+
+def _third_site(last):
+    nodes = '{ name = "X1", site = "Third" }, { name = "X2", site = "Third" },'
+    return {f'"{last}"]': f'"{last}", "Third"]', "nodes = [": f"nodes = [{nodes}"}
+
+
+_MAIN = '{{ name = "{}", site = "Main", subnets = ["10.1.0.0/24"] }},'
+REMEDIES = {
+    "availability-group": {"nodes = [": 'nodes = ["X1", "X2", '},
+    "availability-group-dr": {"nodes = [": f"nodes = [{_MAIN.format('X1')}{_MAIN.format('X2')}"},
+    "campus-cluster": _third_site("Rack 2") | {"campus = true": ""},
+    "failover-cluster-instance": {"nodes = [": 'nodes = ["X1", '},
+    "patroni-same-site": {"ttl: 30": "ttl: 30\nsynchronous_node_count: 2"},
+    "sentinel-no-persistence": {
+        'save ""': 'save ""\nmin-replicas-to-write 1\nmin-replicas-max-lag 2'
+    },
+    "stretched-cluster": _third_site("West"),
+}
+"""The changes that `explain` recommends for the warnings of each example."""
+
+
+@pytest.mark.parametrize("name", cluster_examples())
+def test_every_warning_has_a_remedy_that_removes_it(name, monkeypatch):
+    [report] = api.check(example(name)).reports
+    warned = {own for warning in report.marked(Mark.WARNING) for own in warning.ids}
+    for own in warned:
+        text = "\n".join(explain(own))
+        assert "Remedy: " in text
+        assert not [part for part in ("advise", Section.remedy, str(ROOT)) if part in text]
+    if warned:
+        Path("changed").mkdir()
+        monkeypatch.chdir("changed")
+        [after] = api.check(example(name, REMEDIES[name])).reports
+        left = after.marked(Mark.FAIL, Mark.UNKNOWN, Mark.WARNING)
+        assert not [finding.text for finding in left if warned.intersection(finding.ids)]
