@@ -12,6 +12,7 @@ import pytest
 from markdown_it import MarkdownIt
 
 import quorate as api
+from quorate.report.findings import by_fix
 from quorate.analysis.examples import cluster_examples, spec_examples
 from quorate.checker.advice import without_search
 from quorate.checker.failures import Parts
@@ -90,7 +91,7 @@ def test_every_format_agrees_with_the_terminal(name, pytester):
     if path.suffix == ".py":
         review = spec_page(spec_review(checked, str, Parts([])))
     else:
-        advice = without_search(checked.loaded, checked.results)
+        advice = checked.advice or without_search(checked.loaded, checked.results)
         review = page(SummaryOnly(checked, advice, str, 60, Parts([])).review())
         texts["-v"] = "\n".join((*check_text.lines(checked), verdict_line([report])))
         [audited] = api.audit(".", output="out").clusters
@@ -107,19 +108,21 @@ def test_every_format_agrees_with_the_terminal(name, pytester):
     warnings = labelled("unknown|warning|  Warning:")
     places, fixes = (
         printed(r"^  --> ([^:]+:\d+)"),
-        printed(r"(?:Fix|fixes): quorate advise|Add-Cl.*"),
+        printed(r"Fix: .*|options: quorate advise|Add-Cl.*"),
     )
     [counts] = printed(r"^(?:PASS|FAIL): (.*?)\.(?: Add -v.*)?$")
     caveat = printed("has not been validated against a real cluster")
-    assert len(failures) == len(places) <= len(fixes)
+    assert len(places) == len(printed(r"^  Fix: .*\(verified")) == len(printed(r"^ +\d+ \| "))
+    assert len(places) == len(by_fix(report.marked(Mark.FAIL)))
     assert bool(failures) == terminal.returncode == tested.ret
     assert bool(caveat) == (path.suffix == ".toml")
 
     alerted = [*failures, *warnings, *conditions, *places, *fixes]
     for kind, text in texts.items():
         wanted = [*alerted, *labelled("limit"), *caveat, counts]
-        # The page searches for a fix instead of naming the command, and -v skips fewer checks.
-        wanted = [part for part in wanted if not (kind == "page" and part in fixes)]
+        # The page has its own section for commands, and -v skips fewer checks.
+        commands = [part for part in fixes if not part.startswith("Fix")]
+        wanted = [part for part in wanted if not (kind == "page" and part in commands)]
         wanted += labelled("skipped") if kind != "-v" else []
         assert [part for part in wanted if part not in text] == [], kind
     assert [part for part in alerted if part not in unquote("\n".join(annotated))] == []
@@ -131,7 +134,7 @@ def test_every_format_agrees_with_the_terminal(name, pytester):
     assert tested.parseoutcomes().get("failed", 0) == unmet
     for failure in report.marked(Mark.FAIL):
         chosen = quorate("check", path, "--property", failure.results[0].title).stdout
-        assert all(part in chosen for part in (failure.text, str(failure.place), *failure.fixes))
+        assert all(part in chosen for part in (failure.text, str(failure.place), *failure.fix.changes))
 
 
 def test_a_proof_whose_condition_has_failed_is_not_reported(pytester):

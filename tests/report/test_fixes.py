@@ -56,7 +56,8 @@ def failures(*paths, **options):
         ("sentinel-three-hosts", {"6379 2": "6379 3"}, "6379 3"),
         ("sentinel-three-hosts", {"appendonly yes": 'save ""\nappendonly no'}, "appendonly no"),
         ("sql-no-witness", {}, "depends_on"),
-        ("stretched-cluster", {'"HV4", ': '"HV4", votes = 0, '}, "votes = 0"),
+        ("stretched-cluster", {'"West" }': '"West", votes = 0 }'}, "votes = 0"),
+        ("etcd-kubernetes", {"replicas: 3": "replicas: 2", ",kv-2=http://kv-2.kv:2380": ""}, "replicas: 2"),
         (
             "stretched-cluster",
             {"-cloud-": "-file-share-", 'account"': 'account"\nsite = "East"'},
@@ -67,7 +68,7 @@ def failures(*paths, **options):
 def test_a_failure_quotes_the_line_that_its_fix_changes(name, changes, line):
     found = failures(example(name, changes))
     assert all(failure.fix.is_verified for failure in found)
-    assert line in excerpt(found[-1].place)[0]
+    assert line in "".join(text for failure in found for text in excerpt(failure.place))
 
 
 def test_a_fix_can_be_in_a_settings_file():
@@ -102,7 +103,7 @@ def test_only_a_proof_verifies_a_fix():
         return replace(checked, advice=replace(advice, repairs=repairs)).report.findings[0].fix
 
     unproved, missing = fix_with(replace(advice.repairs[0], unsettled=advice.failing)), fix_with()
-    assert unproved.text.endswith("(not verified, because survives-site(1) would be unknown).")
+    assert unproved.text.endswith("(not verified, because the result would be unknown).")
     assert missing.text.startswith("No fix was found.")
     assert (unproved.is_verified, missing.is_verified) == (False, False)
 

@@ -67,7 +67,7 @@ def review(
         if spec_text.are_of_specs(checked.results):
             printer.lines(spec_text.lines(checked.report))
         else:
-            printer.lines(summary.lines(checked.report))
+            printer.lines(summary.lines((reviewed.review or checked).report))
         if reviewed.page:
             printer.lines([f"Page: {Place.of(reviewed.page)}"])
         if inputs.loaded[1:]:

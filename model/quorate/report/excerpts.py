@@ -27,7 +27,7 @@ _SECRET = re.compile(
 _SETTING = re.compile(r"""([a-z][\w.-]*)(?:["']?\s*=|["']\s*:|:\s)|--([\w-]+)""", re.IGNORECASE)
 _HARMLESS = re.compile(
     r"id|name|value|class|provider|type|kind|site|zone|votes|ip|ipaddr|delay|score|first|then|rsc"
-    r"|uname|node|nodes|with-rsc|interval|timeout|depends_on|possible_owners|cluster-name"
+    r"|role|inf|uname|node|nodes|with-rsc|interval|timeout|depends_on|possible_owners|cluster-name"
     r"|dc-version|cib-bootstrap-options|no-quorum-policy|(?:pcmk_|stonith-)[\w-]+",
     re.IGNORECASE,
 )

@@ -1,6 +1,6 @@
 """Gives each failure in a report its fix, and points it at the line that the fix would change."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -16,11 +16,11 @@ from quorate.text import agreeing, escaped
 
 
 def with_fixes(report: Report, advice: Advice) -> Report:
-    findings = [_with_fix(f, advice) if f.mark is Mark.FAIL else f for f in report.findings]
+    findings = [_with_fix(f, advice, report.conditions) if f.mark is Mark.FAIL else f for f in report.findings]
     return replace(report, findings=findings)
 
 
-def _with_fix(failure: Finding, advice: Advice) -> Finding:
+def _with_fix(failure: Finding, advice: Advice, stated: Collection[str]) -> Finding:
     loaded = advice.loaded
     failing = {r.title: r.claim for r in failure.results if r.title in advice.failing}
     if not failing:
@@ -33,26 +33,33 @@ def _with_fix(failure: Finding, advice: Advice) -> Finding:
         return replace(failure, fix=fix, advise=failure.advise if has_more else "")
     needed = {decision for title in failing for decision in repair.decisions_for(title)}
     decisions = tuple(decision for decision in repair.decisions if decision in needed)
-    fix = _described(loaded, replace(repair, decisions=decisions), [*failing.values()])
+    conditions = [*dict.fromkeys(_conditions(loaded, [*failing.values()]))]
+    fix = _described(replace(repair, decisions=decisions), failing, _verified(conditions, stated))
     claim = next(claim for title, claim in failing.items() if title in repair.repaired)
-    place = next(filter(None, _places(loaded, repair, claim)), failure.place)
-    return replace(failure, fix=fix, place=place.relative())
+    places = [place.relative() for place in _places(loaded, repair, claim) if place]
+    is_at_fix = not places or failure.place in places
+    return replace(failure, fix=fix, place=failure.place if is_at_fix else places[0])
 
 
-def _described(loaded: Loaded[Any], repair: Repair, claims: Sequence[Claim]) -> Fix:
-    left = [claim.title for claim in claims if claim.title not in repair.repaired]
-    unknown = [claim.title for claim in claims if claim.title in repair.unsettled]
+def _described(repair: Repair, titles: Collection[str], verified: str) -> Fix:
+    left = [title for title in titles if title not in repair.repaired]
+    is_unknown = any(title in repair.unsettled for title in titles)
     if left:
         label, status = "Partial fix", f"{some(left)} still {agreeing(left, 'fails', 'fail')}"
-    elif unknown:
-        label, status = "Possible fix", f"not verified, because {some(unknown)} would be unknown"
-    elif conditions := dict.fromkeys(_conditions(loaded, claims)):
-        label, status = "Fix", f"verified only if {', and if '.join(conditions)}"
+    elif is_unknown:
+        label, status = "Possible fix", "not verified, because the result would be unknown"
     else:
-        label, status = "Fix", "verified"
+        label, status = "Fix", verified
     cost = " This relaxes the requirements." if repair.changes_promise else ""
     sentence = escaped(f"{label}: {listed(repair.phrases)} ({status}).{cost}")
-    return Fix(sentence, repair.decisions, is_verified=not (left or unknown))
+    return Fix(sentence, repair.decisions, is_verified=not (left or is_unknown))
+
+
+def _verified(conditions: Sequence[str], stated: Collection[str]) -> str:
+    """Qualify the word "verified", without repeating the conditions that the report has `stated`."""
+    new = [text for text in conditions if text not in stated]
+    clauses = ["the report's conditions hold", *new] if new != conditions else new
+    return f"verified if {', and if '.join(clauses)}" if clauses else "verified"
 
 
 def _conditions(loaded: Loaded[Any], claims: Sequence[Claim]) -> Iterator[str]:
@@ -60,7 +67,7 @@ def _conditions(loaded: Loaded[Any], claims: Sequence[Claim]) -> Iterator[str]:
     for claim in claims:
         for limit in loaded.qualifiers(claim):
             if limit.effect is Effect.CONDITION and not limit.decided_by:
-                yield loaded.family.wording(loaded.config, limit.text).rstrip(".")
+                yield loaded.family.wording(loaded.config, escaped(limit.text)).rstrip(".")
 
 
 def _places(loaded: Loaded[Any], repair: Repair, claim: Claim) -> Iterator[Place | None]:

@@ -56,6 +56,7 @@ class Workload:
     zone_rule: str = ""
     budget_rule: str = ""
     place: Place | None = None
+    replicas_place: Place | None = None
 
 
 @dataclass(frozen=True)

@@ -8,6 +8,10 @@ from typing import Any, Protocol, runtime_checkable
 
 from markupsafe import Markup
 
+from functools import cached_property
+from quorate.checker.advice import first_fix
+from quorate.checker.parallel.run import Limits
+from quorate.checker.selection import Progress
 from quorate.checker.advice import Advice
 from quorate.checker.explanation import Outline
 from quorate.checker.failures import Failed, Parts, attempted
@@ -174,7 +178,7 @@ class ReviewBuilder:
         ]
         review = Review(
             source=checked.loaded.source,
-            report=self._report(),
+            report=self.with_fixes.report,
             answers=[*map(self._worded, answers)],
             plan=made("the cluster diagram", self.plan, None),
             configuration=self.parts.listed("the configuration", self.configuration),
@@ -260,11 +264,16 @@ class ReviewBuilder:
         """More keys for the data beside the page."""
         return {}
 
-    def _report(self) -> Report:
-        """Return the report of `check`, with the fixes of the longer search if it lacks some."""
-        if self.checked.advice and not self.checked.advice.not_helped:
-            return self.checked.report
-        return replace(self.checked, advice=self.advice).report
+    @cached_property
+    def with_fixes(self) -> Checked:
+        """The results with the fixes that `check` prints, or else those of the longer search."""
+        checked, advice = self.checked, self.advice
+        if advice.failing[1:] and any(repair.decisions[1:] for repair in advice.repairs[:1]):
+            # Only this search works out which of the decisions each failure needs.
+            limits = Limits(seconds=self.seconds, processes=self.processes)
+            first = checked.advice or first_fix(checked.loaded, checked.results, limits, Progress())
+            advice = min(first, advice, key=lambda own: len(own.not_helped))
+        return replace(checked, advice=advice) if advice.failing else checked
 
     def _map(self, review: Review) -> ClusterMap | None:
         loaded, family = self.checked.loaded, self.checked.loaded.family

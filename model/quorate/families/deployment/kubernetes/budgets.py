@@ -29,7 +29,8 @@ def budgets_of(
         strangers = sum(len(own.live) or own.replicas for own in others if _covers(budget, own))
         total = len(names) + strangers
         needed = total - _count(most, total) if most else _count(least, total)
-        yield Budget(budget.name, names, max(0, needed - strangers), budget.place)
+        place = (most or least or budget).place
+        yield Budget(budget.name, names, max(0, needed - strangers), place)
 
 
 def _covers(budget: Object, pods: Pod | Workload) -> bool:

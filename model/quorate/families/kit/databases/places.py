@@ -87,6 +87,9 @@ def member_places(
         if name.startswith("survives-site"):
             places = [row.zone.place for row in rows if row.zone]
             places += map(cluster.places.get, (*(f"{host}.site" for host in gone), "site"))
+        elif cluster.scheduling and not gone:
+            workloads = cluster.scheduling.workloads
+            places = [w.replicas_place for w in workloads if before[program].intersection(w.nodes)]
         else:
             places = [row.program.place for row in rows if row.program.text == program]
         yield next((own for own in places if own and own.line), cluster.places.get(program))

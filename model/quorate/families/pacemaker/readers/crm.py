@@ -120,6 +120,8 @@ def _statements(text: str, source: str) -> Iterator[tuple[int, str]]:
         line = written_line.strip()
         indent = len(written_line) - len(written_line.lstrip())
         if not line or (not is_continued and line[0] == "#"):
+            if parts:
+                parts.append("")  # The words of a statement keep their line numbers.
             continue
         word = line.split(None, 1)[0]
         # A copy from a page may indent any line, so only words that also occur within a statement
@@ -175,11 +177,20 @@ def _score(text: str) -> str:
 class _Statement:
     def __init__(self, text: str, place: Place, members: list[_Members]) -> None:
         self.place, self.members, self.words = place, members, deque[str]()
+        self.text = text
         for match in _WORD.finditer(text):
             if match[1]:
                 raise InputError("a quotation mark in this statement is not closed; add one", place)
             self.words.append(_QUOTED.sub(_unquoted, match[0]))
         self.keyword = self.words.popleft()
+
+    def locate_pairs(self, block: Element) -> None:
+        """Give each option its own line, since `crm configure show` prints one per line."""
+        numbered = enumerate(self.text.split("\n"), self.place.line or 1)
+        lines = {word.partition("=")[0]: n for n, line in numbered for word in line.split()}
+        for pair in block.children:
+            if name := pair.attributes.get("name"):
+                pair.line = lines.get(name, pair.line)
 
     def error(self) -> InputError:
         remedy = "correct it, or supply the output of cibadmin --query"
@@ -253,7 +264,9 @@ class _Statement:
                     element.add("obj_ref", {"id": self.take()})
             case keyword if keyword in _PROPERTIES:
                 section, tag = _PROPERTIES[keyword]
-                self.block(configuration.section(section).add(tag, {}, self.place.line))
+                element = configuration.section(section).add(tag, {}, self.place.line)
+                self.block(element)
+                self.locate_pairs(element)
             case _:
                 self.words.clear()
         if self.words:
