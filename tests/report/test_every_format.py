@@ -12,11 +12,11 @@ import pytest
 from markdown_it import MarkdownIt
 
 import quorate as api
-from quorate.report.findings import by_fix
 from quorate.analysis.examples import cluster_examples, spec_examples
 from quorate.checker.advice import without_search
 from quorate.checker.failures import Parts
 from quorate.checker.results import Mark
+from quorate.report.findings import by_fix
 from quorate.report.formats.annotations import annotations
 from quorate.report.formats.junit import junit_text
 from quorate.report.formats.markdown import markdown_text
@@ -134,7 +134,9 @@ def test_every_format_agrees_with_the_terminal(name, pytester):
     assert tested.parseoutcomes().get("failed", 0) == unmet
     for failure in report.marked(Mark.FAIL):
         chosen = quorate("check", path, "--property", failure.results[0].title).stdout
-        assert all(part in chosen for part in (failure.text, str(failure.place), *failure.fix.changes))
+        assert all(
+            part in chosen for part in (failure.text, str(failure.place), *failure.fix.changes)
+        )
 
 
 def test_a_proof_whose_condition_has_failed_is_not_reported(pytester):

@@ -48,7 +48,7 @@ def failures(*paths, **options):
         ("etcd-kubernetes", {"maxUnavailable: 1": "maxUnavailable: 2"}, "maxUnavailable: 2"),
         ("pacemaker-late-fencing", {}, "property cib-bootstrap-options"),
         ("pacemaker-drbd", {"enabled=true": "enabled=false"}, "stonith-enabled=false"),
-        ("pacemaker-drbd", {"Mandatory": "Optional"}, "order drbd-then-nfs"),
+        ("pacemaker-drbd", {"clone:promote": "clone:start"}, "order drbd-then-nfs"),
         ("patroni-same-site", {}, "synchronous_mode: true"),
         ("patroni-synchronous", {"ttl: 30": "ttl: 30\npause: true"}, "pause: true"),
         ("proxmox-one-replica", {}, "vm: 101"),
@@ -57,7 +57,11 @@ def failures(*paths, **options):
         ("sentinel-three-hosts", {"appendonly yes": 'save ""\nappendonly no'}, "appendonly no"),
         ("sql-no-witness", {}, "depends_on"),
         ("stretched-cluster", {'"West" }': '"West", votes = 0 }'}, "votes = 0"),
-        ("etcd-kubernetes", {"replicas: 3": "replicas: 2", ",kv-2=http://kv-2.kv:2380": ""}, "replicas: 2"),
+        (
+            "etcd-kubernetes",
+            {"replicas: 3": "replicas: 2", ",kv-2=http://kv-2.kv:2380": ""},
+            "replicas: 2",
+        ),
         (
             "stretched-cluster",
             {"-cloud-": "-file-share-", 'account"': 'account"\nsite = "East"'},

@@ -27,6 +27,7 @@ from quorate.cli.shared import (
 from quorate.cli.streams import Printer, StatusLine, complain, complain_about
 from quorate.errors import Place
 from quorate.report.html import audit as audit_text
+from quorate.report.html.review import Review
 from quorate.report.text import specs as spec_text
 from quorate.report.text import summary
 
@@ -67,7 +68,8 @@ def review(
         if spec_text.are_of_specs(checked.results):
             printer.lines(spec_text.lines(checked.report))
         else:
-            printer.lines(summary.lines((reviewed.review or checked).report))
+            shown = reviewed.review if isinstance(reviewed.review, Review) else checked
+            printer.lines(summary.lines(shown.report))
         if reviewed.page:
             printer.lines([f"Page: {Place.of(reviewed.page)}"])
         if inputs.loaded[1:]:

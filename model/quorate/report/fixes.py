@@ -16,7 +16,10 @@ from quorate.text import agreeing, escaped
 
 
 def with_fixes(report: Report, advice: Advice) -> Report:
-    findings = [_with_fix(f, advice, report.conditions) if f.mark is Mark.FAIL else f for f in report.findings]
+    findings = [
+        _with_fix(f, advice, report.conditions) if f.mark is Mark.FAIL else f
+        for f in report.findings
+    ]
     return replace(report, findings=findings)
 
 
@@ -56,7 +59,7 @@ def _described(repair: Repair, titles: Collection[str], verified: str) -> Fix:
 
 
 def _verified(conditions: Sequence[str], stated: Collection[str]) -> str:
-    """Qualify the word "verified", without repeating the conditions that the report has `stated`."""
+    """Qualify "verified", without repeating the conditions that the report has `stated`."""
     new = [text for text in conditions if text not in stated]
     clauses = ["the report's conditions hold", *new] if new != conditions else new
     return f"verified if {', and if '.join(clauses)}" if clauses else "verified"

@@ -8,17 +8,15 @@ from typing import Any, Protocol, runtime_checkable
 
 from markupsafe import Markup
 
-from functools import cached_property
-from quorate.checker.advice import first_fix
-from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Progress
-from quorate.checker.advice import Advice
+from quorate.checker.advice import Advice, first_fix
 from quorate.checker.explanation import Outline
 from quorate.checker.failures import Failed, Parts, attempted
 from quorate.checker.layout import Mappable
 from quorate.checker.notes import Note, NoteKind
+from quorate.checker.parallel.run import Limits
 from quorate.checker.query import Query
 from quorate.checker.results import Mark, Outcome, Result, Run
+from quorate.checker.selection import Progress
 from quorate.drawing.dot import Cutout
 from quorate.report.builder import questions
 from quorate.report.files.renderer import Render

@@ -312,6 +312,11 @@ def _for_advice(workload: Workload) -> scheduling.Workload:
     labels = tuple((texts(owner["spec.selector.matchLabels"]) or common).items())
     kind = "the workload" if owner in workload.live else owner.kind
     own = scheduling.Workload(
-        workload.name, pods[0].siblings, labels, f"{kind} {workload.name}", place=owner.place, replicas_place=(owner["spec.replicas"] or owner).place
+        workload.name,
+        pods[0].siblings,
+        labels,
+        f"{kind} {workload.name}",
+        place=owner.place,
+        replicas_place=(owner["spec.replicas"] or owner).place,
     )
     return with_advice(replace(own, path=("spec",)) if kind == "Pod" else own, pods[0])

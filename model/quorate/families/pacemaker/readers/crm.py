@@ -184,8 +184,9 @@ class _Statement:
             self.words.append(_QUOTED.sub(_unquoted, match[0]))
         self.keyword = self.words.popleft()
 
-    def locate_pairs(self, block: Element) -> None:
-        """Give each option its own line, since `crm configure show` prints one per line."""
+    def options(self, block: Element) -> None:
+        """Read a block of options, each with its own line, as `crm configure show` prints them."""
+        self.block(block)
         numbered = enumerate(self.text.split("\n"), self.place.line or 1)
         lines = {word.partition("=")[0]: n for n, line in numbered for word in line.split()}
         for pair in block.children:
@@ -264,9 +265,7 @@ class _Statement:
                     element.add("obj_ref", {"id": self.take()})
             case keyword if keyword in _PROPERTIES:
                 section, tag = _PROPERTIES[keyword]
-                element = configuration.section(section).add(tag, {}, self.place.line)
-                self.block(element)
-                self.locate_pairs(element)
+                self.options(configuration.section(section).add(tag, {}, self.place.line))
             case _:
                 self.words.clear()
         if self.words:
