@@ -32,13 +32,14 @@ def read_acceptances(rows: Sequence[Table], imported: Imported) -> Iterator[Acce
         if not (note or name):
             raise RefusedKeyError(path, "this entry accepts nothing; add a claim or note key")
         try:
-            fault = None if row["fault"] is None else _fault(row["fault"], name, imported)
+            fault = None if row["fault"] is None else read_fault(row["fault"], name, imported)
         except StepError as error:
             raise RefusedKeyError((*path, "fault"), str(error)) from None
         yield Acceptance(name, row["group"] or "", row["reason"], place, note, fault)
 
 
-def _fault(step: str, name: str, imported: Imported) -> SingleFault:
+def read_fault(step: str, name: str, imported: Imported) -> SingleFault:
+    """Parse a fault of the named property. Raises `StepError` with a remedy."""
     if name == AFTER_FREEZE:
         # Unlike its namesakes in other families, this property allows any number of faults.
         raise StepError(not_about_one_fault(name))
