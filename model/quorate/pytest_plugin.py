@@ -347,7 +347,9 @@ class ClaimItem(pytest.Item):
         if not self.parent.has_reported:
             self.user_properties.append((_OVERVIEW, inert(overview(report))))
             self.parent.has_reported = True
-        sizes = [(r.claim.subject.name, r) for r in report.results if r.claim.title == self.title]
+        sizes = [
+            (r.claim.subject.name, r) for r in report.results if r.claim.whole_title == self.title
+        ]
         # A size has no result if a smaller size is refuted, whose test may not be selected.
         results = [result for subject, result in sizes if self.subject in {"", subject}] or [
             result
@@ -360,7 +362,8 @@ class ClaimItem(pytest.Item):
         if mark in {Mark.FAIL, Mark.UNKNOWN}:
             raise ClaimFailed(text)
         if mark is Mark.ACCEPTED:
-            pytest.xfail(_one_line(f"accepted: {results[0].accepted}"))
+            reasons = dict.fromkeys(result.accepted for result in results if result.accepted)
+            pytest.xfail(_one_line(f"accepted: {'; '.join(reasons)}"))
         if mark is Mark.WARNING and results[0].verdict == "never reached":
             pytest.skip("this can never happen")
         if mark is not Mark.PASS or results[0].qualifiers:

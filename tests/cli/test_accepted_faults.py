@@ -59,10 +59,6 @@ def texts(report, mark):
     return " ".join(finding.text for finding in report.findings if finding.mark is mark)
 
 
-def verdicts(report):
-    return {result.title: result.verdict for result in report.results}
-
-
 @pytest.mark.slow
 def test_the_other_faults_are_proved_and_certified_but_the_whole_property_is_not(check, file):
     folder = file.parent / "out"
@@ -83,6 +79,7 @@ def test_the_other_faults_are_proved_and_certified_but_the_whole_property_is_not
     assert quorate.recheck(folder / "certificates", against=file).exit_code == 1
 
 
+@pytest.mark.slow
 def test_another_fault_fails_and_gets_its_own_suggestion(check):
     report = check(MOVED + entry("lose-site East"), SITE)
     assert report.exit_code == 1
@@ -91,15 +88,17 @@ def test_another_fault_fails_and_gets_its_own_suggestion(check):
     assert '"lose-site East" matches no finding' in texts(report, Mark.WARNING)
 
 
+@pytest.mark.slow
 def test_an_entry_without_a_fault_accepts_everything_and_lists_what_it_covers(check):
     report = check(MOVED + entry(None, key="claim"), SITE)
     assert report.exit_code == 0
     assert 'currently covers "lose-site West".' in texts(report, Mark.ACCEPTED)
 
 
+@pytest.mark.slow
 def test_the_property_is_whole_again_once_the_accepted_fault_is_harmless(check):
     report = check(SAFE + entry("lose-site East"), f"{SITE} with lose-site East")
-    assert verdicts(report)[SITE] == "proved"
+    assert ["the fault is" in result.verdict_text for result in report.results] == [False, True]
     assert "matches no finding" in texts(report, Mark.WARNING)
 
 
@@ -137,7 +136,8 @@ def test_roles_that_differ_only_in_their_node_do_not_share_a_proof(check, name, 
 def test_a_restricted_proof_does_not_meet_the_condition_of_another_proof(check):
     name = "can-run-without-site"
     report = check(CLUSTER + role("One", "A", "C") + entry("lose-site East"), SITE, name)
-    assert verdicts(report)[f"{name} of One"] == "proved on condition"
+    [result] = (result for result in report.results if result.claim.name == name)
+    assert "no site failure stops the cluster" in result.conditions
 
 
 @pytest.mark.slow

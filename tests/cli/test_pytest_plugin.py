@@ -266,3 +266,13 @@ def test_an_ordinary_project_does_not_import_the_families(collected, pytester):
     pytester.makefile(".md", **{"empty/notes": "Nothing."})
     pytester.makefile(".conf", corosync=COROSYNC)
     assert counted(collected("test_own.py", "empty", "docs/usage.txt")) == (0, 2, 0)
+
+
+@pytest.mark.parametrize(("nodes", "outcome"), [("A", "failed"), ("AB", "xfailed")])
+def test_a_property_fails_unless_each_fatal_fault_is_accepted(collected, nodes, outcome):
+    entries = (
+        f'[[accept]]\nclaim = "survives-crash(1)"\nfault = "crash {node}"\nreason = "we know"\n'
+        for node in nodes
+    )
+    text = TWO.replace("crash = 0", "crash = 1") + "".join(entries)
+    collected("two.toml", "-k", "survives-crash", two=text).assert_outcomes(**{outcome: 1})

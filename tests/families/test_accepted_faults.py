@@ -113,6 +113,25 @@ def test_a_part_is_refuted_exactly_if_what_if_finds_an_outage(tmp_path, kind, se
     assert compared
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "step", "normal"),
+    [
+        ("survives-crash(1)", "crash box", "crash cp1,cp2"),
+        ("survives-site(1)", "lose-site zone-a", "lose-site zone-a"),
+    ],
+)
+def test_a_fault_hits_all_pods_on_a_machine(name, step, normal):
+    loaded = quorate.load(str(resources.files("quorate.families.etcd") / "examples/etcd-two-zones"))
+    family, config = loaded.family, loaded.config
+    nodes = (replace(n, machine="box") if n.site == "zone-a" else n for n in config.nodes)
+    config = replace(config, nodes=tuple(nodes))
+    config = accepting(family, config, name, [parsed(family, config, name, step)])
+    rest, accepted = (r for r in solve(Selection(family, config, (name,)), LIMITS) if r.is_claim)
+    assert rest.verdict == "proved on condition"
+    assert str(fault_in(accepted.claim, accepted.trace)) == normal
+
+
 def cover_of(claim):
     return next(decide_batch([Query(claim, QueryKind.COVER)], 60, certify=False))
 
