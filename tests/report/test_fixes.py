@@ -112,6 +112,13 @@ def test_only_a_proof_verifies_a_fix():
     assert (unproved.is_verified, missing.is_verified) == (False, False)
 
 
+def test_a_fix_has_the_conditions_of_the_changed_cluster():
+    path = example(
+        "etcd-kubernetes", {"replicas: 3": "replicas: 2", ",kv-2=http://kv-2.kv:2380": ""}
+    )
+    assert "if the pods can be scheduled across at least 3 nodes" in failures(path)[0].fix.text
+
+
 def _third_site(last):
     nodes = '{ name = "X1", site = "Third" }, { name = "X2", site = "Third" },'
     return {f'"{last}"]': f'"{last}", "Third"]', "nodes = [": f"nodes = [{nodes}"}

@@ -1,7 +1,8 @@
 """Gives each failure in a report its fix, and points it at the line that the fix would change."""
 
-from collections.abc import Collection, Iterator, Sequence
-from dataclasses import replace
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
 from typing import Any
 
 from quorate.checker.advice import Advice, Adviser, Repair
@@ -16,32 +17,55 @@ from quorate.text import agreeing, escaped
 
 
 def with_fixes(report: Report, advice: Advice) -> Report:
-    findings = [
-        _with_fix(f, advice, report.conditions) if f.mark is Mark.FAIL else f
-        for f in report.findings
-    ]
-    return replace(report, findings=findings)
+    options = [_Option(advice.loaded, repair) for repair in advice.repairs]
 
-
-def _with_fix(failure: Finding, advice: Advice, stated: Collection[str]) -> Finding:
-    loaded = advice.loaded
-    failing = {r.title: r.claim for r in failure.results if r.title in advice.failing}
-    if not failing:
-        return failure
-    repair = max(advice.repairs, key=lambda own: len(own.repaired & {*failing}), default=None)
-    if repair is None or repair.repaired.isdisjoint(failing):
+    def with_fix(finding: Finding) -> Finding:
+        failing = {r.title: r.claim for r in finding.results if r.title in advice.failing}
+        if finding.mark is not Mark.FAIL or not failing:
+            return finding
+        best = max(options, key=lambda own: len(own.repair.repaired & {*failing}), default=None)
+        if best and best.repair.repaired & {*failing}:
+            fix = best.fix(failing, report.conditions)
+            return replace(finding, fix=fix, place=best.place(failing, finding.place))
         # An adviser also offers to relax the requirements, which `check` never does.
-        has_more = failing.keys() & advice.not_finished or isinstance(loaded.family, Adviser)
+        has_more = failing.keys() & advice.not_finished or isinstance(advice.loaded.family, Adviser)
         fix = Fix(escaped(f"No fix was found. {advice.tried}"))
-        return replace(failure, fix=fix, advise=failure.advise if has_more else "")
-    needed = {decision for title in failing for decision in repair.decisions_for(title)}
-    decisions = tuple(decision for decision in repair.decisions if decision in needed)
-    conditions = [*dict.fromkeys(_conditions(loaded, [*failing.values()]))]
-    fix = _described(replace(repair, decisions=decisions), failing, _verified(conditions, stated))
-    claim = next(claim for title, claim in failing.items() if title in repair.repaired)
-    places = [place.relative() for place in _places(loaded, repair, claim) if place]
-    is_at_fix = not places or failure.place in places
-    return replace(failure, fix=fix, place=failure.place if is_at_fix else places[0])
+        return replace(finding, fix=fix, advise=finding.advise if has_more else "")
+
+    return replace(report, findings=[*map(with_fix, report.findings)])
+
+
+@dataclass(frozen=True)
+class _Option:
+    """A repair of the `loaded` cluster. Its methods take the claims of one failure, by title."""
+
+    loaded: Loaded[Any]
+    repair: Repair
+
+    def fix(self, failing: Mapping[str, Claim], stated: Collection[str]) -> Fix:
+        needed = {decision for title in failing for decision in self.repair.decisions_for(title)}
+        decisions = tuple(decision for decision in self.repair.decisions if decision in needed)
+        verified = _verified([*dict.fromkeys(self._conditions(failing))], stated)
+        return _described(replace(self.repair, decisions=decisions), failing, verified)
+
+    def place(self, failing: Mapping[str, Claim], suspect: Place) -> Place:
+        """Return the place of one of the decisions, preferably the failure's own `suspect`."""
+        claim = next(claim for title, claim in failing.items() if title in self.repair.repaired)
+        places = [place.relative() for place in _places(self.loaded, self.repair, claim) if place]
+        return suspect if suspect in places or not places else places[0]
+
+    def _conditions(self, failing: Mapping[str, Claim]) -> Iterator[str]:
+        """Yield what the new proofs assume, except for what another property decides."""
+        changed = replace(self.loaded, config=self.repair.config)
+        for title, claim in failing.items():
+            new = self._new_claims.get(title)
+            for limit in changed.qualifiers(new) if new else self.loaded.qualifiers(claim):
+                if limit.effect is Effect.CONDITION and not limit.decided_by:
+                    yield changed.family.wording(changed.config, escaped(limit.text)).rstrip(".")
+
+    @cached_property
+    def _new_claims(self) -> dict[str, Claim]:
+        return {claim.title: claim for claim in self.loaded.family.claims(self.repair.config)}
 
 
 def _described(repair: Repair, titles: Collection[str], verified: str) -> Fix:
@@ -63,14 +87,6 @@ def _verified(conditions: Sequence[str], stated: Collection[str]) -> str:
     new = [text for text in conditions if text not in stated]
     clauses = ["the report's conditions hold", *new] if new != conditions else new
     return f"verified if {', and if '.join(clauses)}" if clauses else "verified"
-
-
-def _conditions(loaded: Loaded[Any], claims: Sequence[Claim]) -> Iterator[str]:
-    """Yield what proofs of the claims assume, except for what another property decides."""
-    for claim in claims:
-        for limit in loaded.qualifiers(claim):
-            if limit.effect is Effect.CONDITION and not limit.decided_by:
-                yield loaded.family.wording(loaded.config, escaped(limit.text)).rstrip(".")
 
 
 def _places(loaded: Loaded[Any], repair: Repair, claim: Claim) -> Iterator[Place | None]:

@@ -303,12 +303,11 @@ class DatabaseFamily(SpecFamily[_D]):
         return [place_of(config, config.programs, claim.name) for claim in claims]
 
     def place_of_fix(self, config: _D, edit: Edit[_D], claim: Claim) -> Place | None:
-        changed = (
-            *changed_places(config, edit.config, config.placement),
-            *member_places(
-                config, config.placement, config.programs, edit.config.programs, claim.name
-            ),
-        )
+        old, new = config.programs, edit.config.programs
+        if old == new:
+            changed = changed_places(config, edit.config, config.placement)
+        else:
+            changed = member_places(config, config.placement, old, new, claim.name)
         return best_place(changed, place_of(config, config.programs, claim.name))
 
     def placement(self, config: _D) -> Sequence[Placed]:

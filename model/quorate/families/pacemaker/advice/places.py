@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from quorate.errors import Place
 from quorate.families.corosync import fix_places as corosync
 from quorate.families.kit.fix_places import changed_fields
-from quorate.families.pacemaker.advice.commands import constraints, old_name
+from quorate.families.pacemaker.advice.commands import Constraint, constraints, old_name
 from quorate.families.pacemaker.config import Config, Order
 
 
@@ -26,6 +26,11 @@ def changed_places(before: Config, after: Config) -> Iterator[Place | None]:
         yield before.places.get("crm_config")
     if len(after.devices) > len(before.devices):
         yield from (device.place for device in before.devices)
-    for added in (constraint for constraint in new if constraint not in old):
-        resource = before.resource[added.then if isinstance(added, Order) else added.resource]
-        yield resource.place or resource.members[0].place
+    replaced = {_dependent(constraint) for constraint in old if constraint not in new}
+    for name in (_dependent(constraint) for constraint in new if constraint not in old):
+        if name not in replaced:
+            yield before.resource[name].place or before.resource[name].members[0].place
+
+
+def _dependent(constraint: Constraint) -> str:
+    return constraint.then if isinstance(constraint, Order) else constraint.resource
