@@ -65,11 +65,12 @@ def test_answers_stand_at_the_lines_that_they_speak_of(left):
     folder, _ = left
     cases = ET.parse(folder / "out/junit.xml").iter("testcase")
     lines = {case.get("name"): int(case.get("line")) for case in cases}
-    assert lines["survives-crash(2)"] == line_of("crash = 2")
+    # The fix for both failures adds a node.
+    assert lines["survives-crash(2)"] == line_of("[[nodes]]")
     assert lines["acyclic of FS"] == line_of("[[groups]]")
     assert lines["no-split-brain"] == line_of('mode = "node-majority"')
     [in_order] = [name for name in lines if name.startswith("survives-crash-")]
-    assert lines[in_order] == line_of('in_order = [{ faults = ["crash", "isolation"] }]')
+    assert lines[in_order] == line_of("[[nodes]]")
 
 
 def test_each_format_has_what_was_found(left):

@@ -62,9 +62,9 @@ def test_role_with_one_owner_fails_first_and_v_adds_the_acceptance(check):
     assert last_line(run).startswith("FAIL: ")
     assert run.stdout.splitlines()[2].startswith("fail ")
     assert "[comes-back-after-crash]\n  --> c.toml:" in run.stdout
-    assert "A crashes." in run.stdout
     assert height(run.stdout) <= 40
     verbose = check(THREE + ROLE, "-v").stdout
+    assert "A crashes." in verbose
     assert "If you do not need it, set survives.crash = 0 for this role" in verbose
     assert 'claim = "comes-back-after-crash", group = "my group" and reason' in verbose
     assert not [word for word in JARGON if re.search(rf"\b{word}", run.stdout)]
@@ -234,7 +234,7 @@ resources = [{ name = "AG", kind = "SQL Server Availability Group" }]
 def test_each_failure_appears_once_and_the_last_line_counts_them(check):
     text = check(PAIR).stdout
     assert "Windows may choose either node, and in this trace it chose A" in text
-    assert [text.count(part) for part in ("\nfail ", "  --> ", "Start:", "Fix:")] == [2] * 4
+    assert [text.count(part) for part in ("\nfail ", "  --> ", "Start:", "Fix:")] == [2, 1, 1, 1]
     assert text.splitlines()[-1].startswith("FAIL: 2 failures, ")
 
 

@@ -33,10 +33,10 @@ DESIGNS = (
 )
 FAILING = {
     "corosync-split-brain": "two_node: 1",
-    "etcd-two-zones": "cp1",
-    "pacemaker-late-fencing": "primitive power",
-    "patroni-same-site": 'name = "db2", site = "North"',
-    "proxmox-one-replica": "local: 101-0",
+    "etcd-two-zones": "zone-a",
+    "pacemaker-late-fencing": "property cib-bootstrap-options",
+    "patroni-same-site": "synchronous_mode",
+    "proxmox-one-replica": "vm: 101",
     "sentinel-no-persistence": 'save ""',
     "sql-no-witness": 'depends_on = "[SQL Network Name] and [Data disk]"',
 }
@@ -120,7 +120,9 @@ def test_each_failing_example_names_the_line_responsible(tmp_path, name):
     written = quorate("init", name, cwd=tmp_path)
     checked = quorate(*shlex.split(written.stdout.splitlines()[-1])[1:], cwd=tmp_path)
     places = re.findall(r"--> ([^:\n]+):(\d+)", checked.stdout)
-    assert (checked.returncode, len(places)) == (1, checked.stdout.count("\nfail ")), checked.stdout
+    assert (checked.returncode, len(places)) == (1, checked.stdout.count("\n  Fix: ")), (
+        checked.stdout
+    )
     file, number = places[-1]
     lines = (tmp_path / file).read_text(encoding="utf-8").splitlines()
     assert FAILING[name] in lines[int(number) - 1]

@@ -109,7 +109,7 @@ def test_review_answers_each_topic_and_says_nothing_of_windows():
         .startswith(run.stdout.splitlines()[-1])
     )
     page = visible_text("out/carts.html")
-    assert "Fix: set the write quorum to 2." in page
+    assert "Fix: set the write quorum to 2 (verified)." in page
     assert "storectl set Carts write 2" in page
     assert "at most one zone is down at a time" in page
     assert not OF_WINDOWS.search(run.stdout + page + visible_text("out/logs.html"))

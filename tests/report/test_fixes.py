@@ -112,11 +112,11 @@ def test_only_a_proof_verifies_a_fix():
     assert (unproved.is_verified, missing.is_verified) == (False, False)
 
 
-def test_a_fix_has_the_conditions_of_the_changed_cluster():
-    path = example(
-        "etcd-kubernetes", {"replicas: 3": "replicas: 2", ",kv-2=http://kv-2.kv:2380": ""}
-    )
-    assert "if the pods can be scheduled across at least 3 nodes" in failures(path)[0].fix.text
+def test_a_fix_states_the_conditions_of_its_proof():
+    path = example("pacemaker-late-fencing")
+    assert failures(path)[0].fix.text.endswith("(verified if the report's conditions hold).")
+    [alone] = failures(path, claims=["comes-back-after-crash"])
+    assert "(verified if corosync.conf has the usual quorum settings)" in alone.fix.text
 
 
 def _third_site(last):

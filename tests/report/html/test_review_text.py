@@ -7,13 +7,14 @@ import pytest
 
 from quorate.checker.advice import Advice, Repair
 from quorate.checker.claim import SideCondition
-from quorate.checker.family import Commands, Loaded
+from quorate.checker.family import Commands, Family, Loaded
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.results import Mark, Outcome
 from quorate.errors import InputError, Place
 from quorate.families.windows.family import Windows
 from quorate.families.windows.readers import parse_native
 from quorate.report.findings import Finding
+from quorate.report.fixes import with_fixes
 from quorate.report.html.answers import Answer
 from quorate.report.html.audit import AuditedCluster, FleetAudit, cluster_page, fleet_page
 from quorate.report.html.pages import today
@@ -92,14 +93,18 @@ def test_an_accepted_finding_is_shown_with_its_reason():
     assert "Reason: &lt;b&gt;the site closes" in body
 
 
+class WithoutClaims(Family):
+    def claims(self, config):
+        return ()
+
+
 @pytest.mark.parametrize(
     ("titles", "text"),
     [
-        ("a", "Fix: add a witness."),
-        ("ac", "Partial fix: add a witness."),
-        ("b", "Fix: require less. This relaxes the requirements."),
-        ("c", "No verified fix was found."),
-        ("d", "The search for a fix did not finish; run quorate advise for a full search."),
+        ("a", "Fix: add a witness (verified)."),
+        ("ac", "Partial fix: add a witness (c still fails)."),
+        ("b", "Fix: require less (verified). This relaxes the requirements."),
+        ("c", "No fix was found. Time is up."),
     ],
 )
 def test_a_fix_promises_no_more_than_was_verified(titles, text):
@@ -107,9 +112,11 @@ def test_a_fix_promises_no_more_than_was_verified(titles, text):
         Repair(None, ("add a witness",), frozenset("a"), {}, Commands(), ""),
         Repair(None, ("require less",), frozenset("b"), {}, Commands(), "", changes_promise=True),
     )
-    advice = Advice(Loaded(None, None, "c.toml"), (*"abcd",), repairs=repairs, not_finished=("d",))
+    loaded = Loaded(WithoutClaims(), None, "c.toml")
+    advice = Advice(loaded, (*"abc",), repairs=repairs, tried="Time is up.")
     results = [result(title, Outcome.NOT_AS_EXPECTED) for title in titles]
-    assert replace(REVIEW, advice=advice).fix(Finding(Mark.FAIL, "", Place(""), results)) == text
+    report = replace(REVIEW.report, findings=[Finding(Mark.FAIL, "", Place(""), results)])
+    assert REVIEW.fix(*with_fixes(report, advice).findings) == text
 
 
 @pytest.mark.parametrize(("family", "count"), [("windows", 1), ("corosync", 0), ("gone", 0)])

@@ -116,7 +116,11 @@ class Database(Cluster):
     def new_hosts(self) -> list[tuple[Self, str, str]]:
         """List the ways to add a host to an existing or new site, as (cluster, name, words)."""
         names = [site.name for site in self.sites]
-        new = "a new pod with the same scheduling rules" if self.unplaced else "a new host"
+        new = (
+            "a new pod with the same scheduling rules and a node to run on"
+            if self.unplaced
+            else "a new host"
+        )
         places: dict[str | None, str] = {None: new}
         if names:
             places = {name: f"{new} in {written(name)}" for name in names}
