@@ -155,6 +155,33 @@ def usual_commands(folder: Path) -> Iterator[Benchmark]:
     yield Benchmark("what-if", f"5 steps, {about}", ["what-if", file, *steps])
 
 
+def gate_commands(folder: Path) -> Iterator[Benchmark]:
+    """Yield the rows for finding and fixing failures, and write their inputs into `folder`."""
+    paths = {
+        name.removesuffix(".toml"): folder / name
+        for name in (
+            "hyper-v.toml",
+            "patroni-synchronous",
+            "sql-no-witness.toml",
+            "patroni-same-site",
+        )
+    }
+    for name, path in paths.items():
+        init = [sys.executable, "-m", "quorate", "init", name, "-o", str(path)]
+        subprocess.run(init, check=True, capture_output=True)
+    for command, name in (
+        *(("check", name) for name in paths),
+        ("advise", "sql-no-witness"),
+        ("advise", "patroni-same-site"),
+        ("review", "patroni-same-site"),
+    ):
+        output = ["-o", folder / "out"] if command == "review" else []
+        arguments = [command, paths[name], *output]
+        yield Benchmark(command, name, arguments)
+        spawn = {"QUORATE_START_METHOD": "spawn"}
+        yield Benchmark(command, f"{name}, with spawn", arguments, environment=spawn)
+
+
 def timed(arguments: Sequence[str | Path], environment: Mapping[str, str]) -> Cost:
     """Runs quorate. Raises `RuntimeError` unless it decides what it is asked."""
     if sys.platform == "win32":
@@ -177,9 +204,9 @@ def timed(arguments: Sequence[str | Path], environment: Mapping[str, str]) -> Co
     return Cost(wall, usage.ru_utime + usage.ru_stime, peak_bytes / 1e6)
 
 
-def measured(benchmark: Benchmark, folder: Path, runs: int) -> Cost:
+def measured(benchmark: Benchmark, folder: Path, runs: int, checkout: Path = ROOT) -> Cost:
     """Return the median cost of the runs."""
-    environment = {**benchmark.environment, "PYTHONPATH": str(ROOT / "model")}
+    environment = {**benchmark.environment, "PYTHONPATH": str(checkout / "model")}
     if benchmark.setup:
         timed(benchmark.setup, environment)
     costs = []
@@ -200,7 +227,7 @@ def table(folder: Path, only: str, runs: int) -> Iterator[str]:
     """The lines of the table, each as soon as it is measured."""
     yield machine(runs)
     yield "| command | input | wall s | CPU s |\n| --- | --- | ---: | ---: |\n"
-    for benchmark in (*benchmarks(folder), *usual_commands(folder)):
+    for benchmark in (*benchmarks(folder), *usual_commands(folder), *gate_commands(folder)):
         if only in benchmark.label:
             cost = measured(benchmark, folder, runs)
             yield f"{benchmark.label} {cost.wall:.1f} | {cost.cpu:.1f} |\n"
