@@ -31,7 +31,7 @@ repairs a claim."""
 MANY = 10
 """If several changes are equally small, this many are enough to choose from."""
 
-_LEAST_QUERIES, _MOST_CHECKS = 150, 4
+_LEAST_QUERIES, _MOST_CHECKS = 100, 4
 """The search for a first fix may ask this many queries, or as many as this many checks would."""
 
 ALL_TRIED = "quorate tried every change that it knows, alone and in pairs"

@@ -23,7 +23,7 @@ from quorate.system.connectives import And, Not
 from quorate.system.counting.bit_laws import Counts, needs_laws
 from quorate.system.cpu_time import solved
 from quorate.system.steps import after
-from quorate.system.terms import TermNode
+from quorate.system.terms import TermNode, functions
 from quorate.system.transforms.splitting import in_parts
 
 ENGINE = "induction"
@@ -186,8 +186,8 @@ class _Step:
         )
         instances = (instance.formula for instance in self.action.instances_about(known))
         before += (self._expanded(stage, f) for f in (*self.action.guard_about(known), *instances))
-        has_numbers = any(TermNode.of(f).has_numbers for f in (*before, *left.values()))
-        solver = z3.SimpleSolver() if has_numbers or self.by_laws else z3.SolverFor("QF_FD")
+        is_finite = not self.by_laws and _is_about_bits([*before, *left.values()])
+        solver = z3.SolverFor("QF_FD") if is_finite else z3.SimpleSolver()
         solver.add(And(*before))
         lost: list[Lemma] = []
         while left:
@@ -217,6 +217,14 @@ class _Step:
         if any(lemma.written_out for lemma in stage):
             return expanded(self.system.definitions, formula)
         return formula
+
+
+def _is_about_bits(formulas: Sequence[Formula]) -> bool:
+    """Whether the SAT solver, which is faster than the general one, can decide these formulas."""
+    try:
+        return not (any(TermNode.of(f).has_numbers for f in formulas) or functions(*formulas))
+    except TypeError:
+        return False
 
 
 def _broken(solver: Any, left: dict[Lemma, Any]) -> list[Lemma]:
