@@ -63,11 +63,9 @@ def test_what_is_not_modelled_cannot_be_accepted(tmp_path):
 @pytest.mark.parametrize("key", ["claim", "group"])
 def test_an_entry_is_for_a_note_or_for_a_claim(tmp_path, key):
     both = f'{accepting("one-link")}{key} = "x"\n'
-    assert "cannot combine note with" in refused(checked(tmp_path, both))
+    assert f"cannot combine note with {key}" in refused(checked(tmp_path, both))
     (tmp_path / "lab.toml").write_text(WINDOWS + both, encoding="utf-8")
-    assert "note cannot be combined with claim or group" in refused(
-        quorate("check", tmp_path / "lab.toml")
-    )
+    assert f"note cannot be combined with {key}" in refused(quorate("check", tmp_path / "lab.toml"))
 
 
 def test_an_accepted_warning_is_printed_and_counted_apart(tmp_path, golden):

@@ -70,7 +70,7 @@ class FaultReader:
         """Parse a fault of the named property. Raises `StepError` with a remedy."""
         wanted = self._kind_of(name)
         word, rest = steps.word_and_rest(text)
-        example = f'"{wanted}{_ARGUMENTS.get(wanted, " NODE")}"'
+        example = example_step(wanted)
         if bool(rest) == (wanted == "lose-witness") and bare(word) in {bare(wanted), ""}:
             raise StepError(f"this is not a valid fault; write {example}")
         kind, _ = steps.kind_and_rest(text, steps.STEP_KINDS, "NODE", self.witness or "witness")
@@ -140,6 +140,11 @@ def _one(text: str, known: Collection[str], what: str) -> str:
     if others:
         raise StepError(f"a single fault hits one {what}; write an entry for each {what}")
     return first
+
+
+def example_step(kind: str) -> str:
+    """Return a fault of this kind with placeholders for its names, in quotation marks."""
+    return _string(kind + _ARGUMENTS.get(kind, " NODE"))
 
 
 def not_about_one_fault(name: str) -> str:
