@@ -112,7 +112,7 @@ def _runs(group: Sequence[Finding], number: int, *, verbose: bool) -> Iterator[s
     refuted = [failure for failure in group if failure.results[0].run]
     for failure in refuted if verbose else refuted[:1]:
         if group[1:] and (verbose or number < _MOST_COUNTEREXAMPLES):
-            others = "" if verbose else " (-v shows the others)"
+            others = "" if verbose else " (check -v shows the others)"
             yield escaped(f"Counterexample for {failure.results[0].title}{others}:")
         yield from _steps(failure, number, verbose=verbose)
 
