@@ -116,7 +116,7 @@ def test_a_fix_promises_no_more_than_was_verified(titles, text):
     advice = Advice(loaded, (*"abc",), repairs=repairs, tried="Time is up.")
     results = [result(title, Outcome.NOT_AS_EXPECTED) for title in titles]
     report = replace(REVIEW.report, findings=[Finding(Mark.FAIL, "", Place(""), results)])
-    assert REVIEW.fix(*with_fixes(report, advice).findings) == text
+    assert with_fixes(report, advice).findings[0].fix.text == text
 
 
 @pytest.mark.parametrize(("family", "count"), [("windows", 1), ("corosync", 0), ("gone", 0)])

@@ -20,7 +20,7 @@ from quorate.checker.selection import Progress
 from quorate.drawing.dot import Cutout
 from quorate.report.builder import questions
 from quorate.report.files.renderer import Render
-from quorate.report.findings import Finding, Report
+from quorate.report.findings import Finding, Report, by_fix
 from quorate.report.html.answers import Answer
 from quorate.report.html.cluster_map import ClusterMap, Replay
 from quorate.report.html.faults import Survey, present_state, survey
@@ -132,13 +132,7 @@ class Review:
         first = finding.results[0] if finding.results else None
         return next((run.anchor for run in self.runs if run.result is first), None)
 
-    def fix(self, finding: Finding) -> str:
-        return finding.fix.text if finding.fix else ""
-
-    def shared_fix(self, findings: Sequence[Finding]) -> str:
-        """Return the fix that several failures have in common, if they have only that one."""
-        fixes = [*filter(None, map(self.fix, findings))]
-        return fixes[0] if len(fixes) > 1 and len({*fixes}) == 1 else ""
+    by_fix = staticmethod(by_fix)
 
     def remedies(self, finding: Finding) -> Sequence[str]:
         """Return the family's general advice on a failure that has no verified fix."""
