@@ -9,7 +9,7 @@ import pytest
 
 import quorate as api
 from quorate.analysis.inputs import read_inputs
-from tests.cli.running import posix_only, quorate, refused
+from tests.cli.running import posix_only, quorate
 from tests.cli.test_pytest_plugin import PLUGIN
 from tests.sweeping import one_in
 
@@ -100,8 +100,64 @@ def test_hosts_that_contradict_each_other_are_not_checked_separately(clusters):
     assert ([*map(str, inputs.unreadable)], len(inputs.loaded)) == (["clusters/pg"], 3)
 
 
-def test_compare_does_not_pick_one_of_several_clusters(clusters):
-    assert "several clusters" in refused(quorate("compare", clusters, clusters / "sql.toml"))
+def test_the_copies_of_corosync_conf_on_each_node_must_agree(clusters):
+    for node in ("node1", "node2", "node3"):
+        file = add("corosync-three-nodes.conf", clusters / "nfs" / node / "corosync.conf")
+    assert len(read_inputs([clusters]).loaded) == 4
+    file.write_text(file.read_text().replace("three-nodes", "other"))
+    [error] = read_inputs([clusters]).unreadable.values()
+    assert error.place.source == str(file)
+
+
+def test_a_settings_file_deep_in_a_cluster_is_not_ignored(clusters):
+    (add("proxmox-pair", clusters / "pve") / "ha/pve.with.toml").write_text(TWO_CRASHES)
+    assert [*map(str, read_inputs([clusters]).unreadable)] == ["clusters/pve/ha/pve.with.toml"]
+
+
+def statuses(before, after):
+    report = api.compare(before, after)
+    return report.exit_code, {c.place.source: c.status.value for c in report.clusters}
+
+
+def test_compare_pairs_a_renamed_cluster_and_skips_the_unchanged_ones(clusters):
+    shutil.copytree(clusters, "base")
+    shutil.rmtree(clusters / "etcd")
+    add("etcd-two-zones", clusters / "kv")
+    report = api.compare("base", clusters)
+    assert (report.exit_code, report.worse) == (1, ["clusters/kv: survives-site(1)"])
+    assert [change.verdicts is None for change in report.clusters] == [False, True, True]
+    assert statuses(clusters, "base")[1]["base/etcd"] == "better"
+
+
+@pytest.mark.parametrize("text", ['quorum.mode = "typo"\n', "# Nothing is left.\n"])
+def test_a_broken_cluster_is_not_removed_and_its_repair_passes(clusters, text):
+    shutil.copytree(clusters, "base")
+    (clusters / "sql.toml").write_text(text)
+    code, found = statuses("base", clusters)
+    assert (code, found["clusters/sql.toml"], len(found)) == (2, "invalid", 3)
+    assert statuses(clusters, "base")[0] == 0
+
+
+def test_deleting_the_sites_drops_a_guarantee(clusters):
+    shutil.copytree(clusters, "base")
+    (clusters / "etcd/nodes.txt").unlink()
+    [lost] = api.compare("base", clusters).clusters[0].regressions
+    assert (lost.title, Path(lost.place.source)) == (
+        "survives-site(1)",
+        clusters / "etcd/nodes.txt",
+    )
+
+
+def test_compare_writes_the_ci_formats(clusters, golden):
+    shutil.copytree(clusters, "base")
+    nodes = clusters / "etcd/nodes.txt"
+    nodes.write_text(nodes.read_text().replace("zone-c", "zone-a"))
+    formats = ("--junit", "out.xml", "--sarif", "out.sarif", "--markdown", "out.md")
+    golden(quorate("compare", "base", clusters, *formats).stdout + Path("out.md").read_text())
+    assert 'tests="3" failures="1"' in Path("out.xml").read_text().splitlines()[1]
+    [alert] = json.loads(Path("out.sarif").read_text())["runs"][0]["results"]
+    location = alert["locations"][0]["physicalLocation"]
+    assert (alert["level"], location["artifactLocation"]["uri"]) == ("error", nodes.as_posix())
 
 
 def test_every_command_finds_the_same_clusters(clusters, pytester):

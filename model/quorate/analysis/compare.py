@@ -1,40 +1,162 @@
-"""Compares the verdicts about two clusters."""
+"""Compares two revisions of a cluster, a spec or a repository."""
 
-from functools import partial
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import islice, product
+from pathlib import Path
 from typing import Any
 
+from quorate.analysis.changed_lines import Hunk, hunks, without
 from quorate.analysis.check import Show, ignore
-from quorate.analysis.inputs import read_inputs
-from quorate.analysis.loading import AnyPath, read_all
-from quorate.checker.comparison import Comparison, by_title, changed_lines
+from quorate.analysis.discovery import nodes_of, settings_text
+from quorate.analysis.inputs import Inputs, read_inputs
+from quorate.analysis.loading import AnyPath
+from quorate.analysis.regressions import Revision, improvements, regressions, verdicts_of
+from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import Loaded
 from quorate.checker.parallel.run import Limits
-from quorate.checker.selection import Progress, Selection, solve
-from quorate.errors import InputError
+from quorate.checker.results import Mark
+from quorate.checker.selection import Progress
+from quorate.errors import InputError, Place
+from quorate.report.comparison import ClusterChange, CompareReport, Regression
 
-
-def _one_cluster(path: AnyPath) -> Loaded[Any]:
-    inputs = read_inputs([path])
-    for error in inputs.unreadable.values():
-        raise error
-    if inputs.has_repository:
-        raise InputError("this folder has several clusters; compare one at a time", str(path))
-    return inputs.loaded[0]
+MOST_READINGS, MOST_CHECKS = 60, 8
+"""The limits on the work of finding the lines that made one cluster worse."""
 
 
 def compare(
     before: AnyPath, after: AnyPath, *, limits: Limits | None = None, progress: Show = ignore
-) -> Comparison:
-    """Check two clusters and compare their verdicts. Raises `InputError` for invalid input."""
-    both = read_all(partial(_one_cluster, path) for path in (before, after))
+) -> CompareReport:
+    """Find what is worse and what is better after a change to a cluster, spec or repository.
+
+    Raises `InputError` for invalid input. If only some clusters in a repository are invalid, the
+    report lists them instead.
+    """
+    base, head = _read_both(before, after)
     limits, counter = limits or Limits(), Progress(progress)
-    results = [solve(Selection.of(side), limits, counter) for side in both]
-    results = [[result for result in own if not result.claim.is_warning] for own in results]
-    old, new = both
-    return Comparison(
-        by_title(results[0], beside=results[1]),
-        by_title(results[1], beside=results[0]),
-        changed_lines(old.family.dump(old.config), new.family.dump(new.config)),
-        (old.config.name, new.config.name),
-        (old.family.describe(old.config), new.family.describe(new.config)),
-    )
+
+    def changed(old: Loaded[Any], new: Loaded[Any]) -> ClusterChange:
+        return _change(Revision(old, limits, counter), Revision(new, limits, counter))
+
+    if not (base.has_repository or head.has_repository):
+        return CompareReport.of_cluster(changed(base.loaded[0], head.loaded[0]))
+    olds, news = _by_path(base, before), _by_path(head, after)
+    changes = [ClusterChange(None, place, error=error) for place, error in head.unreadable.items()]
+    for old_path, new_path in [*_pairs(olds, news)]:
+        old, new = olds.pop(old_path), news.pop(new_path)
+        is_same = _is_unchanged(old, new)
+        changes.append(ClusterChange(_place(old), _place(new)) if is_same else changed(old, new))
+    changes += (ClusterChange(None, _place(new)) for new in news.values())
+    for path, old in olds.items():
+        changes += _removal(old, Path(after, path), head)
+    return CompareReport.of_repository(changes, (str(before), str(after)), [*base.unreadable])
+
+
+def _read_both(*paths: AnyPath) -> list[Inputs]:
+    inputs, errors = [], []
+    for path in paths:
+        try:
+            inputs.append(read_inputs([path]))
+        except InputError as error:
+            errors.append(error)
+    if errors:
+        raise errors[0].and_others([*errors[0].others, *errors[1:]])
+    return inputs
+
+
+def _place(loaded: Loaded[Any]) -> Place:
+    return Place(loaded.source).relative()
+
+
+def _by_path(inputs: Inputs, root: AnyPath) -> dict[str, Loaded[Any]]:
+    return {os.path.relpath(loaded.source, root): loaded for loaded in inputs.loaded}
+
+
+def _pairs(
+    olds: Mapping[str, Loaded[Any]], news: Mapping[str, Loaded[Any]]
+) -> Iterator[tuple[str, str]]:
+    """Yield the paths of the clusters that share a path, a name or nodes, the most alike first."""
+    old_nodes, new_nodes = ({path: nodes_of(side[path]) for path in side} for side in (olds, news))
+
+    def likeness(pair: tuple[str, str]) -> tuple[float, bool]:
+        old, new = olds[pair[0]], news[pair[1]]
+        was, now = old_nodes[pair[0]], new_nodes[pair[1]]
+        has_name = (old.family.name, old.config.name) == (new.family.name, new.config.name)
+        has_path = pair[0] == pair[1]
+        return has_path + has_name + len(was & now) / max(len(was | now), 1), has_path
+
+    paired: dict[str, str] = {}
+    for old, new in sorted(product(olds, news), key=likeness, reverse=True):
+        if any(likeness((old, new))) and old not in paired and new not in paired.values():
+            paired[old] = new
+            yield old, new
+
+
+def _removal(old: Loaded[Any], path: Path, head: Inputs) -> Iterator[ClusterChange]:
+    """Yield the change of a cluster without a successor, unless it is known to be unreadable."""
+    place = Place.of(path).relative()
+    if place in head.unreadable:
+        return
+    is_replaced = any(Path(new.source).is_relative_to(path) for new in head.loaded)
+    if is_replaced or not any(map(os.path.isfile, (path, *path.rglob("[!.]*")))):
+        yield ClusterChange(_place(old), None)
+    else:
+        reason = "this is no longer recognised as a separate cluster; correct it or remove it"
+        yield ClusterChange(_place(old), place, error=InputError(reason, place))
+
+
+def _is_unchanged(old: Loaded[Any], new: Loaded[Any]) -> bool:
+    """Whether the files are the same, and so is what they include from elsewhere."""
+    return _reading(old) == _reading(new) and not any(hunks(old, new))
+
+
+def _reading(loaded: Loaded[Any]) -> object:
+    notes = [(note.id, note.about, bool(note.accepted)) for note in loaded.notes_as_accepted()]
+    claims = [(c.title, c.expectation, c.given) for c in loaded.family.claims(loaded.config)]
+    return settings_text(loaded), notes, claims
+
+
+def _change(before: Revision, after: Revision) -> ClusterChange:
+    old, new = before.loaded, after.loaded
+    change = ClusterChange(_place(old), _place(new), verdicts_of(before, after))
+    found = regressions(before, after)
+    if _is_unchanged(old, new):
+        found = [one for one in found if one.mark is not Mark.UNKNOWN]
+    if new.family is not CLAIM_FILES and any(one.mark is Mark.FAIL for one in found):
+        found = _located(found, before, after)
+    better = improvements(before, after)
+    return replace(change, regressions=found, improvements=better, caveat=new.family.caveat)
+
+
+def _located(found: Sequence[Regression], before: Revision, after: Revision) -> list[Regression]:
+    """Move each failure to the changed line without which it would not occur.
+
+    If no single change explains a failure, it goes to the first change that may play a part.
+    """
+    changes = [*islice(hunks(before.loaded, after.loaded), MOST_READINGS)]
+    open_titles = {one.title for one in found if one.mark is Mark.FAIL}
+    causes, suspects, checks = dict[str, Hunk](), list[Hunk](), 0
+    for hunk in changes:
+        with without(hunk, after.loaded) as loaded:
+            if loaded is None:
+                suspects.append(hunk)
+            elif len(changes) == 1 or _reading(loaded) != _reading(after.loaded):
+                left = (
+                    [] if len(changes) == 1 else regressions(before, replace(after, loaded=loaded))
+                )
+                cured = open_titles - {one.title for one in left if one.mark is Mark.FAIL}
+                if not any(one.mark is Mark.UNKNOWN for one in left):
+                    causes |= dict.fromkeys(cured, hunk)
+                    open_titles -= cured
+                suspects.append(hunk)
+                checks += 1
+        if checks == MOST_CHECKS or not open_titles:
+            break
+    causes |= {title: hunk for hunk in (suspects or changes)[:1] for title in open_titles}
+    return [
+        replace(one, place=cause.place, old_line=cause.old, is_deletion=cause.is_deletion)
+        if one.mark is Mark.FAIL and (cause := causes.get(one.title))
+        else one
+        for one in found
+    ]

@@ -26,6 +26,7 @@ from quorate.families import BUILT_ON
 from quorate.families.deployment.recognition import (
     COMPOSE,
     DatabaseFiles,
+    all_below,
     files_below,
     own_entries,
     text_of,
@@ -84,9 +85,7 @@ class Found:
 
     @property
     def nodes(self) -> set[str]:
-        if self.loaded and isinstance(family := self.loaded.family, Mappable):
-            return {node.name.lower() for node in family.layout(self.loaded.config).nodes}
-        return set()
+        return nodes_of(self.loaded) if self.loaded else set()
 
     @property
     def is_deployment(self) -> bool:
@@ -150,6 +149,7 @@ class Scan:
         own = [*_among(folder, [path for path in files if not _COPY.search(path.name)])]
         # The folder of a database host may also be the folder of another cluster.
         closed = [path for one in own if not _database(one) for path in one.files.subfolders]
+        self._files += (p for path in closed for p in all_below(path) if is_settings_file(p))
         subfolders = (path for path in entries if path not in closed and self._is_new_folder(path))
         below = [one for path in subfolders for one in self._search(path)]
         if (inventories := entry_points(folder)) and not any(map(entry_points, entries)):
@@ -227,6 +227,15 @@ def _combined(whole: Found, own: list[Found], below: list[Found]) -> list[Found]
         accepts_others = any(note.id == "other-cluster" and note.accepted for note in notes)
         if all((accepts_others and p not in below) or _covers(whole, p, parts) for p in parts):
             return [_instead_of(named, whole)]
+    elif len(copies := [part for part in parts if _is_copy_on_node(whole.path, part)]) > 1:
+        first, *rest = (path for copy in copies for path in (copy.path, *copy.files.others))
+        joined = Found(
+            "corosync",
+            ConfigFile(first, None, (*rest,)),
+            partial(_read_as_one, "corosync", whole.path, first, *rest),
+        )
+        if all(copy.nodes & copies[0].nodes for copy in copies):
+            parts = [joined, *(part for part in parts if part not in copies)]
     elif len(parts) == 1:
         if not all(_uses(parts[0], settings) for settings in named_after(whole.path)):
             return [whole]  # Read alone, the part would lack the folder's settings.
@@ -251,13 +260,19 @@ def _with_hosts_joined(folder: Path, own: list[Found], below: list[Found]) -> li
     ]
     database = Found.of(family, ConfigFile(folder, inside=(*files,)))
     if nested and (recogniser := _database(database)):
-        first, *rest = [*filter(recogniser.reads, files)] or [folder]
-
-        def read() -> Loaded[Any]:
-            return read_config(family, ConfigFile(first, settings_of(folder), (*rest,)))
-
-        database = replace(database, read=read)
+        paths = [*filter(recogniser.reads, files)] or [folder]
+        database = replace(database, read=partial(_read_as_one, family, folder, *paths))
     return [database, *others]
+
+
+def _read_as_one(family: str, folder: Path, first: Path, *rest: Path) -> Loaded[Any]:
+    return read_config(family, ConfigFile(first, settings_of(folder), rest))
+
+
+def _is_copy_on_node(folder: Path, part: Found) -> bool:
+    """Whether a corosync.conf is filed under the name of one of its nodes."""
+    names = {name.lower().partition(".")[0] for name in part.path.relative_to(folder).parts[:1]}
+    return part.family == "corosync" and any(node.partition(".")[0] in names for node in part.nodes)
 
 
 def _unless_continued(part: Found, neighbours: Sequence[Found]) -> Found:
@@ -329,10 +344,19 @@ def _are_apart(whole: Found, part: Found, other: Found) -> bool:
     return part.family != "patroni" or part.is_deployment or other.is_deployment
 
 
-def _settings(found: Found) -> str | None:
+def nodes_of(loaded: Loaded[Any]) -> set[str]:
+    family = loaded.family
+    nodes = family.layout(loaded.config).nodes if isinstance(family, Mappable) else ()
+    return {node.name.lower() for node in nodes}
+
+
+def settings_text(loaded: Loaded[Any]) -> str:
     """Return the configuration as text, without a name that comes from the path."""
-    loaded = found.loaded
-    return loaded.family.dump(loaded.config).replace(loaded.config.name, "", 1) if loaded else None
+    return loaded.family.dump(loaded.config).replace(loaded.config.name, "", 1)
+
+
+def _settings(found: Found) -> str | None:
+    return settings_text(found.loaded) if found.loaded else None
 
 
 def _reading(found: Found) -> object:

@@ -12,6 +12,7 @@ from quorate.analysis.compare import compare as compare_clusters
 from quorate.analysis.loading import load
 from quorate.analysis.what_if import what_if as outcomes_of
 from quorate.checker.parallel.run import Limits
+from quorate.cli.publishing import is_annotated, publish, publishing_errors, with_formats
 from quorate.cli.shared import (
     PATH,
     file_argument,
@@ -27,8 +28,8 @@ from quorate.cli.streams import Printer, StatusLine, complain
 from quorate.errors import InputError, Place
 from quorate.families.kit.steps import STEP_KINDS
 from quorate.report.files.writing import write
+from quorate.report.formats import Formats
 from quorate.report.text.changes import advice_lines, comparison_lines
-from quorate.report.text.table import flowing
 
 
 @click.command()
@@ -45,7 +46,8 @@ def advise(
     one. Every suggestion comes with the commands that apply and undo the change.
     You can give several files that together describe one cluster.
 
-    The exit code is 0 if a suggestion fixes all failures, even though the unchanged cluster fails.
+    The exit code is 1 if a failure has no fix, and otherwise 3 if a requirement is UNKNOWN. It is 0
+    if a suggestion fixes all failures, even though the unchanged cluster fails.
     """
     status = StatusLine(shown=not as_json).write
     advice = advice_for(*files, supplement=supplement, limits=limits, progress=status)
@@ -56,18 +58,25 @@ def advise(
 @click.argument("before", type=PATH, metavar="BEFORE")
 @click.argument("after", type=PATH, metavar="AFTER")
 @with_limits
+@with_formats
 @json_option
-def compare(before: Path, after: Path, limits: Limits, *, as_json: bool) -> None:
-    """Compare the results of two versions of a cluster's configuration.
+def compare(before: Path, after: Path, limits: Limits, formats: Formats, *, as_json: bool) -> None:
+    """Show what a change to a cluster, spec or repository makes worse or better.
 
-    BEFORE and AFTER can each be any cluster or spec that check accepts. The output also
-    shows a diff of the configuration. The exit code is 1 if a property that passed in BEFORE fails
-    or is unknown in AFTER, even if AFTER no longer requires it.
+    BEFORE and AFTER can be anything that check accepts. The clusters of two folders are paired by
+    their paths, names and nodes.
+
+    The exit code is 1 if a single fault that was survived now causes an outage, even an accepted
+    one, or if a property that passed now fails or is unknown, even if it is no longer required.
     """
+    formats.ready([before, after])
     status = StatusLine(shown=not as_json).write
-    comparison = compare_clusters(before, after, limits=limits, progress=status)
-    text = map(flowing, comparison_lines(comparison))
-    finish(json_output(comparison.to_json()) if as_json else text, comparison.exit_code)
+    with publishing_errors(formats):
+        comparison = compare_clusters(before, after, limits=limits, progress=status)
+    printer = Printer(leaves_files=formats.wanted or is_annotated())
+    printer.lines(json_output(comparison.to_json()) if as_json else comparison_lines(comparison))
+    printer.end(publish([comparison.report], formats))
+    raise SystemExit(comparison.exit_code)
 
 
 _verbose_option = click.option("-v", "--verbose", is_flag=True, help="Add every assumption.")

@@ -9,10 +9,7 @@ from typing import Any
 from quorate.checker.claim import Claim, Expectation, Topic
 from quorate.checker.comparison import Differences
 from quorate.checker.family import Family, Loaded
-from quorate.checker.fault_scope import (
-    FaultScope,
-    quoted,
-)
+from quorate.checker.fault_scope import FaultScope, quoted
 from quorate.checker.notes import Note, NoteKind, worst_first
 from quorate.checker.query import NeverHappens
 from quorate.checker.results import Mark, Outcome, Result, exit_code

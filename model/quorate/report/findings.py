@@ -22,6 +22,7 @@ from quorate.checker.results import (
     place_json,
 )
 from quorate.errors import NOT_USABLE, InputError, Place
+from quorate.report.excerpts import excerpt
 from quorate.text import abridged, escaped, number_of
 
 
@@ -41,7 +42,7 @@ class Fix:
 class Finding:
     """Something that a reader must know, such as a failure or a warning, in one or two sentences.
 
-    It reports some `results`, or a `note`, or else an error in the input. `steps` and `why` explain
+    It reports `results`, a `note`, a `regression` or an input error. `steps` and `why` explain
     the counterexample of the first result. `remedies` are lines of advice, in which an indented
     line is a command or a setting. `advise` is the command that searches for verified fixes.
     """
@@ -56,12 +57,22 @@ class Finding:
     remedies: Sequence[str] = ()
     advise: str = ""
     fix: Fix | None = None
+    regression: tuple[str, str] | None = None
+    """The id and the title of what a change made worse, if `compare` reports the finding."""
+
+    @property
+    def excerpt(self) -> list[str]:
+        """A failure's source line. A line that could not be read may contain anything."""
+        is_quoted = self.mark is Mark.FAIL and (self.results or self.regression)
+        return excerpt(self.place) if is_quoted else []
 
     @property
     def ids(self) -> list[str]:
         """The names that `quorate explain` and `[[accept]]` take."""
         if self.note and self.note.id:
             return [self.note.id]
+        if self.regression:
+            return [*filter(None, self.regression[:1])]
         return [*dict.fromkeys(result.claim.name for result in self.results)]
 
     @property
@@ -109,6 +120,16 @@ def with_all_remedies(group: Sequence[Finding]) -> Finding:
 
 
 @dataclass(frozen=True)
+class Change:
+    """What `compare` says about one cluster: a `label` such as "worse", and its findings."""
+
+    label: str
+    place: Place
+    text: str
+    findings: Sequence[Finding]
+
+
+@dataclass(frozen=True)
 class Report:
     """Everything that quorate reports about a cluster, or about the specs or claims in a file."""
 
@@ -136,6 +157,8 @@ class Report:
     """The result of each property, and of each cover that the property's verdict does not imply."""
     is_by_subject: bool = False
     """Whether titles repeat for several subjects, such as the sizes of a spec."""
+    changes: Sequence[Change] = ()
+    """An entry for each cluster, if this is the report of `compare`."""
 
     @classmethod
     def of_error(cls, error: InputError, cluster: Place | None = None) -> "Report":
@@ -178,6 +201,7 @@ class Report:
 
     def remarks(self) -> Iterator[tuple[str, str]]:
         """Yield the label, if any, and the text of each line that must accompany the verdict."""
+        yield from ((change.label, change.text) for change in self.changes)
         for condition, note_id in self.conditions.items():
             yield "only if", f"{condition} [{note_id}]" if note_id else condition
         yield from (("skipped", text) for text in self.skipped)

@@ -56,7 +56,15 @@ def _suite(name: str, report: Report, results: Sequence[Result]) -> ET.Element:
         case = add_case(title, report.place_of(result), result.seconds)
         if result.mark is not Mark.PASS or result.qualifiers:
             ET.SubElement(case, *_status(report, result)).text = case_text(report, result)
-    errors = report.findings if report.exit_code == NOT_USABLE else ()
+    for change in report.changes:
+        worst = min(change.findings, key=lambda finding: finding.mark.rank, default=None)
+        case = add_case(str(change.place), worst.place if worst else change.place, 0.0)
+        if worst:
+            tag = {Mark.FAIL: "failure", Mark.UNKNOWN: "error"}.get(worst.mark)
+            attributes = {"message": worst.text, "type": change.label} if tag else {}
+            text = "\n\n".join(details(report, finding) for finding in change.findings)
+            ET.SubElement(case, tag or "system-out", attributes).text = text
+    errors = report.findings if report.exit_code == NOT_USABLE and not report.changes else ()
     for error, title in zip(errors, numbered(str(e.place) for e in errors), strict=True):
         case = add_case(title, error.place, 0.0)
         failure = ET.SubElement(case, "failure", message=error.text, type="verdict")

@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
 from quorate.checker.results import Mark
-from quorate.report.excerpts import excerpt
 from quorate.report.findings import NOUNS, Finding, Report, by_fix, with_all_remedies
 from quorate.report.text.summary import verdict
 from quorate.text import agreeing, capital, escaped, number_of
@@ -17,7 +16,7 @@ MOST_CHARACTERS = 60_000
 """GitHub's limit of 65,536 characters for a comment, less some room for what a host adds."""
 
 _SIGN = re.compile(r"([\\`*_\[\]<>#|~&$@]|^[-+])")
-_SHORTENED = "_This summary was shortened to fit; run `quorate check` for the whole report._\n"
+_SHORTENED = "_This summary was shortened to fit; the terminal has the whole report._\n"
 
 
 def markdown_text(reports: Sequence[Report], most: int = MOST_CHARACTERS) -> str:
@@ -59,8 +58,7 @@ def _group(group: Sequence[Finding], *, folds: bool) -> Iterator[str]:
     headlines = [f"**{capital(own.mark.value)}:** {_plain(own.text)}" for own in group]
     tags = dict.fromkeys(own.tag.strip() for own in group)
     yield "<br>\n".join((*headlines, " ".join(map(_code, (str(finding.place), *tags)))))
-    # A line that could not be read may contain anything, so errors in the input quote none.
-    if finding.mark is Mark.FAIL and finding.results and (quoted := excerpt(finding.place)):
+    if quoted := finding.excerpt:
         yield _fenced(quoted)
     for is_verbatim, lines in groupby(finding.fixes, lambda line: line.startswith(" ")):
         if is_verbatim:

@@ -41,7 +41,7 @@ _NOTE_RULES = {
 
 _NOTE_HELP = "This is a note about the input, not a verdict. Check the setting that it names."
 
-_INPUT_RULE = "usable-input"
+_INPUT_RULE, _CHANGE_RULE = "usable-input", "no-regression"
 
 _LONGEST_DESCRIPTION = 1024
 """GitHub's limit."""
@@ -86,6 +86,9 @@ def _rules(report: Report) -> Iterator[dict[str, Any]]:
     for note in filter(None, (*report.notes, *(finding.note for finding in report.findings))):
         name, text = _NOTE_RULES[note.severity]
         yield _rule(name, text, text, _NOTE_HELP)
+    if report.changes:
+        why = "a change must not make a cluster less safe or less available"
+        yield _rule(_CHANGE_RULE, _CHANGE_RULE, why, why)
     if report.exit_code == NOT_USABLE:
         why = "nothing can be checked until the input is readable"
         yield _rule(_INPUT_RULE, _INPUT_RULE, why, why)
@@ -126,6 +129,9 @@ def _results(report: Report, identities: Sequence[str]) -> Iterator[dict[str, An
             digest = _digest(identities[0], name, note.place.key, note.text)
             alert |= {"ruleId": name, "partialFingerprints": {"remark/v1": digest}}
             yield {**alert, "properties": {"note": note.id}, **_suppression(note)}
+        elif finding.regression:
+            digest = _digest(*finding.regression)
+            yield {**alert, "ruleId": _CHANGE_RULE, "partialFingerprints": {"change/v1": digest}}
         elif not finding.results:
             digest = _digest(identities[0], next(error_titles))
             yield {**alert, "ruleId": _INPUT_RULE, "partialFingerprints": {"question/v1": digest}}

@@ -194,7 +194,7 @@ def survey(loaded: Loaded[Any], layout: Layout, seconds: float, processes: int) 
     The single faults of typical parts may take twice the `seconds`. Their partial faults may
     take the `seconds`, and so may all other questions.
     """
-    answers, faults = _answers(loaded, [()], processes, inf), [*single_faults(layout)]
+    answers, faults = answers_to(loaded, [()], processes, inf), [*single_faults(layout)]
     work = min(work_per_answer(loaded, len(layout.nodes), answers[()]), MOST_SECONDS)
     nodes = _typical_nodes(layout, answers[()])
     plain = [fault for fault in faults if not fault.is_partial]
@@ -214,7 +214,7 @@ def survey(loaded: Loaded[Any], layout: Layout, seconds: float, processes: int) 
         *further[: min(int(seconds / work), MOST_FURTHER)],
         *(fault.alone for fault in costly[: int(seconds / work / PARTIAL_WORK)]),
     ]
-    answers |= _answers(loaded, asked, processes, max(OVERRUN * 3 * seconds, MOST_SECONDS))
+    answers |= answers_to(loaded, asked, processes, max(OVERRUN * 3 * seconds, MOST_SECONDS))
     sizes = Counter(sum(not fault.undoes for fault in faults) for faults in answers)
     left_out = [*filter(None, [layout.caveat])]
     if len(nodes) < len(layout.nodes):
@@ -242,7 +242,7 @@ def _rarity(faults: Faults) -> int:
     return sum(fault.action != "fail" for fault in faults)
 
 
-def _answers(
+def answers_to(
     loaded: Loaded[Any], asked: Sequence[Faults], processes: int, cpu_seconds: float
 ) -> dict[Faults, WhatIf | str]:
     """Returns the answers that are found within `cpu_seconds`, in the order of `asked`."""

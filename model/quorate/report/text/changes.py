@@ -7,6 +7,8 @@ from dataclasses import replace
 from quorate.checker.advice import Advice, Repair
 from quorate.checker.comparison import Comparison
 from quorate.checker.family import ByHand, Command, Commands, Shell, Snippet
+from quorate.report.comparison import CompareReport
+from quorate.report.text import summary
 from quorate.report.text.notes import warnings
 from quorate.report.text.results import listed, not_compared
 from quorate.report.text.table import flowing, plain_columns
@@ -61,8 +63,8 @@ def _opening(advice: Advice) -> Iterator[str]:
     name = escaped(advice.loaded.config.name)
     if not advice.failing:
         is_done = not (advice.forgotten or advice.undecided or advice.never_happen)
-        so = ", so there is nothing to change" if is_done else ""
-        yield f"{name}: no failure was found{so}."
+        remedy = " For a warning's remedy, run quorate explain with its id." if is_done else ""
+        yield f"{name}: no failure was found.{remedy}"
     else:
         yield f"{name}: these properties fail: {listed(advice.failing)}."
     for reason, titles in advice.undecided.items():
@@ -120,7 +122,14 @@ def _effects(repair: Repair) -> Iterator[str]:
         yield f"still not proved after this change: {listed(repair.unsettled)}"
 
 
-def comparison_lines(comparison: Comparison) -> Iterator[str]:
+def comparison_lines(comparison: CompareReport) -> Iterator[str]:
+    if not comparison.is_repository:
+        yield from (*map(flowing, _verdict_lines(comparison)), "")
+    yield from summary.lines(comparison.report, verbose=True)
+    yield summary.coloured(f"{comparison.report.verdict}.")
+
+
+def _verdict_lines(comparison: Comparison) -> Iterator[str]:
     yield f"before: {escaped(comparison.descriptions[0])}"
     yield f"after: {escaped(comparison.descriptions[1])}"
     yield ""

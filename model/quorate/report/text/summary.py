@@ -8,7 +8,6 @@ from dataclasses import replace
 
 from quorate.checker.results import Mark, Result
 from quorate.errors import worst_exit_code
-from quorate.report.excerpts import excerpt
 from quorate.report.findings import (
     Finding,
     Report,
@@ -27,10 +26,13 @@ _MOST_FINDINGS, _MOST_COUNTEREXAMPLES, _MOST_STEPS = 10, 3, 12
 """The limits without -v. The first applies to each kind of finding."""
 _COLOURS = {
     "fail": "1;31",
+    "worse": "1;31",
+    "invalid": "1;31",
     "unknown": "33",
     "warning": "33",
     "accepted": "36",
     "limit": "36",
+    "better": "32",
     "pass": "32",
     "proved": "32",
 }
@@ -96,8 +98,8 @@ def _findings(same: Sequence[Finding], *, verbose: bool, steps: bool) -> Iterato
         finding = with_all_remedies(group)
         if finding.mark is Mark.FAIL:
             yield escaped(f"  --> {finding.place}")
-            yield from (f"  {text}" for text in excerpt(finding.place))
-            if steps:
+            yield from (f"  {text}" for text in finding.excerpt)
+            if steps and finding.results:
                 yield from (flowing(f"  {text}") for text in _runs(group, number, verbose=verbose))
         waivers = (text for text in finding.remedies if verbose and text not in finding.fixes)
         yield from remedy_lines((*finding.fixes, *waivers))

@@ -1,0 +1,124 @@
+"""Finds the lines that differ between two revisions of a cluster, and undoes them one at a time."""
+
+import difflib
+import os
+import shutil
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+from quorate.analysis.loading import load_together
+from quorate.checker.family import Loaded
+from quorate.checker.files import read_text
+from quorate.errors import InputError, Place
+from quorate.families.deployment.recognition import all_below
+
+_MOST_LINES_PAIRED = 200
+"""Finding the most similar old line for each new line takes quadratic time."""
+
+
+@dataclass(frozen=True)
+class Hunk:
+    """A change at `place` that replaced the line `old`, if any.
+
+    Without the change, the `file` would have the text `undone`, or not exist if that is empty.
+    """
+
+    place: Place
+    old: Place | None
+    file: Path
+    undone: Sequence[str]
+    is_deletion: bool = False
+
+
+def hunks(before: Loaded[Any], after: Loaded[Any]) -> Iterator[Hunk]:
+    """Yield the changes other than comments. In each file, single lines come before blocks."""
+    old, new = _files(before), _files(after)
+    for key in {**new, **old}:
+        if key in new:
+            yield from _in_file(old.get(key), new[key])
+        elif lines := _lines(old[key]):
+            file = _folder(after) / (key if isinstance(key, Path) else old[key].name)
+            yield Hunk(Place.of(file), None, file, lines, is_deletion=True)
+
+
+@contextmanager
+def without(hunk: Hunk, after: Loaded[Any]) -> Iterator[Loaded[Any] | None]:
+    """Read a copy of the cluster without one change. Yield None if the copy is not valid."""
+    with TemporaryDirectory() as folder:
+
+        def copy_of(path: str | Path) -> Path:
+            return Path(folder, *Path(os.path.abspath(path)).parts[1:])
+
+        loaded = None
+        with suppress(InputError, OSError):
+            for file in (*_files(after).values(), hunk.file):
+                copy_of(file).parent.mkdir(parents=True, exist_ok=True)
+                if file != hunk.file:
+                    shutil.copyfile(file, copy_of(file))
+                elif hunk.undone:
+                    copy_of(file).write_text("\n".join(hunk.undone), encoding="utf-8")
+            settings = copy_of(after.supplement) if after.supplement else None
+            paths = [*map(copy_of, (after.source, *after.others))]
+            loaded = load_together(paths, settings if settings and settings.exists() else None)
+        yield loaded
+
+
+def _folder(loaded: Loaded[Any]) -> Path:
+    source = Path(loaded.source)
+    return source if source.is_dir() else source.parent
+
+
+def _files(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
+    """Return a cluster's files, by keys that stay the same if the cluster is renamed."""
+    source, folder = Path(loaded.source), _folder(loaded)
+    roles: dict[Path, str] = {source: "source", Path(loaded.supplement or folder): "settings"}
+    inside = all_below(source) if source.is_dir() else map(Path, loaded.others)
+    files = filter(os.path.isfile, (*roles, *inside, folder / ".env"))
+    return {roles.get(file) or Path(os.path.relpath(file, folder)): file for file in files}
+
+
+def _lines(path: Path | None) -> list[str]:
+    with suppress(InputError):
+        return [line.rstrip() for line in read_text(path).split("\n")] if path else []
+    return []
+
+
+def _in_file(old_file: Path | None, file: Path) -> Iterator[Hunk]:
+    old, new = _lines(old_file), _lines(file)
+    if old == new:
+        return
+
+    def hunk(removed: range, added: range) -> Hunk:
+        was, now = _settings(old, removed), _settings(new, added)
+        return Hunk(
+            Place(Place.of(file).source, now[0] + 1 if now else max(added.start, 1)),
+            Place(str(old_file), was[0] + 1) if was else None,
+            file,
+            [*new[: added.start], *old[removed.start : removed.stop], *new[added.stop :]],
+            is_deletion=not now,
+        )
+
+    blocks = [
+        (range(a, b), range(c, d))
+        for tag, a, b, c, d in difflib.SequenceMatcher(None, old, new).get_opcodes()
+        if tag != "equal" and (_settings(old, range(a, b)) or _settings(new, range(c, d)))
+    ]
+    # A line may have been moved as well as changed, so its old form can be in any block.
+    lost = {old[n]: n for block, _ in blocks for n in _settings(old, block)}
+    gained = {new[n]: n for _, block in blocks for n in _settings(new, block)}
+    singles = []
+    if len(lost) + len(gained) <= _MOST_LINES_PAIRED:
+        for line, n in ((line, n) for line, n in gained.items() if line not in lost):
+            similar = difflib.get_close_matches(line, lost.keys() - gained.keys(), 1, 0.5)
+            source = range(lost[similar[0]], lost[similar[0]] + 1) if similar else range(0)
+            singles.append((source, range(n, n + 1)))
+    yield from (hunk(*block) for block in dict.fromkeys((*singles, *blocks)))
+
+
+def _settings(lines: Sequence[str], block: range) -> list[int]:
+    """Return the indexes in a block that are neither blank lines nor comments."""
+    return [n for n in block if lines[n] and not lines[n].lstrip().startswith("#")]

@@ -1,0 +1,329 @@
+"""Finds what a change of one cluster makes worse.
+
+Verdicts alone would miss a new outage behind a property that was already refuted, so the outcomes
+of all single faults are compared too.
+"""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cached_property
+from itertools import chain
+from math import inf
+from typing import Any
+
+from quorate.analysis.check import placed
+from quorate.checker.claim import Expectation
+from quorate.checker.comparison import Comparison, by_title, changed_lines, is_comparable
+from quorate.checker.family import Loaded
+from quorate.checker.fault_scope import SingleFault
+from quorate.checker.layout import Mappable
+from quorate.checker.parallel.run import Limits
+from quorate.checker.results import Mark, Result
+from quorate.checker.selection import Progress, Selection, solve
+from quorate.errors import InputError, Place
+from quorate.report.builder import ending
+from quorate.report.comparison import Regression
+from quorate.report.html.faults import Fate, Fault, answers_to, fate_of, single_faults
+from quorate.report.text.notes import as_sentence
+from quorate.report.text.results import some
+from quorate.report.text.what_if import Simulator, WhatIf
+
+_GUARANTEES = {
+    "survives-crash",
+    "survives-site",
+    "comes-back-after-crash",
+    "no-split-brain",
+    "no-dual-activity",
+    "no-lost-write",
+    "no-loss-on-restart",
+}
+"""A cluster must not lose these. Others, such as `survives-witness`, may end with their subject."""
+
+_HAZARDS = {
+    Fate.SPLIT_BRAIN: "a split brain is now possible",
+    Fate.BRIEF_SPLIT_BRAIN: "a temporary split brain is now possible",
+    Fate.CUT_OFF: "the cluster can now keep running on the isolated node alone",
+    Fate.LOST_WRITE: "an acknowledged write can now be lost",
+    Fate.DUAL_ACTIVITY: "a service can now be active on two nodes",
+}
+
+
+@dataclass(frozen=True)
+class Impact:
+    """What one fault can do to a cluster, or the reason why that is `unknown`.
+
+    `services` has 0 for a service that survives, 1 if it may, and 2 if some outcome stops it.
+    """
+
+    fault: Fault
+    fates: frozenset[Fate]
+    services: Mapping[str, int]
+    unknown: str | None
+
+    @classmethod
+    def of(cls, fault: Fault, answer: WhatIf) -> "Impact":
+        services: dict[str, int] = {}
+        for service in (service for outcome in answer.outcomes for service in outcome.services):
+            harm = (True, None, False).index(service.runs)
+            services[service.name] = max(harm, services.get(service.name, 0))
+        fates = frozenset(fate_of(outcome, fault.alone) for outcome in answer.outcomes)
+        return cls(fault, fates, services, answer.reason)
+
+    @property
+    def kind(self) -> tuple[str, str]:
+        return self.fault.kind, self.fault.action
+
+    @property
+    def is_fatal(self) -> bool:
+        return bool(self.fates & {Fate.STOPS, Fate.SPLIT_BRAIN})
+
+    def new_outage(self, before: "Impact | None") -> str:
+        """Name what the fault can stop now and could not stop before, if anything."""
+        if before and before.is_fatal:
+            return ""
+        if Fate.STOPS in self.fates:
+            return "the cluster"
+        earlier = before.services if before else {}
+        names = [name for name, harm in self.services.items() if harm > earlier.get(name, 0)]
+        gone = sum(harm > 0 for name, harm in earlier.items() if name not in self.services)
+        renamed = [name for name in names if name not in earlier][:gone]
+        stopped = [name for name in names if name not in renamed]
+        return some(stopped) if stopped else ""
+
+
+@dataclass(frozen=True)
+class Revision:
+    """A cluster before or after a change, which is checked when its results are first needed."""
+
+    loaded: Loaded[Any]
+    limits: Limits
+    progress: Progress
+
+    @cached_property
+    def parts(self) -> list[Result]:
+        """The results, with a separate one for each accepted fault."""
+        return self._solve(Selection.of(self.loaded))
+
+    @cached_property
+    def results(self) -> list[Result]:
+        return _whole(self.parts)
+
+    def refuting_faults(self, title: str) -> set[SingleFault] | None:
+        """Return all accepted faults that refute a property, or None if others may do so too."""
+        faults = set[SingleFault]()
+        for part in (part for part in self.parts if part.claim.whole_title == title):
+            if part.accepted and part.claim.fault:
+                faults.add(part.claim.fault)
+            elif part.lists_all_faults:
+                faults.update(part.accepted_faults)
+            elif part.is_undecided or part.counterexample is not None:
+                return None
+        return faults
+
+    def on_request(self, title: str) -> Result | None:
+        """Check a property that the files do not ask for. Return None if it does not apply."""
+        with suppress(InputError):
+            return _titled(_whole(self._solve(Selection.of(self.loaded, (title,))))).get(title)
+        return None
+
+    def _solve(self, selection: Selection) -> list[Result]:
+        results = solve(selection, self.limits, self.progress)
+        return placed(self.loaded, [r for r in results if r.is_claim and not r.claim.is_warning])
+
+    @cached_property
+    def impacts(self) -> dict[str, Impact]:
+        """The impact of each fault of a node, site, link or witness, by its `what-if` step."""
+        family = self.loaded.family
+        if not (isinstance(family, Mappable) and isinstance(family, Simulator)):
+            return {}
+        every = single_faults(family.layout(self.loaded.config))
+        faults = {f.step: f.alone for f in every if f.kind == "link" or not f.is_partial}
+        with self.progress.doing("trying every single fault"):
+            answers = answers_to(self.loaded, [*faults.values()], self.limits.processes, inf)
+        return {
+            fault.step: Impact.of(fault, answer)
+            for (fault,), answer in answers.items()
+            if isinstance(answer, WhatIf)
+        }
+
+    @cached_property
+    def names(self) -> set[str]:
+        """The names of the nodes and sites."""
+        faults = [impact.fault for impact in self.impacts.values()]
+        return {name for fault in faults for name in (fault.part, *fault.takes_down)}
+
+
+def _whole(parts: Sequence[Result]) -> list[Result]:
+    """Replace the parts of each property by the worst one, so that accepting improves nothing."""
+
+    def worst(rest: Result) -> Result:
+        own = (p for p in parts if p.claim.whole_title == rest.title and not p.has_no_fault)
+        return min(own, key=lambda part: part.mark.rank, default=rest)
+
+    return [worst(p) if p.claim.fault_scope else p for p in parts if not p.claim.fault]
+
+
+def _titled(results: Sequence[Result], beside: Sequence[Result] = ()) -> dict[str, Result]:
+    titled = by_title(results, beside).items()
+    return {r.claim.whole_title if r.claim.fault else title: r for title, r in titled}
+
+
+def verdicts_of(before: Revision, after: Revision) -> Comparison:
+    old, new = before.loaded, after.loaded
+    return Comparison(
+        _titled(before.results, after.results),
+        _titled(after.results, before.results),
+        changed_lines(old.family.dump(old.config), new.family.dump(new.config)),
+        (old.config.name, new.config.name),
+        (old.family.describe(old.config), new.family.describe(new.config)),
+    )
+
+
+def regressions(before: Revision, after: Revision) -> list[Regression]:
+    """Return everything that is worse after a change, including what only deserves a warning."""
+    outages = {outage.title: outage for outage in _new_outages(before, after)}
+    return [
+        *outages.values(),
+        *_lost_properties(verdicts_of(before, after), after),
+        *(one for one in _newly_accepted(before, after) if one.title not in outages),
+        *_new_hazards(before, after),
+        *_unknown_faults(before, after),
+        *_new_doubts(before, after),
+    ]
+
+
+def improvements(before: Revision, after: Revision) -> list[str]:
+    """Return a sentence for the faults that do less harm, and one for the new proofs."""
+    verdicts, impacts = verdicts_of(before, after), after.impacts
+    steps = [
+        f'"{step}"'
+        for step, old in before.impacts.items()
+        if step in impacts and not impacts[step].unknown and old.new_outage(impacts[step])
+    ]
+    titles = [
+        title
+        for title in verdicts.differing
+        if _holds(verdicts.after[title]) and not _holds(verdicts.before[title])
+    ]
+    named = {"Now survived": steps, "Now proved": titles}
+    return [f"{label}: {some(names)}." for label, names in named.items() if names]
+
+
+def _holds(result: Result) -> bool:
+    return result.verdict in {"proved", "proved on condition"}
+
+
+def _lost_properties(verdicts: Comparison, after: Revision) -> Iterator[Regression]:
+    parts = {"", *(result.claim.about for result in after.results)}
+    for title in verdicts.verdicts:
+        old, new = verdicts.before.get(title), verdicts.after.get(title)
+        if new and title in verdicts.worse:
+            yield _lost(Mark.FAIL, title, new, after)
+        elif old and old.claim.expectation is Expectation.HOLDS and old.counterexample is None:
+            is_guarantee = old.claim.name.partition("(")[0] in _GUARANTEES
+            now = new or (after.on_request(title) if old.claim.about in parts else None)
+            if now and (now.counterexample is not None or (_holds(old) and now.is_undecided)):
+                is_tolerated = now.accepted and not is_guarantee
+                yield _lost(Mark.WARNING if is_tolerated else Mark.FAIL, title, now, after)
+            elif not new and is_guarantee:
+                is_harmless = old.claim.about not in parts or (now and _holds(now))
+                mark = Mark.WARNING if is_harmless else Mark.FAIL
+                text = f"{title} is no longer checked."
+                yield Regression(mark, old.claim.name, title, text, Place(after.loaded.source))
+        elif new and new.mark.rank <= Mark.ACCEPTED.rank and not _holds(new):
+            is_new = not old or (_holds(old) and is_comparable(old.query, new.query))
+            if is_new:
+                yield _lost(Mark.WARNING, title, new, after)
+
+
+def _lost(mark: Mark, title: str, result: Result, after: Revision) -> Regression:
+    family, config = after.loaded.family, after.loaded.config
+    if result.counterexample is not None:
+        text = family.wording(config, ending(result, family))
+    else:
+        text = f"{title} is now {result.verdict_text}"
+        text += f": {result.reason}." if result.reason else "."
+    place = result.place or Place(after.loaded.source)
+    return Regression(mark, result.claim.name, title, text, place)
+
+
+def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
+    """Yield the faults that stop something that they did not stop before."""
+    gone = [old for step, old in before.impacts.items() if step not in after.impacts]
+    known = {"witness", *(old.fault.kind for old in before.impacts.values())}
+    for step, new in after.impacts.items():
+        old = before.impacts.get(step)
+        if not (stopped := new.new_outage(old)):
+            continue
+        namesakes = [one for one in gone if one.kind == new.kind and not new.new_outage(one)]
+        if namesakes and not old:
+            gone.remove(namesakes[0])  # The node or site was renamed or replaced.
+        elif new.fault.kind in known and not (old and old.unknown):
+            yield _of_fault(Mark.FAIL, new, f"{stopped} can now go down", after)
+        else:
+            # Describing the sites for the first time does not make a cluster worse.
+            yield _of_fault(
+                Mark.WARNING, new, f"{stopped} can go down, which was not known before", after
+            )
+
+
+def _newly_accepted(before: Revision, after: Revision) -> Iterator[Regression]:
+    """Yield the faults for which a property held, and which an [[accept]] entry now covers."""
+    titles = {part.claim.whole_title for part in before.parts}
+    for part in (part for part in after.parts if part.accepted):
+        title, place = part.claim.whole_title, part.place or Place(after.loaded.source)
+        if title not in titles or (earlier := before.refuting_faults(title)) is None:
+            continue
+        for fault in [part.claim.fault] if part.claim.fault else part.accepted_faults:
+            is_renamed = (after.names - before.names).intersection(chain(*fault.targets))
+            if fault not in earlier and not is_renamed:
+                text = f'{title} no longer holds after "{fault}".'
+                yield Regression(Mark.FAIL, "", str(fault), text, place)
+
+
+def _new_hazards(before: Revision, after: Revision) -> Iterator[Regression]:
+    """Yield the faults that newly risk data. A hazard that moves with the primary is not new."""
+    pairs = [(old, after.impacts[s]) for s, old in before.impacts.items() if s in after.impacts]
+    pairs = [(old, new) for old, new in pairs if not (old.unknown or old.is_fatal)]
+    for fate, effect in _HAZARDS.items():
+        earlier = Counter(old.kind for old in before.impacts.values() if fate in old.fates)
+        now = Counter(new.kind for _, new in pairs if fate in new.fates)
+        for old, new in pairs:
+            if fate in new.fates - old.fates and now[new.kind] > earlier[new.kind]:
+                yield _of_fault(Mark.FAIL, new, effect, after)
+
+
+def _of_fault(mark: Mark, impact: Impact, effect: str, after: Revision) -> Regression:
+    title, is_name = impact.fault.title, impact.fault.kind == "node"
+    text = f"If {title if is_name else title[0].lower() + title[1:]}, {effect}."
+    return Regression(mark, "", impact.fault.step, text, Place(after.loaded.source))
+
+
+def _unknown_faults(before: Revision, after: Revision) -> Iterator[Regression]:
+    steps: dict[str, list[str]] = {}
+    for step, new in after.impacts.items():
+        if new.unknown and not (step in before.impacts and before.impacts[step].is_fatal):
+            steps.setdefault(new.unknown, []).append(step)
+    for reason, same in steps.items():
+        quoted = some([f'"{step}"' for step in same])
+        text = f"The effect of {quoted} cannot be compared: {reason}."
+        yield Regression(Mark.UNKNOWN, "", same[0], text, Place(after.loaded.source))
+
+
+def _new_doubts(before: Revision, after: Revision) -> Iterator[Regression]:
+    """Yield the new warnings about the files, and the new conditions of earlier proofs."""
+    # A settings file that neither side reads could hide the whole change.
+    known = {(n.id, n.subjects) for n in before.loaded.notes if n.id != "unused-supplement"}
+    for note in after.loaded.notes_as_accepted():
+        if note.is_warning and (note.id, note.subjects) not in known:
+            yield Regression(Mark.WARNING, note.id, note.id, as_sentence(note.text), note.place)
+    assumed = {q.id or q.text for result in before.results for q in result.qualifiers}
+    proved = {result.title for result in before.results if _holds(result)}
+    for result in (result for result in after.results if result.title in proved):
+        for condition in result.qualifiers:
+            if (key := condition.id or condition.text) not in assumed and not condition.decided_by:
+                assumed.add(key)
+                text = f"{result.title} now holds only if {condition.text}."
+                yield replace(_lost(Mark.WARNING, result.title, result, after), text=text)

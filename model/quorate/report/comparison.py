@@ -1,0 +1,224 @@
+"""The report that `compare` returns."""
+
+import enum
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Any
+
+from quorate.checker.comparison import Comparison
+from quorate.checker.results import Mark, place_json
+from quorate.errors import (
+    ALL_AS_EXPECTED,
+    NOT_AS_EXPECTED,
+    NOT_USABLE,
+    UNDECIDED,
+    InputError,
+    Place,
+)
+from quorate.report.excerpts import excerpt
+from quorate.report.findings import Change, Finding, Report
+from quorate.report.text.results import some
+from quorate.text import escaped, number_of
+
+
+class Status(enum.Enum):
+    """What a change does to a cluster, worst first."""
+
+    INVALID = "invalid"
+    WORSE = "worse"
+    UNKNOWN = "unknown"
+    REMOVED = "removed"
+    ADDED = "added"
+    BETTER = "better"
+    SAME = "same"
+
+
+_EXIT_CODES = {
+    Status.INVALID: NOT_USABLE,
+    Status.WORSE: NOT_AS_EXPECTED,
+    Status.UNKNOWN: UNDECIDED,
+}
+
+
+@dataclass(frozen=True)
+class Regression:
+    """One thing that is worse after a change.
+
+    `id` names a property or note, and is empty for a fault. `title` is the property's title or the
+    fault's `what-if` step. A failure's `place` is the changed line, which replaced `old_line`.
+    """
+
+    mark: Mark
+    id: str
+    title: str
+    text: str
+    place: Place
+    old_line: Place | None = None
+    is_deletion: bool = False
+
+    def to_json(self) -> dict[str, Any]:
+        texts = {"mark": self.mark.value, "id": self.id, "title": self.title, "text": self.text}
+        return {**texts, "place": place_json(self.place.relative())}
+
+
+@dataclass(frozen=True)
+class ClusterChange:
+    """One cluster, with its paths `before` and `after` a change.
+
+    It has no `verdicts` if it is added, removed or unchanged, or has an `error`.
+    """
+
+    before: Place | None
+    after: Place | None
+    verdicts: Comparison | None = None
+    regressions: Sequence[Regression] = ()
+    improvements: Sequence[str] = ()
+    caveat: str = ""
+    error: InputError | None = None
+
+    @property
+    def place(self) -> Place:
+        return self.after or self.before or Place("")
+
+    @property
+    def status(self) -> Status:
+        marks = {regression.mark for regression in self.regressions}
+        applies = {
+            Status.INVALID: self.error,
+            Status.WORSE: Mark.FAIL in marks,
+            Status.UNKNOWN: Mark.UNKNOWN in marks,
+            Status.REMOVED: self.after is None,
+            Status.ADDED: self.before is None,
+            Status.BETTER: self.improvements,
+        }
+        return next((status for status in applies if applies[status]), Status.SAME)
+
+    def reported(self) -> Change:
+        text = escaped(f"{self.place}  {' '.join(self.improvements)}".rstrip())
+        return Change(self.status.value, self.place, text, [*self._findings()])
+
+    def _findings(self) -> Iterator[Finding]:
+        """Yield one finding for each line that made the cluster worse, and the warnings."""
+        if self.error:
+            yield from Report.of_error(self.error).findings
+        groups: dict[object, list[Regression]] = {}
+        # A property's counterexample says more than the outcome of a fault.
+        for one in sorted(self.regressions, key=lambda one: not one.id):
+            groups.setdefault(
+                (one.mark, one.place if one.mark is Mark.FAIL else one.id), []
+            ).append(one)
+        for first, *others in groups.values():
+            yield Finding(
+                first.mark,
+                escaped(f"{self.place}: {first.text}"),
+                first.place.relative(),
+                remedies=[*_old_text(first), *_also(others)],
+                regression=(first.id, f"{self.place}: {first.title}"),
+            )
+
+    def to_json(self) -> dict[str, Any]:
+        return {
+            "status": self.status.value,
+            "before": self.before and self.before.source,
+            "after": self.after and self.after.source,
+            "regressions": [regression.to_json() for regression in self.regressions],
+            "improvements": [*self.improvements],
+            "error": self.error and str(self.error),
+        }
+
+
+def _also(others: Sequence[Regression]) -> Iterator[str]:
+    if titles := [*dict.fromkeys(one.title for one in others if one.id)]:
+        yield escaped(f"Also affected: {some(titles)}.")
+    if steps := [*dict.fromkeys(f'"{one.title}"' for one in others if not one.id)]:
+        yield escaped(f"Faults to try with quorate what-if: {some(steps)}.")
+
+
+def _old_text(regression: Regression) -> Iterator[str]:
+    old = excerpt(regression.old_line)[:1] if regression.old_line else []
+    if regression.is_deletion:
+        what = "text after this line" if regression.place.line else "this file"
+        yield f"The change removed {what}{':' if old else '.'}"
+    elif old:
+        yield "Before the change, the line was:"
+    yield from (f"  {line}" for line in old)
+
+
+@dataclass(frozen=True)
+class CompareReport(Comparison):
+    """The result of `compare`, with one entry in `clusters` for each cluster.
+
+    In a repository, each property's title begins with the path of its cluster.
+    """
+
+    clusters: Sequence[ClusterChange] = field(kw_only=True)
+    is_repository: bool = field(default=False, kw_only=True)
+    unreadable_before: Sequence[Place] = field(default=(), kw_only=True)
+
+    @classmethod
+    def of_cluster(cls, change: ClusterChange) -> "CompareReport":
+        own = change.verdicts or Comparison({}, {})
+        return cls(own.before, own.after, own.patch, own.names, own.descriptions, clusters=[change])
+
+    @classmethod
+    def of_repository(
+        cls, changes: Sequence[ClusterChange], names: tuple[str, str], unreadable: Sequence[Place]
+    ) -> "CompareReport":
+        clusters = sorted(changes, key=lambda c: ([*Status].index(c.status), c.place.source))
+        checked = {change.place: change.verdicts for change in clusters if change.verdicts}
+        return cls(
+            {f"{at}: {title}": r for at, own in checked.items() for title, r in own.before.items()},
+            {f"{at}: {title}": r for at, own in checked.items() for title, r in own.after.items()},
+            "\n".join(own.patch for own in checked.values() if own.patch),
+            names,
+            names,
+            clusters=clusters,
+            is_repository=True,
+            unreadable_before=unreadable,
+        )
+
+    @cached_property
+    def worse(self) -> list[str]:
+        """The titles of the properties that were lost. `clusters` also lists the new outages."""
+        return [
+            f"{change.place}: {one.title}" if self.is_repository else one.title
+            for change in self.clusters
+            for one in change.regressions
+            if one.mark is Mark.FAIL and change.verdicts and one.title in change.verdicts.verdicts
+        ]
+
+    @property
+    def exit_code(self) -> int:
+        return _EXIT_CODES.get(self.clusters[0].status, ALL_AS_EXPECTED)
+
+    @cached_property
+    def report(self) -> Report:
+        """The report for the output formats."""
+        changes = [cluster.reported() for cluster in self.clusters]
+        findings = [finding for change in changes for finding in change.findings]
+        counts = Counter(change.status.value for change in self.clusters)
+        parts = [f"{count} {status}" for status, count in counts.items()]
+        if warnings := sum(finding.mark is Mark.WARNING for finding in findings):
+            parts.append(number_of(warnings, "warning"))
+        caveats: dict[str, list[str]] = {}
+        for cluster in (cluster for cluster in self.clusters if cluster.caveat):
+            caveats.setdefault(cluster.caveat, []).append(str(cluster.place))
+        return Report(
+            name="compare",
+            description=escaped(f"The changes from {self.names[0]} to {self.names[1]}"),
+            place=None,
+            exit_code=self.exit_code,
+            tally=", ".join(parts),
+            findings=sorted(findings, key=lambda finding: finding.mark.rank),
+            changes=changes,
+            scope=[
+                escaped(f"{place} cannot be read, so nothing was compared with it.")
+                for place in self.unreadable_before
+            ],
+            caveat=escaped(" ".join(f"For {some(at)}: {text}" for text, at in caveats.items())),
+        )
+
+    def to_json(self) -> dict[str, Any]:
+        return {**super().to_json(), "clusters": [change.to_json() for change in self.clusters]}
