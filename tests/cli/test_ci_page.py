@@ -59,31 +59,40 @@ def done(command: str, folder: Path, **env: str) -> subprocess.CompletedProcess[
     )
 
 
-@pytest.mark.slow
-def test_the_workflow_for_github_fails_and_leaves_what_it_uploads(checkout):
-    steps = recommended("GitHub")["jobs"]["quorate"]["steps"]
-    install, check = (step["run"] for step in steps if "run" in step)
-    assert install == INSTALL
-    summary = checkout / "summary.md"
-    run = done(check, checkout, GITHUB_ACTIONS="true", GITHUB_STEP_SUMMARY=str(summary))
-    assert run.returncode == 1
-    assert "::error file=clusters/pair.toml" in run.stderr
-    assert "survives-crash(1)" in summary.read_text(encoding="utf-8")
-    uploads = [step["with"] for step in steps if step.get("if") == "always()"]
-    uploaded = [one.get("path") or one["sarif_file"] for one in uploads]
-    assert uploaded == ["quorate.sarif", "pictures"]
-    assert all((checkout / name).exists() for name in uploaded)
+@pytest.fixture
+def changed(tmp_path):
+    """The repository that the page sets up, with the change that the page makes."""
+    page = (REPOSITORY / "docs" / "ci.md").read_text(encoding="utf-8")
+    [commands] = re.findall(r"```sh\n(.*?)make verify\n```", page, re.DOTALL)
+    identity = {f"GIT_{a}_{b}": "test" for a in ("AUTHOR", "COMMITTER") for b in ("NAME", "EMAIL")}
+    assert done(commands, tmp_path, **identity).returncode == 0
+    file = tmp_path / "repository/clusters/postgres/show-config.yml"
+    file.write_text(file.read_text().replace("synchronous_mode: true", "synchronous_mode: false"))
+    return tmp_path / "repository"
 
 
 @pytest.mark.slow
-def test_the_job_for_gitlab_fails_and_leaves_what_it_keeps(checkout):
-    job = recommended("GitLab")["quorate"]
-    install, check = job["script"]
+def test_the_workflow_for_github_annotates_the_line_and_writes_a_summary(changed):
+    workflow = yaml.safe_load((changed / ".github/workflows/verify.yml").read_text())
+    steps = workflow["jobs"]["quorate"]["steps"]
+    install, verify, summarise = (step["run"] for step in steps if "run" in step)
     assert install == INSTALL
-    assert done(check, checkout).returncode == 1
-    kept = job["artifacts"]
-    assert kept["when"] == "always"
-    assert all((checkout / name).exists() for name in (*kept["paths"], kept["reports"]["junit"]))
+    run = done(verify, changed, GITHUB_ACTIONS="true", BASE="main")
+    assert run.returncode != 0
+    assert "::error file=clusters/postgres/show-config.yml,line=7" in run.stderr
+    done(summarise, changed, GITHUB_STEP_SUMMARY="summary.md")
+    assert re.findall(r"(?m)^## (\w+)", (changed / "summary.md").read_text()) == ["PASS", "FAIL"]
+
+
+@pytest.mark.slow
+def test_the_job_for_gitlab_prints_what_the_page_shows(changed):
+    install, verify = recommended("GitLab")["quorate"]["script"]
+    assert install == INSTALL
+    run = done(verify, changed, CI_MERGE_REQUEST_DIFF_BASE_SHA="HEAD")
+    page = (REPOSITORY / "docs" / "ci.md").read_text(encoding="utf-8")
+    [shown] = re.findall(r"```text\n(.*?)```", page, re.DOTALL)
+    assert run.returncode != 0
+    assert all(part in run.stdout for part in shown.split("...\n")), run.stdout
 
 
 @pytest.mark.slow

@@ -25,3 +25,25 @@ def spec_examples() -> Mapping[str, Example]:
 def cluster_examples() -> Mapping[str, Example]:
     offered = dict(pair for family in families().values() for pair in family.examples().items())
     return {name: offered[name] for name in sorted(offered)}
+
+
+def repository_example() -> Example:
+    """Return a repository with two of the example clusters, a Makefile and a GitHub workflow."""
+    own, clusters = Path(__file__).with_name("repository"), cluster_examples()
+    files = {
+        ".github/workflows/verify.yml": (own / "verify.yml").read_text(encoding="utf-8"),
+        ".gitignore": "/.quorate/\n",
+        "Makefile": (own / "Makefile").read_text(encoding="utf-8"),
+        **files_of(clusters["stretched-cluster"], "clusters/hyper-v.toml"),
+        **files_of(clusters["patroni-synchronous"], "clusters/postgres"),
+    }
+    # A saved status would contradict every proposed change of the replication settings.
+    del files["clusters/postgres/patronictl-list.txt"]
+    return Example("repository", "Two clusters, with make verify and a GitHub workflow", files)
+
+
+def files_of(example: Example, path: str) -> dict[str, str]:
+    """Return the text of each file that an example has if it is written to `path`."""
+    if isinstance(example.text, str):
+        return {path: example.text}
+    return {f"{path}/{inside}": text for inside, text in example.text.items()}

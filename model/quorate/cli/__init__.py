@@ -15,7 +15,7 @@ from quorate.version import __version__
 
 GROUPS = {
     "Getting started": {
-        "init": "Write an example cluster or spec that you can edit and check.",
+        "init": "Write an example cluster, repository or spec that you can edit and check.",
         "export-script": "Print a script that exports a cluster's configuration.",
         "check": "Check a cluster's configuration or a protocol spec.",
         "explain": "Explain a property, note or rule that a report names.",
@@ -25,7 +25,7 @@ GROUPS = {
         "what-if": "Show every possible outcome of a sequence of failures or maintenance steps.",
         "review": "Write an HTML page for the design review of a cluster or spec.",
         "availability": "Estimate a cluster's downtime and find its single points of failure.",
-        "compare": "Compare the results of two versions of a cluster's configuration.",
+        "compare": "Show what a change to a cluster, spec or repository makes worse or better.",
         "audit": "Check every cluster below DIRECTORY, and list the worst first.",
         "convert": "Convert a Windows export to a cluster file that you can edit.",
     },

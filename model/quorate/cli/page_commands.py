@@ -27,7 +27,6 @@ from quorate.cli.shared import (
 from quorate.cli.streams import Printer, StatusLine, complain, complain_about
 from quorate.errors import Place
 from quorate.report.html import audit as audit_text
-from quorate.report.html.review import Review
 from quorate.report.text import specs as spec_text
 from quorate.report.text import summary
 
@@ -68,8 +67,7 @@ def review(
         if spec_text.are_of_specs(checked.results):
             printer.lines(spec_text.lines(checked.report))
         else:
-            shown = reviewed.review if isinstance(reviewed.review, Review) else checked
-            printer.lines(summary.lines(shown.report))
+            printer.lines(summary.lines(checked.report))
         if reviewed.page:
             printer.lines([f"Page: {Place.of(reviewed.page)}"])
         if inputs.loaded[1:]:

@@ -7,7 +7,7 @@ from typing import Literal
 import click
 from click.shell_completion import get_completion_class
 
-from quorate.analysis.examples import cluster_examples, spec_examples
+from quorate.analysis.examples import cluster_examples, files_of, repository_example, spec_examples
 from quorate.checker.installed import default_family, families
 from quorate.cli.completion import ASKS_FOR_COMPLETION
 from quorate.cli.shared import (
@@ -27,18 +27,19 @@ _FAILS = "Fails: "
 @click.argument("name", required=False)
 @path_option("-o", "--output", text="The file or folder to write.  [default: named after NAME]")
 def init(name: str | None, output: Path | None) -> None:
-    """Write an example cluster or spec that you can edit and check.
+    """Write an example cluster, repository or spec that you can edit and check.
 
     Without NAME, the command lists the examples. It never replaces an existing file.
     """
     specs, clusters = spec_examples(), cluster_examples()
-    examples = {**specs, **clusters}
+    examples = {**specs, **clusters, "repository": repository_example()}
     if name is None:
         width, lines = max(map(len, examples)), []
         failing = [key for key in clusters if clusters[key].summary.startswith(_FAILS)]
         groups = {
             "Clusters": [key for key in clusters if key not in failing],
             "Clusters that fail": failing,
+            "Continuous integration": ["repository"],
             "Protocols": [*specs],
         }
         for heading, keys in groups.items():
@@ -52,9 +53,12 @@ def init(name: str | None, output: Path | None) -> None:
         raise InputError("a spec is a Python file; end its name with .py", Place.of(path))
     if os.path.lexists(path):
         raise InputError("this file already exists; name another one with -o", Place.of(path))
-    text = examples[name].text
-    for inside, content in ({"": text} if isinstance(text, str) else text).items():
-        write(path / inside, content)
+    for file, text in files_of(examples[name], str(path)).items():
+        write(Path(file), text)
+    if name == "repository":
+        commit = ["git init -b main", "git add .", 'git commit -m "Add the clusters"']
+        commands = [f"cd {input_arguments(str(path), None)}", *commit, "make verify"]
+        finish([f"Wrote {Place.of(path)}. To check it, run:", *commands], 0)
     is_design = name in clusters and not examples[name].summary.startswith(_FAILS)
     advice = "Edit it to match your cluster, then run:" if is_design else "To check it, run:"
     click.echo(f"Wrote {Place.of(path)}. {advice}")
