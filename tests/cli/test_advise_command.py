@@ -189,4 +189,4 @@ def test_a_promise_that_never_happens_is_not_said_to_hold(advised):
             r"vacuous, because their situation is unreachable: [^.]*survives-site\.", output
         )
         assert "holds" not in output
-        assert "nothing to change" not in output
+        assert "For a warning's remedy" not in output

@@ -137,6 +137,7 @@ def _review(
             contents = attempted(spec_review, checked, render, parts)
     else:
         builder = _of_cluster(checked, parts, render, limits, progress)
+        checked = builder.with_fixes
         with progress.doing("checking what the cluster survives"):
             contents = attempted(builder.review)
     pages = list[Path]()

@@ -84,10 +84,6 @@ class Acceptor:
             self._proofs.append((proof, claim))
         return error
 
-    def has_accepted(self, lemmas: tuple[Lemma, ...]) -> bool:
-        """Whether these lemmas are already known to be invariants."""
-        return lemmas in self._stages and self._stages[lemmas] is None
-
     def error_in_lemmas(self, invariant: tuple[Lemma, ...]) -> EvidenceError | None:
         """What is wrong with an invariant, if anything."""
         if error := _raised(self.stored.well_formed.check_lemmas, invariant):

@@ -36,7 +36,7 @@ _LEAST_QUERIES, _MOST_CHECKS = 100, 4
 
 ALL_TRIED = "quorate tried every change that it knows, alone and in pairs"
 NOT_REQUIRED = "quorate searches for fixes only for the properties that a full check requires."
-NO_EDITS = "quorate has no fixes to try for this kind of file."
+NO_EDITS = "quorate has no fixes to try for this configuration."
 
 _NOT_A_FILE = ("quorate's summary of the configuration (not your file)", "after this change")
 

@@ -5,11 +5,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, Self
 
-from quorate.checker.fault_scope import (
-    FaultScope,
-    SingleFault,
-    scope_of,
-)
+from quorate.checker.fault_scope import FaultScope, SingleFault, scope_of
 from quorate.checker.model import Causes, Context, Mutant, Scenario, Subject
 from quorate.errors import Place
 from quorate.naming import digest, slug

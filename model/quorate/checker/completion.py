@@ -7,9 +7,7 @@ from quorate.checker.accept import by_generalisation
 from quorate.checker.causes import Relaxed, causes, relax, replay_query
 from quorate.checker.claim import Claim
 from quorate.checker.failures import attempted
-from quorate.checker.fault_scope import (
-    SingleFault,
-)
+from quorate.checker.fault_scope import SingleFault
 from quorate.checker.model import Causes
 from quorate.checker.note_types import Doubt
 from quorate.checker.qualifiers import qualifiers, why_unproved

@@ -10,9 +10,7 @@ from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass
 from typing import Any, Protocol, runtime_checkable
 
-from quorate.checker.fault_scope import (
-    FaultScope,
-)
+from quorate.checker.fault_scope import FaultScope
 from quorate.system import System, Trace
 
 

@@ -14,11 +14,7 @@ from quorate.checker.claim import Acceptance, Claim, Expectation
 from quorate.checker.completion import complete_results, explained
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Family, Loaded
-from quorate.checker.fault_scope import (
-    FaultScope,
-    SingleFault,
-    quoted,
-)
+from quorate.checker.fault_scope import FaultScope, SingleFault, quoted
 from quorate.checker.note_types import Doubt
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.parallel.executor import ChosenQueries, JoinedQueries

@@ -16,11 +16,7 @@ from quorate._compat import trace_lines as first_release
 from quorate.checker.causes import because
 from quorate.checker.claim import Claim
 from quorate.checker.explanation import explanation_of
-from quorate.checker.fault_scope import (
-    FaultScope,
-    scope_of,
-    with_scope,
-)
+from quorate.checker.fault_scope import FaultScope, scope_of, with_scope
 from quorate.checker.installed import default_family, families, family_named, family_of
 from quorate.checker.model import Causes, Context, Explanation, Mutant, Scenario
 from quorate.checker.query import Query, QueryKind

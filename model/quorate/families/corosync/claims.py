@@ -6,10 +6,7 @@ from functools import cached_property
 from typing import Any, get_args
 
 from quorate.checker.claim import Claim, Expectation, Topic
-from quorate.checker.fault_scope import (
-    FaultAction,
-    Restrictable,
-)
+from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Context, Explanation
 from quorate.checker.portfolio import Engines
 from quorate.checker.specs.claims import spec_claim

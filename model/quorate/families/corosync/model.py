@@ -7,9 +7,7 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any
 
-from quorate.checker.fault_scope import (
-    FaultAction,
-)
+from quorate.checker.fault_scope import FaultAction
 from quorate.checker.single_faults import step_kind
 from quorate.families.corosync import spec
 from quorate.families.corosync.config import Cluster

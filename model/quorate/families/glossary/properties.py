@@ -8,7 +8,9 @@ from fnmatch import fnmatchcase
 from functools import cache
 from importlib.resources import files
 
+from quorate.checker.single_faults import fault_kind
 from quorate.families.glossary.entries import Entry
+from quorate.families.kit.accepted_faults import example_step
 from quorate.text import capital
 
 _DATA = tomllib.loads(files(__package__).joinpath("properties.toml").read_text(encoding="utf-8"))
@@ -63,6 +65,8 @@ def entries(name: str, full_name: str = "", group: str = "") -> list[Entry]:
     """Explain a property. An [[accept]] entry needs its `full_name`, with the arguments."""
     keys = {"claim": f"{name}(1)" if full_name in _COUNTED else full_name or name, "group": group}
     accept = tuple(f"{k} = {json.dumps(v, ensure_ascii=False)}" for k, v in keys.items() if v)
+    if kind := fault_kind(keys["claim"]):
+        accept += (f"# To accept only one fault, add: fault = {example_step(kind)}",)
     return [
         Entry(
             scope,

@@ -8,9 +8,7 @@ from functools import cached_property, partial
 from itertools import combinations
 from typing import ClassVar, Literal, Self, TypeAlias, assert_never, get_args
 
-from quorate.checker.fault_scope import (
-    SingleFault,
-)
+from quorate.checker.fault_scope import SingleFault
 from quorate.errors import InputError, Place
 from quorate.families.kit.scheduling import Budget, Scheduling
 from quorate.families.kit.settings import Condition, Unmodelled

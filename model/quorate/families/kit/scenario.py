@@ -8,10 +8,7 @@ from typing import Any, ClassVar, Protocol, Self, TypeVar
 
 from quorate.checker.claim import Claim
 from quorate.checker.failures import what_and_where
-from quorate.checker.fault_scope import (
-    Restrictable,
-    scope_of,
-)
+from quorate.checker.fault_scope import Restrictable, scope_of
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import SpecMutant
 from quorate.checker.specs.model import SpecModel

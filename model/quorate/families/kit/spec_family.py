@@ -9,10 +9,7 @@ from typing import Any, ClassVar, NamedTuple, TypeVar
 
 from quorate.checker.claim import Claim, SideCondition, Topic
 from quorate.checker.family import Loaded
-from quorate.checker.fault_scope import (
-    FaultAction,
-    Restrictable,
-)
+from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.files import shown
 from quorate.checker.model import Context
 from quorate.checker.notes import Note, NoteKind

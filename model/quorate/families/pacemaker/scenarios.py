@@ -5,10 +5,7 @@ from dataclasses import dataclass
 from typing import Any, assert_never
 
 from quorate.checker.claim import Claim
-from quorate.checker.fault_scope import (
-    FaultAction,
-    Restrictable,
-)
+from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Context, Explanation
 from quorate.checker.specs.claims import spec_claim
 from quorate.families.corosync.model import survival_actions

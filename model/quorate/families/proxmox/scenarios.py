@@ -5,10 +5,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any, Literal, TypeAlias
 
-from quorate.checker.fault_scope import (
-    FaultAction,
-    Restrictable,
-)
+from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Context, Explanation
 from quorate.checker.portfolio import Engines
 from quorate.families.corosync import claims as quorum

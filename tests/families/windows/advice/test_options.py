@@ -215,3 +215,11 @@ def test_an_option_that_also_repairs_an_accepted_finding_removes_the_acceptance(
     first = advice_for(text).repairs[0]
     golden(first.decisions)
     assert "accept" not in patched(text, first.diff)
+
+
+def test_an_option_removes_only_the_entries_whose_fault_it_repairs():
+    text = 'version = "2008"\nnodes = ["A", "B"]\nquorum.mode = "node-majority"\n'
+    text += '[[accept]]\nnote = "witness-paths"\nreason = "kept"\n'
+    text += '[[accept]]\nproperty = "survives-crash(1)"\nfault = "crash A"\nreason = "rare"\n'
+    after = patched(text, advice_for(text).repairs[0].diff)
+    assert ("kept" in after, "rare" in after) == (True, False)

@@ -7,10 +7,7 @@ from typing import Any
 
 from quorate.checker.claim import Claim, Expectation, SideCondition, Topic
 from quorate.checker.family import ByHand, Commands, Edit
-from quorate.checker.fault_scope import (
-    FaultAction,
-    Restrictable,
-)
+from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Context, Explanation
 from quorate.checker.single_faults import step_kind
 from quorate.checker.specs.claims import spec_claim

@@ -66,11 +66,11 @@ def file_diff(before: Imported, after: Imported) -> tuple[str, str]:
     release, there is no diff, and the lines are those that `convert` writes."""
     old, new, text = spelled_out(before), spelled_out(after), before.origin.text
     has_new_witness = is_moved(before.cluster.witness, after.cluster.witness)
-    repaired = {(a.claim, a.group) for a in before.acceptances if a not in after.acceptances}
+    repaired = {n for n, entry in enumerate(before.acceptances) if entry not in after.acceptances}
 
-    def obsolete(key: str, row: Mapping[str, Any]) -> bool:
+    def obsolete(key: str, index: int, row: Mapping[str, Any]) -> bool:
         if key == "accept":
-            return (row["claim"], row.get("group", "")) in repaired
+            return index in repaired
         return has_new_witness and runs_with_cluster(row["setting"])
 
     try:
@@ -126,13 +126,13 @@ def _only(value: Any, keys: Any) -> Any:
     return {key: _only(value[key], keys[key]) for key in keys if key in value}
 
 
-def _edited(text: str, old: Any, new: Any, obsolete: Callable[[str, Any], bool]) -> str:
+def _edited(text: str, old: Any, new: Any, obsolete: Callable[[str, int, Any], bool]) -> str:
     file = tomlkit.parse(text)
     _update(file, old, new, top=True)
     for key in ("unmodelled", "accept"):
         rows = file.get(key, [])
         for index in reversed(range(len(rows))):
-            if obsolete(key, rows[index]):
+            if obsolete(key, index, rows[index]):
                 del rows[index]
                 if not rows:
                     del file[key]

@@ -8,9 +8,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, assert_never
 
-from quorate.checker.fault_scope import (
-    Restrictable,
-)
+from quorate.checker.fault_scope import Restrictable
 from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.groups.assumptions import Assumptions

@@ -6,10 +6,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property, partial
 
 from quorate.checker.claim import Claim
-from quorate.checker.fault_scope import (
-    FaultAction,
-    Restrictable,
-)
+from quorate.checker.fault_scope import FaultAction, Restrictable
 from quorate.checker.model import Relaxation
 from quorate.errors import QuorateError
 from quorate.families.windows.config import (

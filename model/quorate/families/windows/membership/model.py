@@ -6,9 +6,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
 from typing import assert_never
 
-from quorate.checker.fault_scope import (
-    Restrictable,
-)
+from quorate.checker.fault_scope import Restrictable
 from quorate.checker.model import Context
 from quorate.families.windows.config import Cluster, VoteTable
 from quorate.families.windows.membership.assumptions import UNLIMITED, Assumptions, in_words

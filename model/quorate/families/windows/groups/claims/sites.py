@@ -7,10 +7,7 @@ from typing import assert_never
 import z3
 
 from quorate.checker.claim import Claim, SideCondition
-from quorate.checker.fault_scope import (
-    scope_of,
-    sites_in,
-)
+from quorate.checker.fault_scope import scope_of, sites_in
 from quorate.families.windows.config import Cluster, DynamicVotes, Group, StaticVotes, bundles
 from quorate.families.windows.config.needs import data_lost_with
 from quorate.families.windows.groups.bits import gathered
