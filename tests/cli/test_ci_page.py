@@ -81,7 +81,7 @@ def test_the_workflow_for_github_annotates_the_line_and_writes_a_summary(changed
     assert run.returncode != 0
     assert "::error file=clusters/postgres/show-config.yml,line=7" in run.stderr
     done(summarise, changed, GITHUB_STEP_SUMMARY="summary.md")
-    assert re.findall(r"(?m)^## (\w+)", (changed / "summary.md").read_text()) == ["PASS", "FAIL"]
+    assert re.findall(r"(?m)^## (\w+)", (changed / "summary.md").read_text()) == ["FAIL", "FAIL"]
 
 
 @pytest.mark.slow

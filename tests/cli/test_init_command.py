@@ -59,8 +59,13 @@ def test_without_a_name_the_designs_are_listed_and_nothing_is_written(tmp_path):
         tuple(line.split()[0] for line in part.splitlines()) for part in run.stdout.split("\n\n")
     ]
     assert run.returncode == 0
-    assert listed[:3] == [("Clusters", *DESIGNS), ("Clusters", *FAILING), ("Protocols", *SPECS)]
-    assert all(line.endswith((".", "?")) for line in run.stdout.split("\n\n")[2].splitlines()[1:])
+    assert listed[:4] == [
+        ("Clusters", *DESIGNS),
+        ("Clusters", *FAILING),
+        ("Continuous", "repository"),
+        ("Protocols", *SPECS),
+    ]
+    assert all(line.endswith((".", "?")) for line in run.stdout.split("\n\n")[3].splitlines()[1:])
     assert not list(tmp_path.iterdir())
 
 

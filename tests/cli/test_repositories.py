@@ -148,6 +148,24 @@ def test_deleting_the_sites_drops_a_guarantee(clusters):
     )
 
 
+def test_taking_a_guest_out_of_ha_is_worse(tmp_path):
+    base, head = (add("proxmox-pair", tmp_path / name) for name in ("base", "head"))
+    (head / "ha/resources.cfg").write_text("vm: 101\n\tstate ignored\n")
+    assert "comes-back-after-crash of vm:101" in api.compare(base, head).worse
+
+
+def test_an_accepted_site_failure_hides_neither_renamed_nor_deleted_sites(tmp_path):
+    base, head = (add("etcd-two-zones", tmp_path / name) for name in ("base", "head"))
+    for folder in (base, head):
+        entry = '[[accept]]\nclaim = "survives-site(1)"\nreason = "known"\n'
+        (folder / "etcd.with.toml").write_text(entry)
+    nodes = head / "nodes.txt"
+    nodes.write_text(nodes.read_text().replace("zone-", "room-"))
+    assert api.compare(base, head).exit_code == 0
+    nodes.unlink()
+    assert api.compare(base, head).worse == ["survives-site(1)"]
+
+
 def test_compare_writes_the_ci_formats(clusters, golden):
     shutil.copytree(clusters, "base")
     nodes = clusters / "etcd/nodes.txt"

@@ -34,6 +34,7 @@ _GUARANTEES = {
     "survives-crash",
     "survives-site",
     "comes-back-after-crash",
+    "data-in-reach",
     "no-split-brain",
     "no-dual-activity",
     "no-lost-write",
@@ -74,6 +75,10 @@ class Impact:
     @property
     def kind(self) -> tuple[str, str]:
         return self.fault.kind, self.fault.action
+
+    @property
+    def nodes(self) -> frozenset[str]:
+        return self.fault.takes_down | self.fault.cuts_off
 
     @property
     def is_fatal(self) -> bool:
@@ -148,6 +153,10 @@ class Revision:
             if isinstance(answer, WhatIf)
         }
 
+    @property
+    def skipped(self) -> set[str]:
+        return {*self.loaded.family.not_checked(self.loaded.config)}
+
     @cached_property
     def names(self) -> set[str]:
         """The names of the nodes and sites."""
@@ -186,7 +195,7 @@ def regressions(before: Revision, after: Revision) -> list[Regression]:
     outages = {outage.title: outage for outage in _new_outages(before, after)}
     return [
         *outages.values(),
-        *_lost_properties(verdicts_of(before, after), after),
+        *_lost_properties(before, after),
         *(one for one in _newly_accepted(before, after) if one.title not in outages),
         *_new_hazards(before, after),
         *_unknown_faults(before, after),
@@ -215,8 +224,11 @@ def _holds(result: Result) -> bool:
     return result.verdict in {"proved", "proved on condition"}
 
 
-def _lost_properties(verdicts: Comparison, after: Revision) -> Iterator[Regression]:
+def _lost_properties(before: Revision, after: Revision) -> Iterator[Regression]:
+    verdicts = verdicts_of(before, after)
     parts = {"", *(result.claim.about for result in after.results)}
+    # A service that loses its properties may still exist, but without protection.
+    skips_more = before.loaded.family is not after.loaded.family or after.skipped - before.skipped
     for title in verdicts.verdicts:
         old, new = verdicts.before.get(title), verdicts.after.get(title)
         if new and title in verdicts.worse:
@@ -228,10 +240,14 @@ def _lost_properties(verdicts: Comparison, after: Revision) -> Iterator[Regressi
                 is_tolerated = now.accepted and not is_guarantee
                 yield _lost(Mark.WARNING if is_tolerated else Mark.FAIL, title, now, after)
             elif not new and is_guarantee:
-                is_harmless = old.claim.about not in parts or (now and _holds(now))
+                is_retired = old.claim.about not in parts and not skips_more
+                is_harmless = is_retired or (now and _holds(now))
                 mark = Mark.WARNING if is_harmless else Mark.FAIL
                 text = f"{title} is no longer checked."
                 yield Regression(mark, old.claim.name, title, text, Place(after.loaded.source))
+        elif old and old.accepted and not new and old.claim.name.startswith("survives-site("):
+            text = f"{title} is no longer checked for any site."
+            yield Regression(Mark.FAIL, old.claim.name, title, text, Place(after.loaded.source))
         elif new and new.mark.rank <= Mark.ACCEPTED.rank and not _holds(new):
             is_new = not old or (_holds(old) and is_comparable(old.query, new.query))
             if is_new:
@@ -252,18 +268,23 @@ def _lost(mark: Mark, title: str, result: Result, after: Revision) -> Regression
 def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
     """Yield the faults that stop something that they did not stop before."""
     gone = [old for step, old in before.impacts.items() if step not in after.impacts]
-    known = {"witness", *(old.fault.kind for old in before.impacts.values())}
+    survived = {old.kind for old in before.impacts.values() if not old.is_fatal}
     for step, new in after.impacts.items():
-        old = before.impacts.get(step)
+        renamed = (one for one in gone if one.kind == new.kind and one.nodes & new.nodes)
+        old = before.impacts.get(step) or max(
+            renamed, key=lambda one: len(one.nodes & new.nodes), default=None
+        )
         if not (stopped := new.new_outage(old)):
             continue
         namesakes = [one for one in gone if one.kind == new.kind and not new.new_outage(one)]
         if namesakes and not old:
             gone.remove(namesakes[0])  # The node or site was renamed or replaced.
-        elif new.fault.kind in known and not (old and old.unknown):
+        elif (new.kind in survived or (new.fault.takes_witness and not new.nodes)) and not (
+            old and old.unknown
+        ):
             yield _of_fault(Mark.FAIL, new, f"{stopped} can now go down", after)
         else:
-            # Describing the sites for the first time does not make a cluster worse.
+            # No such fault was known to be survived, as when sites are first described.
             yield _of_fault(
                 Mark.WARNING, new, f"{stopped} can go down, which was not known before", after
             )

@@ -32,7 +32,7 @@ def init(name: str | None, output: Path | None) -> None:
     Without NAME, the command lists the examples. It never replaces an existing file.
     """
     specs, clusters = spec_examples(), cluster_examples()
-    examples = {**specs, **clusters, "repository": repository_example()}
+    examples = {"repository": repository_example(), **specs, **clusters}
     if name is None:
         width, lines = max(map(len, examples)), []
         failing = [key for key in clusters if clusters[key].summary.startswith(_FAILS)]

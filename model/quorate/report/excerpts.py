@@ -17,7 +17,7 @@ _LONGEST = 160
 
 _SECRET = re.compile(
     r"pass|pwd|psk|(?<![a-z])(?:pw|pin|acl|sas|sig|dsn)(?![a-z])|secret|secure|token|key|auth|cred"
-    r"|user|login|community|private|bearer|conninfo|connection_?string|stringdata|rename-command"
+    r"|user|login|community|private|bearer|conninfo|connection_?string|stringdata|command|script"
     r"|\S@"  # An address with credentials.
     r"|\?\w+="  # A URL with a query.
     r"|(?<![\w-])(?-i:-[apuwk]|-[PU](?![a-z]{2}))"  # The short options that take passwords.
