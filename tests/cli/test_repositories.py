@@ -162,6 +162,8 @@ def test_an_accepted_site_failure_hides_neither_renamed_nor_deleted_sites(tmp_pa
     nodes = head / "nodes.txt"
     nodes.write_text(nodes.read_text().replace("zone-", "room-"))
     assert api.compare(base, head).exit_code == 0
+    nodes.write_text("room-b".join(nodes.read_text().rsplit("room-a", 1)))
+    assert api.compare(base, head).exit_code == 1
     nodes.unlink()
     assert api.compare(base, head).worse == ["survives-site(1)"]
 

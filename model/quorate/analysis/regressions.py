@@ -272,7 +272,7 @@ def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
     for step, new in after.impacts.items():
         renamed = (one for one in gone if one.kind == new.kind and one.nodes & new.nodes)
         old = before.impacts.get(step) or max(
-            renamed, key=lambda one: len(one.nodes & new.nodes), default=None
+            renamed, key=lambda one: (len(one.nodes & new.nodes), not one.is_fatal), default=None
         )
         if not (stopped := new.new_outage(old)):
             continue
