@@ -47,11 +47,19 @@ class Loaded(Generic[C]):
 
     def notes_as_accepted(self) -> list[Note]:
         """The notes, each with the reason for which the user's file accepts it, if any."""
-        reasons = {a.note: a.reason for a in self.family.acceptances(self.config) if a.note}
-        return [
-            replace(note, accepted=reasons.get(note.id, "")) if note.can_be_accepted else note
-            for note in self.notes
-        ]
+        entries = self.family.acceptances(self.config)
+        notes = []
+        for note in self.notes:
+            reasons = ["", *(entry.reason for entry in entries if self.accepts(entry, note))]
+            notes.append(replace(note, accepted=reasons[-1]) if note.can_be_accepted else note)
+        return notes
+
+    def accepts(self, entry: Acceptance, note: Note) -> bool:
+        """Whether an `[[accept]]` entry covers a note, by its current or its former id."""
+        if not (entry.note and note.can_be_accepted):
+            return False
+        known = self.family.note_types.get(note.id)
+        return entry.note in {note.id, known.former_id if known else ""}
 
     @cached_property
     def doubts(self) -> tuple[Doubt, ...]:

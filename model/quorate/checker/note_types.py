@@ -84,6 +84,8 @@ class NoteType:
     effect: NoEffect | InConfig | Conditional | Undecided
     remedy: str = ""
     is_present_state: bool = False
+    former_id: str = ""
+    """The id that these notes had in an earlier release, under which files still accept them."""
 
 
 @dataclass(frozen=True)

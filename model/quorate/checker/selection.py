@@ -125,7 +125,7 @@ class Selection:
         accepted = (r.claim for r in results if r.accepted)
         matched = [*divided(skipped, acceptances), *unknown, *accepted]
         notes = loaded.notes_as_accepted()
-        used = {note.id for note in notes if note.accepted}
+        used = {a.note for a in acceptances for n in notes if n.accepted and loaded.accepts(a, n)}
         notes += [
             _unused(acceptance, loaded.notes)
             for acceptance in acceptances

@@ -65,7 +65,9 @@ def test_each_way_to_set_up_a_sentinel_gives_the_same_cluster(load, lines):
     assert sentinels == [(f"watch-{n}", 2) for n in (1, 2, 3)]
     assert not unknown(loaded)
     assert "web" in notes(loaded)["other-services"]
-    assert "compose-hosts" in notes(loaded)
+    [hosts] = (doubt for doubt in loaded.doubts if doubt.note.id == "compose-hosts")
+    assert "single point of failure" in hosts.condition
+    assert not hosts.note.is_warning
 
 
 @pytest.mark.parametrize(

@@ -159,3 +159,11 @@ def test_application_code_may_reconfigure_a_database(load, name, code):
 def test_the_last_line_names_the_condition_that_can_stop_a_failover():
     report = quorate.check(CASES / "container-names", claims=[CRASH])
     assert "name of a stopped container" in str(report).splitlines()[-1]
+
+
+@pytest.mark.parametrize("note_id", ["blocked-start", "broken-deployment", "compose-hosts"])
+def test_a_broken_deployment_is_also_accepted_under_its_former_id(folder, note_id):
+    settings = {"cluster.with.toml": f'[[accept]]\nnote = "{note_id}"\nreason = "It runs."\n'}
+    path = folder(case("same-host-port") | settings)
+    loaded = quorate.load(path, supplement=path / "cluster.with.toml")
+    assert bool(loaded.defects) is (note_id == "compose-hosts")

@@ -44,6 +44,7 @@ NOTES = {
         "As the deployment is written, a member cannot start or cannot join the others.",
         Defect(AVAILABILITY, "all members have started"),
         "Remove the obstacle that the note names.",
+        former_id="blocked-start",
     ),
     "ansible-roles": NoteType(
         "The settings come from an inventory and from the defaults of its Ansible project.",
@@ -57,7 +58,11 @@ NOTES = {
     ),
     "compose-hosts": NoteType(
         "Each Compose service counts as a host, although the services may share one machine.",
-        Conditional(AVAILABILITY, "the containers fail independently"),
+        Conditional(
+            AVAILABILITY,
+            "the containers fail independently (a shared machine is a single point of failure)",
+            is_often_false=True,
+        ),
         "In production, run each member on its own machine.",
     ),
     "shared-address": NoteType(

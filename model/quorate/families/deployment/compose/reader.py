@@ -199,7 +199,7 @@ def note_separate_hosts(place: Place, reading: Reading) -> None:
         "each service is treated as a separate host; if they share one machine, as is "
         "likely, that machine is a single point of failure"
     )
-    reading.note(NoteKind.WARNING, place, text, id="compose-hosts")
+    reading.note(NoteKind.ASSUMED, place, text, id="compose-hosts")
 
 
 def _scheduling(members: Sequence[Service], reading: Reading) -> Scheduling | None:
