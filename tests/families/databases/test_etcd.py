@@ -199,7 +199,7 @@ def test_force_new_cluster_is_found_in_variables_and_arguments(load, files):
         (swapped(CONFIGURED, "2380", "2390", "h2/etcd.env"), "port or protocol"),
         (added(swapped(CONFIGURED, "http:", "https:"), "ETCD_CERT_FILE=a", ".env"), "key-file"),
         (CONFIGURED | {"h1/etcd.service": "ExecStart=/bin/etcd $MORE"}, "from a variable"),
-        (added(CONFIGURED, "ETCD_QUOTA_BACKEND_BYTES=8000", ".env"), "below 1 MB"),
+        (added(CONFIGURED, "ETCD_QUOTA_BACKEND_BYTES=8000", ".env"), "refuses every write"),
         (swapped(CONFIGURED, "2380\nETCD_INITIAL", "2390\nETCD_INITIAL"), "port or protocol"),
         (swapped(CONFIGURED, "0.0.0.0:2379", "0.0.0.0:2389"), "port or protocol"),
         (health(False, False, False), "no etcd endpoint"),

@@ -3,7 +3,7 @@
 import pytest
 
 from benchmarks.databases import member_list, patroni_files
-from tests.families.databases.inputs import added, listing, notes, swapped, unknown
+from tests.families.databases.inputs import added, conditions, listing, notes, swapped, unknown
 from tests.families.databases.test_patroni_settings import RULE, changed, parameter
 from tests.oracles.database_files import ETCD, PATRONI
 
@@ -50,6 +50,9 @@ def altered(line):
     ("form", "start", "bad", "good", "note_id"),
     [
         (etcd, "quota-backend-bytes: ", "8GB", "8589934592", REJECTED),
+        (etcd, "quota-backend-bytes: ", "8e9", "8.589934592e+09", REJECTED),
+        (shared, "ttl: ", "3e1", "3.0e+1", REJECTED),
+        (etcd, "election-timeout: ", "0o1758", "0o1750", REJECTED),
         (etcd, "initial-cluster-state: ", "New", "new", REJECTED),
         (etcd, "listen-peer-urls: ", "192.0.2.12:2380", "http://0.0.0.0:2380", REJECTED),
         (etcd, "listen-peer-urls: http://", "cp2:2380", "[::]:2380", REJECTED),
@@ -214,3 +217,16 @@ def test_an_unstarted_member_can_be_started(load):
     )
     sizes = [len(edit.config.programs["etcd"]) for edit in loaded.family.edits(loaded.config)]
     assert sizes == [3, 2]
+
+
+def test_an_export_may_have_left_out_socket_reuse_port(load):
+    files = etcd(f"{CLIENTS}0.0.0.0:2379")
+    loaded = load({name.replace("etcd.yml", "etcd-1.yml"): text for name, text in files.items()})
+    assert not loaded.defects
+    assert "socket-reuse-port" in unknown(loaded)
+
+
+@pytest.mark.parametrize("key", ["quota-backend-bytes", "max-request-bytes"])
+def test_a_limit_below_the_default_is_a_condition(load, key):
+    assert f"below 40,000 bytes ({key})" in conditions(load(etcd(f"{key}: 40000")))
+    assert key not in conditions(load(etcd(f"{key}: {2**31}")))

@@ -4,6 +4,9 @@ import pytest
 
 import quorate
 from quorate.checker.results import Mark
+from quorate.errors import InputError, Place
+from quorate.families.sentinel.readers.commands import commands_of
+from quorate.families.sentinel.readers.setups import Setup
 from tests.families.databases.inputs import added, conditions, objections
 
 pytestmark = pytest.mark.usefixtures("without_fixes")
@@ -84,15 +87,44 @@ def test_the_tutorial_fails_because_it_has_one_host(verdict):
         ("replica-announce-ip 192.0.2.9:6379", "is not a host"),
         ("protected-mode yes\nappenddirname aof", "since Redis 7, protected-mode"),
         ('rename-command KEYS ""\nrename-command keys ""', "renamed twice"),
-        ('rename-command FLUSHAL ""', "flushall seems to be misspelled"),
-        ("user app on >a +@all -@dangerus", "@dangerous seems to be misspelled"),
-        ('user app on >a +@all -hkeys -set -xread -@json\nrename-command KEYS ""', ""),
+        ('rename-command HGETAL ""', "Redis seems to lack"),
+        *(
+            (f"user app on >a {rule}", "rule 3 names")
+            for rule in (
+                "-@dangerus",
+                "+zad",
+                "+config|gett",
+                "-select|0",
+                '"(~a +gett)"',
+                "-@json",
+            )
+        ),
+        ('user app on ">a -b" +@all -HKEYS +select|0 (~a +config|get) "(+get ~b)"', ""),
+        ('rename-command KEYS k\nrename-command k ""\nuser app +keys', ""),
     ],
 )
 def test_a_slip_in_an_example_prevents_a_pass(load, lines, expected):
     found = objections(load(added(example(2), lines, "h2/redis.conf")))
     assert expected in found
     assert bool(found) == bool(expected)
+
+
+def test_a_sentinel_lacks_the_commands_of_a_server(load):
+    for rule, is_unknown in (("+get", True), ("+sentinel|masters", False)):
+        files = added(example(2), f"user app on >a {rule}", "sentinel.conf")
+        assert ("Sentinel seems to lack" in objections(load(files))) is is_unknown
+
+
+@pytest.mark.parametrize("version", [(), (6,), (6, 0, 9), (6, 2), (9,)])
+def test_an_old_server_lacks_newer_commands(version):
+    setup = Setup([], Place("redis.conf"), "", version=version)
+    assert ("getdel" in commands_of(setup)) is (version != (6, 0, 9))
+
+
+@pytest.mark.parametrize("value", [r'"\x6eo"', "__aof__", "%(aof)s"])
+def test_a_value_that_quorate_cannot_read_is_no_defect(load, value):
+    with pytest.raises(InputError, match="appendonly needs yes or no"):
+        load(added(example(2), f"appendonly {value}", "redis.conf"))
 
 
 def test_a_defect_lists_every_file_that_has_it(load):

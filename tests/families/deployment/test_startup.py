@@ -40,7 +40,7 @@ def compose(line):
         (changed("host replication", 'host "replication"'), "not let db1 replicate"),
         (patroni("basebackup: {waldir: /dev/shm/wal}"), "in memory"),
         (changed("bootstrap:", "bootstrap:\n  initdb: [waldir: /mnt/RAM-disk]"), "in memory"),
-        (added(EXAMPLE, "max-request-bytes: 10", "etcd.yml"), "below 1 kB"),
+        (added(EXAMPLE, "max-request-bytes: 10", "etcd.yml"), "refuses every write"),
         (
             swapped(EXAMPLE, "n-peer-urls: http://192.0.2.12", "n-peer-urls: http://LOCALHOST"),
             "invalid value",

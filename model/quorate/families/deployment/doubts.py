@@ -1,6 +1,5 @@
 """Collects a reader's notes, its conditions and the settings that it cannot model."""
 
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import TypeAlias
@@ -10,7 +9,7 @@ from quorate.errors import Place
 from quorate.families.deployment.records import readable
 from quorate.families.deployment.storage import is_in_memory
 from quorate.families.deployment.value_types import COUNT, FLAG, POSITIVE
-from quorate.families.deployment.values import Value
+from quorate.families.deployment.values import Value, has_placeholder
 from quorate.families.kit.settings import Cause, Condition, SettingsTable, Unmodelled, unmodelled
 from quorate.text import written
 
@@ -25,8 +24,6 @@ DATA: Claims = ("no-lost-write", "no-loss-on-restart")
 """The durability properties. A setting that affects only these leaves refutations valid."""
 WRITES: Claims = (*SURVIVAL, *DATA, "no-dual-activity", "no-dual-activity-if-patroni-dies")
 """All properties that depend on more than the leader election."""
-
-_VARIABLE = re.compile(r"[$<{%]|__|[A-Z]_[A-Z]")
 
 SUBFOLDERS = "put each host's files in a separate subfolder"
 
@@ -120,7 +117,8 @@ class Doubts:
             if not value or value_type.read(name, text, value.place, notes.append) is not None:
                 continue
             names.append(name)
-            if _VARIABLE.search(text):
+            # Pipelines often replace a word such as REPLICA_COUNT in a manifest.
+            if has_placeholder(text) or (text.isupper() and "_" in text):
                 self.unknown(ALL, value.place, f"{name} has a variable; fill it in")
             else:
                 self.add_note(notes[0])

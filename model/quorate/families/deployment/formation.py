@@ -28,7 +28,10 @@ def awaited_program(probe: str, programs: Collection[str]) -> str:
 def note_blocked_start(
     doubts: Doubts, place: Place, text: str, *, is_certain: bool = False
 ) -> None:
-    """Report an obstacle, whose `text` ends with the remedy. A certain obstacle is a failure."""
+    """Report why a member may not start, in a `text` that ends with the remedy.
+
+    Unlike in `Reading.obstacle`, a doubt is also a note, so that users can accept it.
+    """
     if is_certain:
         doubts.note(NoteKind.WARNING, place, text, id="broken-deployment")
     else:

@@ -22,10 +22,14 @@ _BARS, _BORDERS = "|│", "+┌├└"
 LOGIN = r"[^/,:=@\s]{0,99}:(?!//|\d+[/'\"]?,).{0,500}?@(?=[^@,]*(?::\d+[^@,]*,|$))"
 """A user and a password in a list of URLs. The password may contain commas and at signs."""
 
-_TEMPLATE = re.compile(r"[${`<\\]|%[A-Za-z(]|__|@@|(?:^|//)[A-Z]++_[A-Z_0-9]++:|[;&]$")
-"""The signs of a variable, a placeholder or shell syntax, which the program never sees."""
-
 _T = TypeVar("_T")
+
+
+def has_placeholder(text: str) -> bool:
+    """Whether a value has a variable, a placeholder or shell syntax that the program never sees."""
+    return bool(
+        re.search(r"[${`<\\]|%[A-Za-z(]|__|@@|^@\w++@$|(?:^|//)[A-Z]++_[A-Z_0-9]++:|[;&]$", text)
+    )
 
 
 class Addresses(ValueType[str]):
@@ -79,7 +83,7 @@ class Value:
     @property
     def is_literal(self) -> bool:
         """Whether the value is given, and contains no variable or placeholder."""
-        return bool(self.text) and not _TEMPLATE.search(self.text)
+        return bool(self.text) and not has_placeholder(self.text)
 
     def parsed(self, name: str, value_type: ValueType[Any]) -> "Value":
         """Return the value that the program uses, which is absent if the program rejects it.
@@ -92,7 +96,7 @@ class Value:
             return self
         notes: list[Note] = []
         data = value_type.read(name, text, self.place, notes.append)
-        if notes and _TEMPLATE.search(text):
+        if notes and has_placeholder(text):
             return self
         if isinstance(value_type, Addresses) or isinstance(self.data, list):
             data = self.data

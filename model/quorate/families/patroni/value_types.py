@@ -40,6 +40,8 @@ def _milliseconds(text: str) -> int:
 
 
 def _seconds(text: str) -> int:
+    if re.fullmatch(r"-?[0-9]{1,18}\.[0-9]*[eE][-+][0-9]{1,2}", text):  # A float in YAML 1.1.
+        return int(float(text))
     return int(re.sub(r"\.[0-9]*$", "", text))
 
 

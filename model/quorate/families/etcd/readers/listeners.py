@@ -14,7 +14,11 @@ from quorate.families.kit.runs import named
 from quorate.families.kit.timers import Duration, Inequality
 
 _LONGEST_ELECTION = Duration("the maximum", 50)
-_EMPTY_DATABASE_BYTES = 16384
+_LIMITS = (
+    ("quota-backend-bytes", "database", 20480, 2 * 2**30),
+    ("max-request-bytes", "largest request", 16, 3 * 2**19),
+)
+"""Each option with what it limits, a value at which every write fails, and its default (E10)."""
 _RESTRICTIONS = re.compile(r".*(crl-file|allowed-.*)|cipher-suites|tls-max-version")
 
 
@@ -179,7 +183,9 @@ def _check_ports(reading: Reading, setup: Setup) -> None:
         if first == key:
             reason = f"etcd does not start if {key} has a wildcard and another address on one port"
             remedy = "remove one of them"
-        may_share = options["socket-reuse-port"].text not in {"", "false"}
+        if may_share := setup.may_share_ports:
+            reason = f"{key} overlaps with another listener, which needs socket-reuse-port"
+            remedy = "give each listener its own address or port"
         is_certain = setup.is_certain(first) and setup.is_certain(key) and not may_share
         place = (options[key] or options[first]).place
         reading.obstacle(place, reason, remedy, id="cannot-start", is_certain=is_certain)
@@ -187,13 +193,13 @@ def _check_ports(reading: Reading, setup: Setup) -> None:
 
 
 def _check_limits(reading: Reading, setup: Setup) -> None:
-    if 0 < (quota := number(setup, "quota-backend-bytes")) < 1_000_000:
-        reason = "quota-backend-bytes is below 1 MB, and etcd refuses writes once it is exceeded"
-        place, is_full = setup.options["quota-backend-bytes"].place, quota < _EMPTY_DATABASE_BYTES
-        reading.obstacle(place, reason, "raise it", id="cannot-start", is_certain=is_full)
-    if 0 < number(setup, "max-request-bytes") < 1000:
-        reason = "max-request-bytes is below 1 kB, and etcd refuses any larger write"
-        reading.unknown(SURVIVAL, setup.options["max-request-bytes"].place, reason)
+    for key, what, too_small, default in _LIMITS:
+        if 0 < (limit := number(setup, key)) <= too_small:
+            reason = f"{key} is so low that etcd refuses every write"
+            remedy = "raise it, or remove it to use the default"
+            reading.defect(setup.options[key].place, reason, remedy, id="cannot-start")
+        elif 0 < limit < default:
+            reading.condition(SURVIVAL, f"etcd's {what} stays below {limit:,} bytes ({key})")
 
 
 def number(setup: Setup, option: str) -> int:

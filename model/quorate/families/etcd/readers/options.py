@@ -23,6 +23,7 @@ from quorate.families.etcd.readers.outputs import Listed
 from quorate.families.etcd.settings import SETTINGS, SWITCHES, type_of
 from quorate.families.etcd.value_types import DURATION, SWITCH, YAML_SWITCH
 from quorate.families.kit.settings import Version
+from quorate.families.kit.value_types import TEXT
 
 _COMMAND = re.compile(r"ExecStart=|(?:exec )?(?:\S*/)?etcd\s")
 _VARIABLE = re.compile(r"\$(?:\{(\w+)\}|\((\w+)\)|(\w+))")
@@ -42,6 +43,7 @@ class Setup:
     version: Version = ()
     has_unseen_variables: bool = False
     """Whether an image, or an EnvironmentFile that was not supplied, may set further options."""
+    is_export: bool = False
 
     @property
     def first_members(self) -> list[Listed]:
@@ -74,6 +76,13 @@ class Setup:
         return _split(str(self.values(name)[0]))
 
     @property
+    def may_share_ports(self) -> bool:
+        """Whether socket-reuse-port may be on. An export leaves that option out (E18)."""
+        if option := self.options["socket-reuse-port"]:
+            return option.text.lower() not in {"", "false", "f", "0"}
+        return self.is_export and not (3, 0) <= self.version < (3, 5)
+
+    @property
     def is_complete(self) -> bool:
         """Whether absent options have their defaults. A drop-in file names no addresses."""
         has_urls = any(name.endswith("-urls") for name in self.options.entries)
@@ -98,12 +107,12 @@ def read_setups(reading: Reading) -> Iterator[Setup]:
     for file in files:
         beside = [other for other in files if other.home == file.home and other is not file]
         version = versions.get(file.home, ())
+        is_export = bool(re.fullmatch(r"etcd-[0-9]+\.(env|yml)", file.path.name))
         if file.kind == "etcd yaml":
             options = _from_yaml(file)
         elif file.kind == "etcd manifest":
             options = _parsed(_from_manifest(reading, file), "flags")
         else:
-            is_export = re.fullmatch(r"etcd-[0-9]+\.env", file.path.name)
             options = _parsed(
                 _from_unit(reading, file, beside, version), "generated" if is_export else "flags"
             )
@@ -113,7 +122,7 @@ def read_setups(reading: Reading) -> Iterator[Setup]:
         )
         reading.assembly.stores(process, options["data-dir"].text)
         has_unseen = "envFrom" in file.text or ("EnvironmentFile" in file.text and not beside)
-        yield Setup(options, process, file.kind, version, has_unseen)
+        yield Setup(options, process, file.kind, version, has_unseen, is_export)
 
 
 def _of_instance(reading: Reading, instance: Instance) -> Setup:
@@ -172,7 +181,7 @@ def _parsed(options: Value, syntax: Literal["flags", "yaml", "generated"]) -> Va
             continue
         is_yaml_switch = syntax != "flags" and type_of(name) is SWITCH
         value = given
-        if syntax != "flags" and re.fullmatch(r"[0-9]{1,18}\.0+", str(given.data)):
+        if syntax != "flags" and type_of(name) is not TEXT and _is_whole_float(str(given.data)):
             value = replace(given, data=int(float(given.data)))
         parsed[name] = value.parsed(name, YAML_SWITCH if is_yaml_switch else type_of(name))
         if syntax == "yaml" and (remedy := _wrong_quotes(name, value, parsed[name])):
@@ -182,12 +191,18 @@ def _parsed(options: Value, syntax: Literal["flags", "yaml", "generated"]) -> Va
     return replace(options, data=parsed)
 
 
+def _is_whole_float(text: str) -> bool:
+    """Whether this is a YAML float such as 8.0e+09, which etcd accepts as an integer."""
+    is_float = re.fullmatch(r"[0-9]{1,18}(?=[.eE])(\.[0-9]+)?([eE][-+][0-9]{1,2})?", text)
+    return bool(is_float) and float(text).is_integer()
+
+
 def _wrong_quotes(name: str, given: Value, parsed: Value) -> str:
     """Return the remedy for a value of the wrong YAML type, or an empty string."""
     if isinstance(given.data, int) and name in _YAML_STRINGS:
         return "put the value in quotes"
-    # Unlike PyYAML, etcd's parser reads a plain y or n as a boolean.
-    is_string = isinstance(given.data, str) and given.data.lower() not in {"y", "n"}
+    # Unlike PyYAML, etcd's parser reads a plain y or n as a boolean, and 0o17 as a number.
+    is_string = isinstance(given.data, str) and not re.fullmatch("(?i)[yn]|0o[0-7]+", given.data)
     return "remove the quotes" if is_string and isinstance(parsed.data, int) else ""
 
 

@@ -8,6 +8,7 @@ from quorate.families.deployment.reading import ALL, SURVIVAL, Reading
 _VARIABLE = re.compile(
     r"\$[{(]|(?:^|[ >#])\$\w|\{[{%]|<%|<[\w -]+>|[%@{]\w+[%@}]|\b_*[A-Z]+_[A-Z_]"
 )
+"""This is narrower than `has_placeholder`, because valid ACL rules contain <, % and __."""
 
 
 def has_variable(*words: str) -> bool:
@@ -25,8 +26,7 @@ def shows_all_settings(reading: Reading) -> bool:
 def report(
     reading: Reading, place: Place, problem: str, remedy: str, *, id: str, is_certain: bool = True
 ) -> None:
-    if is_certain and shows_all_settings(reading):
-        reading.defect(place, problem, remedy, id=id)
-    else:
-        claims = SURVIVAL if id in {"masterauth", "denied-command"} else ALL
-        reading.unknown(claims, place, f"{problem}; {remedy}")
+    """Report an obstacle, which is not certain if unseen settings may override its directive."""
+    claims = SURVIVAL if id in {"masterauth", "denied-command"} else ALL
+    is_certain = is_certain and shows_all_settings(reading)
+    reading.obstacle(place, problem, remedy, id=id, is_certain=is_certain, claims=claims)

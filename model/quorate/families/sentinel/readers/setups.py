@@ -14,7 +14,7 @@ from quorate.families.deployment.export import export_command
 from quorate.families.deployment.reading import ALL, Reading, Text
 from quorate.families.deployment.records import Instance, volume_at
 from quorate.families.deployment.storage import is_in_memory
-from quorate.families.deployment.values import Value, lines_of, words_of
+from quorate.families.deployment.values import Value, has_placeholder, lines_of, words_of
 from quorate.families.kit.runs import named
 from quorate.families.kit.settings import Harmless, Version
 from quorate.families.sentinel.readers.defects import has_variable, report, shows_all_settings
@@ -205,7 +205,8 @@ def parsed(directive: Directive, reading: Reading) -> Directive:
     text = " ".join("".join(word.split()) if name == "user" else word for word in words)
     with suppress(ValueError):
         return replace(directive, parsed=value_type.parse(text))
-    if has_variable(text):
+    # A trailing semicolon reaches Redis, since no shell reads its files.
+    if has_variable(text) or (name != "user" and has_placeholder(text.rstrip(";&"))):
         return directive
     with suppress(ValueError):
         value_type.parse(fallback := as_sentinel_reads(name, text))

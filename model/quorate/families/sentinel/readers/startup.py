@@ -3,12 +3,12 @@
 import re
 from collections import Counter
 from collections.abc import Iterator
-from difflib import get_close_matches
 from itertools import chain
 from typing import NamedTuple
 
 from quorate.errors import Place
 from quorate.families.deployment.reading import SURVIVAL, Reading
+from quorate.families.sentinel.readers.commands import commands_of, is_known_rule
 from quorate.families.sentinel.readers.defects import has_variable, report
 from quorate.families.sentinel.readers.setups import Directive, Setup
 from quorate.families.sentinel.readers.versions import VersionNeeds
@@ -53,14 +53,6 @@ _VALUES = {
     **dict.fromkeys(_SWITCHES.split(), ("yes|no", "yes or no")),
 }
 """The values of some directives that the model ignores."""
-
-_COMMON_NAMES = (
-    "@all @admin @dangerous @read @write @keyspace @string @list @set @sortedset @hash @bitmap "
-    "@hyperloglog @geo @stream @pubsub @fast @slow @blocking @connection @transaction @scripting "
-    "flushall flushdb shutdown config debug keys client slaveof replicaof"
-)
-"""The ACL categories, and the commands that people often restrict."""
-_MOST_NAMES = 1000
 
 
 class _Mistake(NamedTuple):
@@ -133,22 +125,30 @@ def _tls_mistakes(setup: Setup) -> Iterator[_Mistake]:
 
 
 def _command_mistakes(setup: Setup) -> Iterator[_Mistake]:
-    """Find misspelled commands and ACL categories. A module may add a name, so none is certain."""
-    gone = set[str]()
+    """Find unknown commands and ACL categories, which an image's modules may still add (V29)."""
+    original = commands_of(setup)
+    current, gone = {*original}, set[str]()
+    program = "Sentinel" if setup.is_sentinel else "Redis"
+    remedy = "correct the name, unless a module or another version provides it"
     for line in setup.every("rename-command"):
-        if (command := line[0].text.lower()) in gone:
+        old, new = line[0].text.lower(), line[1].text.lower()
+        if old in gone:
             yield _Mistake(line.place, "a command is renamed twice", "remove this line")
-        gone = (gone | {command}) - {line[1].text.lower()}
-    named = [(line[0].text, line.place) for line in setup.every("rename-command")]
+        elif old not in current:
+            problem = f"rename-command names a command that {program} seems to lack"
+            yield _Mistake(line.place, problem, remedy, is_certain=False)
+        current.add(new)
+        gone = (gone | {old}) - {new}
     for line in setup.every("user"):
-        rules = (rule.strip("()") for rule in line.arguments[1:])
-        named += ((rule[1:], line.place) for rule in rules if rule.startswith(("+", "-")))
-    for text, place in named[:_MOST_NAMES]:
-        name = text.lower().partition("|")[0][:40]
-        known = [own for own in _COMMON_NAMES.split() if own[0] == name[:1]]
-        if name not in known and (meant := get_close_matches(name, known, cutoff=0.85)):
-            problem = f"{meant[0]} seems to be misspelled"
-            yield _Mistake(place, problem, "correct it", is_certain=False)
+        for number, text in enumerate(map(str.lower, line.arguments[1:]), 1):
+            rules = text.strip("()").split() if text.startswith("(") else [text.rstrip(")")]
+            if any(r.startswith(("+", "-")) and not is_known_rule(r, original) for r in rules):
+                problem = (
+                    f"this user's rule {number} names a command or category that {program} "
+                    "seems to lack"
+                )
+                yield _Mistake(line.place, problem, remedy, is_certain=False)
+                break
 
 
 def _has_surplus(directive: Directive) -> bool:
@@ -163,7 +163,7 @@ def check_limits(reading: Reading, setup: Setup, group: str, connections: int) -
         "maxmemory": 2 * 2**20,
         "repl-timeout": setup.number("repl-ping-replica-period"),
         "sentinel.failover-timeout": 999,
-        "sentinel.down-after-milliseconds": 99,  # A sentinel's timer fires about every 100 ms.
+        "sentinel.down-after-milliseconds": 99,
     }
     for name, bound in bounds.items():
         line = setup.last(name, group) if name in ABOUT_A_MASTER else setup.last(name)
