@@ -8,6 +8,8 @@ from math import inf
 import pytest
 
 import quorate as q
+from quorate.spec.history_summaries import Summaries
+from quorate.spec.instance import SpecInstance
 from tests.spec_examples import FOLDER
 
 
@@ -66,6 +68,7 @@ def is_sequential(order):
 @pytest.mark.slow
 def test_the_checker_agrees_with_brute_force():
     rng, verdicts = random.Random(1), Counter()
+    summaries, by_summary = Summaries.of(SpecInstance(Recorder)), {}
     for _ in range(2000):
         recorder, operations = generated(rng)
         expected = any(
@@ -75,6 +78,9 @@ def test_the_checker_agrees_with_brute_force():
         )
         assert recorder.linearizable() == expected, recorder.history
         verdicts[expected] += 1
+        summary = summaries.summarised(vars(recorder))["history"]
+        assert by_summary.setdefault(summary, expected) == expected
+    assert len(by_summary) < 1000
     assert min(verdicts[True], verdicts[False]) > 400
 
 

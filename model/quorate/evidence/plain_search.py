@@ -2,12 +2,13 @@
 
 import math
 import time
-from collections.abc import Iterator, Sequence
-from functools import cached_property, partial
+from collections.abc import Hashable, Iterator, Sequence
+from functools import cached_property
 
 from quorate.errors import EvidenceError
 from quorate.evidence import spec_replay
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
+from quorate.spec.history_summaries import Summaries
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecState
 from quorate.spec.language import LIVENESS, Role
@@ -20,8 +21,12 @@ class PlainSearch:
     differ in their order are different."""
 
     def __init__(self, instance: SpecInstance, *, keeps_order: bool = False) -> None:
-        self._key = partial(exact, keeps_order=keeps_order)
+        self._keeps_order, self._summaries = keeps_order, Summaries.of(instance)
         self._python, self._until = Interpreter(instance), math.inf
+
+    def _key(self, state: SpecState) -> Hashable:
+        compared = self._summaries.summarised(state) if self._summaries else state
+        return exact(compared, keeps_order=self._keeps_order)
 
     def _may_go_on(self) -> bool:
         return time.process_time() < self._until

@@ -86,9 +86,14 @@ class History(Spec):
     @sometimes
     def some_call_returns(self) -> bool:
         """A call returns a result to compare, so linearizability does not hold vacuously."""
-        queries = _methods_with_results(self._sequential)
         returned = (o for o in operations_in(self.history) if o.end is not None)
-        return any(not queries or o.call.method in queries for o in returned)
+        return any(is_compared(self._sequential, o.call.method) for o in returned)
+
+
+def is_compared(sequential: type, method: str) -> bool:
+    """Whether a return from this method satisfies `some_call_returns`."""
+    queries = _methods_with_results(sequential)
+    return not queries or method in queries
 
 
 def _methods(sequential: type) -> list[str]:

@@ -19,6 +19,8 @@ from quorate.errors import EvidenceError, InputError
 from quorate.evidence import spec_replay
 from quorate.spec.choices import parameters_in, picks_in, sort_key
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER, states_of
+from quorate.spec.history import HISTORY, History
+from quorate.spec.history_summaries import Summaries, reader_of_history
 from quorate.spec.instance import MISSING, SpecInstance, place_of
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecStep
 from quorate.spec.language import LIVENESS, OrderedSort, Role
@@ -174,8 +176,12 @@ class PythonModel:
         """Raises `EvidenceError` unless the trace is valid evidence for the named property."""
         python, run = Interpreter(self._instance_for(trace)), self.run(trace)
         states, methods = states_of(run), {m.name: m for m in python.instance.methods}
-        if run.loop_start is not None and states[run.loop_start] != states[-1]:
-            raise EvidenceError("its loop does not return to its beginning")
+        if run.loop_start is not None:
+            first, last = states[run.loop_start], states[-1]
+            if summaries := Summaries.of(python.instance):
+                first, last = summaries.summarised(first), summaries.summarised(last)
+            if first != last:
+                raise EvidenceError("its loop does not return to its beginning")
         if name == NO_ERRORS:
             spec_replay.confirm_error_ahead(python, run)
         elif name == NO_DEADLOCK:
@@ -365,6 +371,10 @@ class PythonChecker:
         name, values = search.growing()
         depth = number_of(max(0, search.depth - 1), "step")
         remedy = "bound it or use smaller sizes" if self.model.instance.sorts else "bound it"
+        if name == HISTORY and issubclass(self.model.instance.spec, History):
+            remedy = "use fewer clients, calls or values"
+            if reader := reader_of_history(self.model.instance):
+                remedy += f" (whole histories are kept, because {reader} may read them)"
         return (
             f"{self._why_stopped}, having covered {states} and all traces of up to {depth}; "
             f"{name} varies most, with {values:,} values in the latest states, so {remedy}"

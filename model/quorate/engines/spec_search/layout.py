@@ -12,6 +12,8 @@ from typing import Any, TypeAlias
 
 from quorate.engines.spec_search.values import Maker, Unsupported, check_unshared, in_fixed_order
 from quorate.errors import InputError
+from quorate.spec.history import HISTORY
+from quorate.spec.history_summaries import Summaries
 from quorate.spec.instance import Attribute, SpecInstance, place_of
 from quorate.spec.interpreter import SpecState
 from quorate.spec.language import Each
@@ -53,7 +55,11 @@ class Split:
 
 
 class Layout:
-    """The fields of a spec's states. The attributes in `whole` are not split."""
+    """The fields of a spec's states. The attributes in `whole` are not split.
+
+    Unless the history of a `q.History` is in `whole`, the first history with each summary stands
+    for all the others. A decoded state may therefore have the history of another trace.
+    """
 
     def __init__(self, instance: SpecInstance, maker: Maker, whole: Collection[str]) -> None:
         self._instance, self._maker, self._numbering = instance, maker, maker.numbering
@@ -71,6 +77,9 @@ class Layout:
         for attribute in instance.attributes:
             if attribute.name not in whole:
                 self._split(attribute)
+        self._summaries = None if HISTORY in whole else Summaries.of(instance)
+        self._history = self.fields[HISTORY] if self._summaries else None
+        self._first_with_summary: dict[int, int] = {}
 
     def _new_field(self) -> int:
         self.masks.append(0)
@@ -113,6 +122,8 @@ class Layout:
     def pattern(self, field: int, number: int) -> int:
         """Return the bits that stand for a value in a field."""
         patterns = self._patterns[field]
+        if field == self._history:
+            number = self._equivalent_history(number)
         if number not in patterns:
             if split := self._always_absent.pop(field, None):
                 self._note_stored(split, field)
@@ -126,6 +137,12 @@ class Layout:
             patterns[number] = ((last | ~mask) + 1) & mask  # The carry skips other fields' bits.
             self.numbers[field][patterns[number]] = number
         return patterns[number]
+
+    def _equivalent_history(self, number: int) -> int:
+        assert self._summaries
+        entries = self._numbering.keys[number][2]
+        summary = self._summaries.number(zip(entries, map(self._maker.make, entries), strict=True))
+        return number if summary is None else self._first_with_summary.setdefault(summary, number)
 
     def field_of(self, split: Split, key: Any) -> int:
         """Return the field of a key, adding one if the key is new."""

@@ -16,6 +16,7 @@ from quorate.engines.spec_search.rules import Finding, Rules, Step
 from quorate.engines.spec_search.symmetry import Orbits
 from quorate.engines.spec_search.trees import CallTree
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
+from quorate.spec.history import HISTORY, History
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments
 from quorate.spec.language import LIVENESS, Each, Role
@@ -78,6 +79,8 @@ class Search:
             if used & {EVERY, attribute.name}
             and not (is_compiled and isinstance(attribute.start, Each))
         }
+        if EVERY_STATE in wanted and issubclass(instance.spec, History):
+            self._whole.add(HISTORY)  # A graph shows each state with its own history.
         self._keeps_order = False
         self._may_go_on: Callable[[], bool] = lambda: True
         self._begin()

@@ -1,0 +1,178 @@
+"""A search merges two histories only if no later call can tell them apart."""
+
+import itertools
+import random
+from collections import OrderedDict
+
+import pytest
+
+import quorate as q
+from quorate.spec.history_summaries import Summaries
+from quorate.spec.instance import SpecInstance
+from quorate.spec.linearizability import Abandon, Invoke, Respond, linearization
+from quorate.spec.order import watch
+
+FIRST, SECOND = object(), object()
+
+
+class Register:
+    value = 0
+
+    def put(self, value):
+        self.value = value
+
+    def get(self):
+        return self.value
+
+
+class Slots:
+    __slots__ = ("value",)
+    put, get = Register.put, Register.get
+
+
+class Types(Register):
+    def put(self, value):
+        self.value = (1, True)[value]
+
+    def get(self):
+        return self.value is True
+
+
+class Sentinels(Register):
+    def put(self, value):
+        self.value = (FIRST, SECOND)[value]
+
+    def get(self):
+        return self.value is SECOND
+
+
+class Aliases:
+    def put(self, value):
+        self.left = []
+        self.right = self.left if value else []
+
+    def get(self):
+        return self.left is self.right
+
+
+class KeyOrder:
+    def put(self, value):
+        self.keys = OrderedDict.fromkeys([value, 1 - value])
+
+    def get(self):
+        return next(iter(self.keys))
+
+
+class Closure:
+    def put(self, value):
+        self.get = lambda: value
+
+
+class Iterator:
+    def put(self, value):
+        self.values = itertools.repeat(value)
+
+
+class AnyItem:
+    def put(self, value):
+        self.value = next(iter({value, 5}))
+
+
+def summariser(sequential):
+    class Spec(q.History, sequential=sequential):
+        pass
+
+    watch(instance := SpecInstance(Spec))
+    summaries = Summaries.of(instance)
+    return lambda history: summaries.summarised({"history": history})["history"]
+
+
+def puts(*values):
+    return tuple(e for value in values for e in (Invoke("a", "put", (value,)), Respond("a", None)))
+
+
+@pytest.mark.parametrize("sequential", [Register, Slots, Types, Sentinels, Aliases, KeyOrder])
+def test_only_the_state_of_the_object_counts(sequential):
+    summary = summariser(sequential)
+    assert summary(puts(0)) != summary(puts(1)) == summary(puts(0, 1))
+
+
+@pytest.mark.parametrize("sequential", [Closure, Iterator, AnyItem])
+def test_hidden_or_arbitrary_state_is_never_merged(sequential):
+    summary = summariser(sequential)
+    assert len({summary(puts(0)), summary(puts(1)), summary(puts(0, 1))}) == 3
+
+
+def test_the_first_history_with_a_summary_can_stand_for_all_others():
+    rng, summary, firsts, merged = random.Random(1), summariser(Register), {}, 0
+    for _ in range(80):
+        whole, kept, pending, is_valid = (), (), {}, True
+        while is_valid and len(whole) < 16:
+            client, value = rng.randrange(3), rng.randrange(2)
+            if call := pending.pop(client, None):
+                entry = Respond(client, value if call.method == "get" else None)
+                entry = Abandon(client) if rng.random() < 0.1 else entry
+            else:
+                entry = Invoke(client, *rng.choice([("put", (value,)), ("get", ())]))
+                pending[client] = entry
+            whole, kept = (*whole, entry), (*kept, entry)
+            kept = firsts.setdefault(summary(kept), kept)
+            is_valid = linearization(Register, whole) is not None
+            assert (linearization(Register, kept) is not None) == is_valid, whole
+            merged += len(kept) < len(whole)
+    assert merged > 150
+
+
+def test_a_long_history_with_many_orders_is_refuted():
+    both = (
+        Invoke("a", "put", (1,)),
+        Invoke("b", "put", (2,)),
+        Respond("a", None),
+        Respond("b", None),
+    )
+    history = (*both * 40, Invoke("a", "get", ()))
+    assert linearization(Register, (*history, Respond("a", 0))) is None
+    assert len(linearization(Register, (*history, Respond("a", 1)))) == 81
+
+
+ENDLESS = """
+import quorate as q
+
+class Register:
+    value = 0
+    def put(self, value): self.value = value
+    def get(self): return self.value
+
+class Store(q.History, sequential=Register):
+    value: int = 0
+
+    @q.action
+    def put(self):
+        self.value = q.choose([0, 1])
+        self.invoke("a", "put", self.value)
+        self.respond("a")
+
+    @q.action(fair="weak")
+    def get(self):
+        self.invoke("b", "get")
+        self.respond("b", self.value)
+"""
+
+
+def results_of(folder, more):
+    (folder / "store.py").write_text(ENDLESS + more)
+    return {result.title: result for result in q.check(folder / "store.py").results}
+
+
+def test_clients_may_call_forever(tmp_path):
+    results = results_of(
+        tmp_path, "    @q.leads_to\n    def set(self): return True, self.value == 1"
+    )
+    assert (results["linearizable"].verdict, results["set"].verdict) == ("proved", "refuted")
+
+
+@pytest.mark.parametrize("history", ["self.history", "getattr(self, 'his' + 'tory')"])
+def test_a_spec_that_reads_its_history_sees_all_of_it(tmp_path, history):
+    bound = f"    @q.constraint\n    def few(self): return len({history}) < 8\n"
+    results = results_of(tmp_path, f"{bound}    @q.always\n    def short(self): return self.few()")
+    assert len(results["short"].trace.steps) == 4
