@@ -53,6 +53,7 @@ def altered(line):
         (etcd, "quota-backend-bytes: ", "8e9", "8.589934592e+09", REJECTED),
         (shared, "ttl: ", "3e1", "3.0e+1", REJECTED),
         (etcd, "election-timeout: ", "0o1758", "0o1750", REJECTED),
+        (etcd, "quota-backend-bytes: ", "'8e+9'", "8e+9", REJECTED),
         (etcd, "initial-cluster-state: ", "New", "new", REJECTED),
         (etcd, "listen-peer-urls: ", "192.0.2.12:2380", "http://0.0.0.0:2380", REJECTED),
         (etcd, "listen-peer-urls: http://", "cp2:2380", "[::]:2380", REJECTED),

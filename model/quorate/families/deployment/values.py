@@ -47,6 +47,7 @@ class Value:
     place: Place
     problem: Note | None = field(default=None, compare=False, repr=False, kw_only=True)
     """The note about a value that did not have its setting's type."""
+    is_quoted: bool = field(default=False, compare=False, repr=False, kw_only=True)
 
     def __bool__(self) -> bool:
         return self.data is not None
@@ -210,7 +211,7 @@ class _Loader(yaml.SafeLoader):
                 raise InputError(
                     "this value is invalid for its YAML type; put it in quotes", place
                 ) from None
-        return Value(node.value, place)
+        return Value(node.value, place, is_quoted=bool(node.style))
 
 
 def _refuse_deep(depth: int, place: Place) -> None:

@@ -203,7 +203,11 @@ def _wrong_quotes(name: str, given: Value, parsed: Value) -> str:
         return "put the value in quotes"
     # Unlike PyYAML, etcd's parser reads a plain y or n as a boolean, and 0o17 as a number.
     is_string = isinstance(given.data, str) and not re.fullmatch("(?i)[yn]|0o[0-7]+", given.data)
-    return "remove the quotes" if is_string and isinstance(parsed.data, int) else ""
+    return (
+        "remove the quotes"
+        if (is_string or given.is_quoted) and isinstance(parsed.data, int)
+        else ""
+    )
 
 
 def _version(text: str) -> Version:
