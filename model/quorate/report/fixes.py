@@ -56,12 +56,21 @@ class _Option:
 
     def _conditions(self, failing: Mapping[str, Claim]) -> Iterator[str]:
         """Yield what the new proofs assume, except for what another property decides."""
-        changed = replace(self.loaded, config=self.repair.config)
+        changed = self._changed
         for title, claim in failing.items():
             new = self._new_claims.get(title)
             for limit in changed.qualifiers(new) if new else self.loaded.qualifiers(claim):
                 if limit.effect is Effect.CONDITION and not limit.decided_by:
                     yield changed.family.wording(changed.config, escaped(limit.text)).rstrip(".")
+
+    @cached_property
+    def _changed(self) -> Loaded[Any]:
+        """The repaired cluster, with its timers checked again."""
+        loaded, place = self.loaded, Place(self.loaded.source)
+        outdated = {note.id for note in loaded.family.timer_notes(loaded.config, place)}
+        notes = [note for note in loaded.notes if note.id not in outdated]
+        notes += loaded.family.timer_notes(self.repair.config, place)
+        return replace(loaded, config=self.repair.config, notes=tuple(notes))
 
     @cached_property
     def _new_claims(self) -> dict[str, Claim]:

@@ -5,6 +5,7 @@ import re
 import pytest
 
 import quorate
+from quorate.cli import main
 from tests.families.corosync.editing import conf, device
 from tests.families.pacemaker.test_claims import APP, PDU, SPLIT, text
 
@@ -78,3 +79,12 @@ def test_the_lead_in_a_fence_race(tmp_path, *, delays, priority_delay, priority,
     loaded = quorate.load(path)
     (race,) = (claim for claim in loaded.family.claims(loaded.config) if claim.name == SPLIT)
     assert (broken(loaded), bool(race.provided and race.provided.is_chance)) == (ids, is_chance)
+
+
+def test_a_fix_does_not_assume_the_timer_that_it_corrects(tmp_path, capsys):
+    sbd = "SBD_DEVICE=/dev/sdb\nTimeout (watchdog) : 60\nTimeout (msgwait)  : 120"
+    disk = f"{DISK} params pcmk_delay_base=n1:5s"
+    load(tmp_path, sbd, "stonith-timeout=60", disk, quorum="two_node: 1")
+    with pytest.raises(SystemExit):
+        main(["check", str(tmp_path)])
+    assert re.search(r"raise stonith-timeout to \d+ s \(verified\)", capsys.readouterr().out)
