@@ -53,6 +53,9 @@ COROSYNC = {
     (NO_PROOF, CRASH): {
         "rejected-config": TRIO.sub("version: 2", "version: 2\nconsensus: 6"),
         "loopback-link": TRIO.sub(r"ring0_addr: \S+1\n", "ring0_addr: 127.0.1.1\n"),
+        "loopback-beside-names": TRIO.sub(r"(_addr: )\S+(\d)\n", r"\1host\2\n").sub(
+            "ring0_addr: host1", "ring0_addr: 127.0.1.1"
+        ),
         "incomplete-conf": TRIO.sub(r"totem \{[^}]*\}"),
         "slow-qdevice": QDEVICE.sub("model: net", "model: net\ntimeout: 60000"),
         "not-quorate": RUNNING.sub("Yes", "No").sub(" Quorate"),
@@ -105,6 +108,7 @@ PACEMAKER = {
         "broken-fencing": DRBD.sub("ip=192.0.2.101"),
         "cluster-not-ready": DRBD.add("status.txt", IDLE.replace("with", "WITHOUT")),
         "not-started": SCRIPT.sub(" --start"),
+        "pcs-may-refuse": SCRIPT.add("*", "pcs property set no-quorum-policy=Stop"),
         "undefined-host": SCRIPT.add("*", "ssh $HOST pcs resource create app Dummy"),
     },
     (CONDITION, "comes-back-after-crash of nfs"): {
@@ -534,6 +538,7 @@ COMMON = {
     (CONDITION, SITE): {"no-site": STRETCHED.sub('"HV4", site = "West"', '"HV4"')},
     (NO_PROOF, CRASH): {
         "rejected-value": TRIO.sub("version: 2", "version: 2\ntoken: 5s"),
+        "empty-file": CEPH.add("ha-status.txt", ""),
         "other-cluster": CEPH.add(
             "windows.toml", 'nodes = ["A"]\n[quorum]\nmode = "node-majority"'
         ),

@@ -2,10 +2,11 @@
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from quorate.checker.family import Family
+from quorate.checker.family import Family, Loaded
 from quorate.checker.files import MOST_BYTES, first_bytes
 from quorate.checker.installed import default_family, families
 from quorate.checker.notes import Note, NoteKind
@@ -13,6 +14,7 @@ from quorate.checker.settings_files import settings_of
 from quorate.errors import InputError, Place
 from quorate.families import BUILT_ON, RECOGNISERS
 from quorate.families.corosync.recognition import is_backup, texts_in
+from quorate.families.kit.empty_files import empty_files
 from quorate.families.kit.family import ClusterFamily
 from quorate.families.pacemaker.recognition import CIB_FORMS, forms_of
 from quorate.text import enumerated
@@ -51,6 +53,18 @@ def refuse_lone_backup(folder: Path, family: str) -> None:
         if paths and all(map(is_backup, paths)):
             reason = "this backup has no current file beside it; restore its name or remove it"
             raise InputError(reason, Place.of(paths[0]))
+
+
+def with_empty_files(loaded: Loaded[Any], *paths: Path) -> Loaded[Any]:
+    """Add a warning for each empty file in the folders in which a cluster was found."""
+    family, notes = loaded.family.name, [*loaded.notes]
+    # The Proxmox VE reader looks for itself, because it must stay out of the folder priv.
+    if family not in RECOGNISERS or family == "proxmox":
+        return loaded
+    for path in paths:
+        found = empty_files(path, with_hosts=True) if path.is_dir() else empty_files(path.parent)
+        notes += [note for note in found if note not in notes]
+    return replace(loaded, notes=tuple(notes))
 
 
 def other_clusters(folder: Path, checked: str) -> Iterator[Note]:

@@ -62,19 +62,20 @@ def _read(family: Family[Any], file: Path, supplement: AnyPath | None) -> Loaded
 
     folders.refuse_lone_backup(file, family.name)
     loaded = family.read(file, optional_path(supplement) or folders.supplement_of(family, file))
+    loaded = folders.with_empty_files(loaded, file)
     return replace(loaded, notes=(*loaded.notes, *folders.other_clusters(file, family.name)))
 
 
 def read_config(family_name: str, files: ConfigFile) -> Loaded[Any]:
     """Read a cluster that a family has found in a folder, together with its settings file."""
-    from quorate.analysis.folders import refuse_lone_backup, supplement_of  # noqa: PLC0415
+    from quorate.analysis import folders  # noqa: PLC0415
 
-    refuse_lone_backup(files.path.parent, family_name)
+    folders.refuse_lone_backup(files.path.parent, family_name)
     family, paths = families()[family_name], (files.path, *files.others)
-    supplement = files.supplement or supplement_of(family, *paths)
+    supplement = files.supplement or folders.supplement_of(family, *paths)
     if files.others:
-        return family.read_together(paths, supplement)
-    return family.read(files.path, supplement)
+        return folders.with_empty_files(family.read_together(paths, supplement), *paths)
+    return folders.with_empty_files(family.read(files.path, supplement), files.path)
 
 
 def load_all(

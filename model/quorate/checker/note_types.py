@@ -141,6 +141,11 @@ COMMON_NOTES = {
         Undecided(EVERY_PROPERTY, "the other cluster in the folder is checked separately"),
         "Put each cluster in its own folder, and check both.",
     ),
+    "empty-file": NoteType(
+        "A status or configuration file is empty, as it is after a command has failed.",
+        Undecided(EVERY_PROPERTY, "the empty file does not belong to this cluster's export"),
+        "Run the command again and check its errors, or remove the file.",
+    ),
     "incomplete-spec": NoteType(
         "A spec has no property or no initial state, or an `@q.end` method has parameters.",
         NoEffect("the spec is checked as it is written"),

@@ -374,7 +374,7 @@ def test_overridden_values_and_fallbacks_are_read_as_by_corosync(tmp_path, lines
 
 @pytest.mark.parametrize("address", ["10.x.x.2", "<address>", "***.***.0.2", "b.example.org"])
 def test_a_masked_address_is_no_defect(tmp_path, address):
-    assert not load(tmp_path, text(3).replace("127.0.0.2", address)).doubts
+    assert not load(tmp_path, text(3).replace("127.0.0.2", address).replace("127.", "10.")).doubts
 
 
 def test_a_qdevice_that_cannot_start_fails_even_if_the_nodes_keep_quorum(tmp_path):

@@ -3,8 +3,11 @@
 import pytest
 
 import quorate
+from quorate.families.pacemaker.fencing.rules import BY_PRIORITY
 from quorate.families.pacemaker.recognition import form_of_text
-from tests.families.pacemaker.test_claims import APP, DELAYED, DISK, OTHER, text
+from quorate.families.pacemaker.what_if.answer import what_if
+from tests.families.note_cases import SCRIPT
+from tests.families.pacemaker.test_claims import APP, DELAYED, DISK, OTHER, PDU, SPLIT, text
 
 STATUS = """Cluster Summary:
   * Current DC: a (version 2.1.5) - partition with quorum
@@ -163,3 +166,39 @@ def test_raising_a_timeout_above_msgwait_adds_no_condition(tmp_path):
         loaded = load(tmp_path, *lines, f"property stonith-timeout={time}", dump=dump)
         conditions.append({(c.provided, c.assuming) for c in loaded.family.claims(loaded.config)})
     assert conditions[0] == conditions[1]
+
+
+@pytest.mark.parametrize(
+    ("command", "good", "bad"),
+    [
+        ("property set no-quorum-policy=%s", "Freeze --force", "Freeze"),
+        ("property set stonith-enabled=TRUE stonith-timeout=%s", "1min", "PT1M"),
+        ("property set node-health-red=%s", "-INFINITY", "-infinity"),
+        ("property set stonith-watchdog-timeout=%s --force", "0", "0ms"),
+        ("constraint order pdu then address kind=%s", "Optional", "optional"),
+        ("constraint order pdu then address symmetrical=%s", "False", "no"),
+    ],
+)
+def test_a_value_that_only_pcs_refuses_is_a_doubt(tmp_path, command, good, bad):
+    for value, lines in ((good, []), (bad, [4])):
+        notes = quorate.load(SCRIPT.add("*", f"pcs {command % value}").save(tmp_path)).notes
+        assert [n.place.line for n in notes if n.id in {"pcs-may-refuse", "not-modelled"}] == lines
+
+
+@pytest.mark.parametrize(
+    ("lines", "files", "may_tie"),
+    [
+        ([], {"status": STATUS}, False),
+        ([], {"status": STATUS.replace("Started a", "Stopped")}, True),
+        (["location x app -inf: a"], {}, False),
+        (["location x app -inf: a", "location y app -inf: b"], {}, True),
+        (["primitive db Dummy", "colocation x inf: app db"], {}, False),
+        (["primitive db Dummy meta target-role=Stopped", "order x Mandatory: db app"], {}, True),
+    ],
+)
+def test_a_priority_settles_a_race_only_if_its_resource_runs(tmp_path, lines, files, may_tie):
+    delay = "property priority-fencing-delay=15"
+    loaded = load(tmp_path, f"{APP} meta priority=10", PDU, delay, *lines, **files)
+    (race,) = (claim for claim in loaded.family.claims(loaded.config) if claim.name == SPLIT)
+    assert (BY_PRIORITY in [limit.text for limit in loaded.qualifiers(race)]) == may_tie
+    assert (BY_PRIORITY in what_if(loaded, ["split a b"], now=False).conditions) == may_tie

@@ -28,6 +28,11 @@ NOTES = {
         Defect(FAILOVER, "the nodes can reach each other on every link"),
         "Use the node's address on the network of that link.",
     ),
+    "loopback-beside-names": NoteType(
+        "A node has a loopback address on a link where the other nodes have host names.",
+        Undecided(FAILOVER, "the nodes can reach each other on every link"),
+        "Use the node's address on the network of that link.",
+    ),
     "incomplete-conf": NoteType(
         "corosync.conf has no `totem` section, so it is probably an excerpt.",
         Undecided(EVERY_PROPERTY, "the real corosync.conf has a valid totem section"),

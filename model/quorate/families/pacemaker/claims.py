@@ -24,6 +24,7 @@ from quorate.families.pacemaker.fencing.claims import (
     with_fencing,
 )
 from quorate.families.pacemaker.fencing.host_lists import meant_for
+from quorate.families.pacemaker.fencing.lead import priorities_differ
 from quorate.families.pacemaker.fencing.rules import fencing_of
 from quorate.families.pacemaker.ordering import ordering_of
 from quorate.families.pacemaker.placement import scheduler_of
@@ -58,7 +59,7 @@ is nested too deeply. A lower limit would change the systems of more released ce
 def claims_of(config: Config) -> tuple[Claim, ...]:
     """Return the cluster's claims, the most important first."""
     # Equality ignores the priorities, because certificates do not store them.
-    return _cached_claims(config, config.priorities_differ)
+    return _cached_claims(config, priorities_differ(config))
 
 
 @lru_cache(maxsize=4)

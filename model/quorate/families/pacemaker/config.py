@@ -282,30 +282,13 @@ class Config:
     places: Mapping[str, Place] = field(default_factory=dict, compare=False, repr=False)
     priorities: Mapping[str, int] = field(default_factory=dict, compare=False, repr=False)
     """The priority of each primitive, unless it is 0."""
+    idle: frozenset[str] = field(default=frozenset(), compare=False, repr=False)
+    """The enabled resources that a saved status does not show in their intended role."""
     unmonitored: frozenset[str] = field(default=frozenset(), compare=False, repr=False)
     """All primitives without a monitor. Like `shutdown_lock`, it matters to `what-if` alone, so
     certificates do not store it."""
     shutdown_lock: bool = field(default=False, compare=False, repr=False)
     """It is set, and not known to be false."""
-
-    @cached_property
-    def priorities_differ(self) -> bool:
-        """Whether one resource outweighs all others, so that a partition cannot tie (F8)."""
-        certain, possible = {}, {}
-        for resource in self.resources:
-            own = [self.priorities[m.name] for m in resource.members if m.name in self.priorities]
-            clone, name = resource.clone, resource.name
-            certain[name], possible[name] = sum(own), sum(map(abs, own))
-            if clone:
-                # Instances on both sides cancel out, but a promotion adds 1.
-                promotion = len(own) if clone.promotable else 0
-                certain[name] = promotion if clone.promoted_max == 1 else 0
-                instances = clone.node_max * (len(self.nodes) - 1)
-                possible[name] = (possible[name] + promotion) * instances
-            if any(member.target_role != "Started" for member in resource.members):
-                certain[name] = 0
-        total = sum(possible.values())
-        return any(weight > total - possible[name] for name, weight in certain.items())
 
     def __post_init__(self) -> None:
         for key, reason in self._mistakes():

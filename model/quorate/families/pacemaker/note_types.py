@@ -258,6 +258,11 @@ NOTES = {
         ),
         "Add the missing start or restart to the script.",
     ),
+    "pcs-may-refuse": NoteType(
+        "A build script sets a value that Pacemaker accepts, but some versions of pcs refuse.",
+        Undecided(EVERY_PROPERTY, "the installed version of pcs accepts the value"),
+        "Write the value as the message suggests.",
+    ),
     "undefined-host": NoteType(
         "A build script changes the cluster over ssh, but does not define the host.",
         Undecided(EVERY_PROPERTY, "every command runs on a node of this cluster"),

@@ -212,4 +212,5 @@ for file; do
     redacted > "$copy"
     [ -z "$cli" ] || status >> "$folder/status.txt" || true
 done
+[ -s "$folder/status.txt" ] || rm -f "$folder/status.txt"
 echo "Wrote $folder"

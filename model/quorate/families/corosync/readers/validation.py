@@ -109,12 +109,17 @@ def loopback_links(nodes: Sequence[tuple[_Values, Mapping[str, Place]]]) -> Iter
     for key in (f"ring{link}_addr" for link in range(MOST_LINKS)):
         addresses = [(node[key], places[key]) for node, places in nodes if key in node]
         local = [place for address, place in addresses if _LOOPBACK.fullmatch(address)]
-        # A name or a masked address may stand for a loopback address too.
-        others = (address for address, _ in addresses if not _LOOPBACK.fullmatch(address))
-        if local and any(re.fullmatch(r"(?i)[\d.]+|[\da-f]*:[\da-f:]+", own) for own in others):
-            problem = f"{key} is a loopback address, which the other nodes cannot reach"
-            text = f"{problem}; use the node's address on that network"
-            yield Note(NoteKind.WARNING, local[0], text, id="loopback-link")
+        others = [address for address, _ in addresses if not _LOOPBACK.fullmatch(address)]
+        if not local or not others:
+            continue
+        problem = f"{key} is a loopback address, which the other nodes cannot reach"
+        remedy = "use the node's address on that network"
+        if any(re.fullmatch(r"(?i)[\d.]+|[\da-f]*:[\da-f:]+", own) for own in others):
+            yield Note(NoteKind.WARNING, local[0], f"{problem}; {remedy}", id="loopback-link")
+        else:
+            # A name or a masked address may stand for a loopback address too.
+            text = f"{problem} from another machine; {remedy}"
+            yield Note(NoteKind.WARNING, local[0], text, id="loopback-beside-names")
 
 
 def _uses(values: _Values, crypto: str) -> bool:

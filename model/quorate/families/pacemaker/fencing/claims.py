@@ -7,6 +7,7 @@ from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.fencing import spec
 from quorate.families.pacemaker.fencing.config import ALL, FenceDevice
 from quorate.families.pacemaker.fencing.doubts import doubt_about, needed_timeout
+from quorate.families.pacemaker.fencing.lead import condition_for_winner
 from quorate.families.pacemaker.fencing.rules import BY_CHANCE, Fencing, fencing_of
 from quorate.families.pacemaker.scenarios import PacemakerScenario
 from quorate.naming import slug
@@ -154,7 +155,7 @@ def _about_race(config: Config, claim: Claim, fault: str) -> Claim:
         skips = scenario.mutant("SKIPS_DELAYS", "fencing has no delay", spec.SkipsDelays)
         own = own.with_mutants(skips)
     # Random delays may be equal, and so may priorities. Such a proof stays a warning.
-    chance = fencing.stagger if Fencing(config).lead <= 0 else ""
+    chance = condition_for_winner(config)
     if not any(fencing.ways.values()) and any(d.random_delay for d in _timing_out(fencing)):
         chance = chance or BY_CHANCE
     in_time = "any configured fencing delay is longer than the time needed to fence a node"

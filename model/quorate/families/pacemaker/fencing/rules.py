@@ -466,20 +466,6 @@ class Fencing:
         return {node for node in config.names if self.delay(node)[1] < least}
 
     @property
-    def lead(self) -> int:
-        """The head start that the delays guarantee to one side of a fence race, or 0 (F8)."""
-        config = self.config
-        least = [self.delay(node)[0] for node in config.names]
-        most = [self.delay(node)[1] for node in config.names]
-        priority_delay = config.priority_fencing_delay if config.has_priorities else 0
-        fixed = max(0, max(least) - min(most)) if len(config.nodes) == 2 else 0
-        if self.stagger != BY_PRIORITY:
-            return max(0, fixed - priority_delay)
-        by_priority = priority_delay - (max(most) - min(least))
-        # A fixed delay decides if the priorities are equal.
-        return by_priority if config.priorities_differ else min(fixed, by_priority)
-
-    @property
     def stagger(self) -> str:
         """The condition on which delays that are not fixed settle a race; empty if none do."""
         config = self.config

@@ -11,6 +11,7 @@ from quorate.checker.notes import NoteKind
 from quorate.families.kit.timers import Duration, Inequality, TimerRule
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.config import Sbd
+from quorate.families.pacemaker.fencing.lead import lead_of
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, Fencing
 
 
@@ -52,7 +53,7 @@ def _priority_delay(config: Config) -> Iterator[Inequality]:
 
 def _lead(config: Config) -> Iterator[Inequality]:
     is_reported = not all(margin.holds for margin in _priority_delay(config))
-    if _can_race(config) and not is_reported and (lead := Fencing(config).lead):
+    if _can_race(config) and not is_reported and (lead := lead_of(config)):
         places = (device.place for device in config.devices if device.delays)
         yield Inequality(
             Duration("the fencing delay in Clusters from Scratch", 5),

@@ -179,9 +179,11 @@ def _cluster(
             values.get("quorum.device.sync_timeout", default("quorum.device.sync_timeout"))
         ),
     )
+    idle = [*resource_health(config, nodes, Place(source))] if states and is_whole else []
+    config = replace(config, idle=frozenset(name for note in idle for name in note.about))
     # A cluster that is not ready has its own note, which explains any stopped resources.
-    if states and is_whole and all(note.kind is not NoteKind.NOW for note in cib.notes):
-        cib.notes |= dict.fromkeys(resource_health(config, nodes, Place(source)))
+    if all(note.kind is not NoteKind.NOW for note in cib.notes):
+        cib.notes |= dict.fromkeys(idle)
     if Fencing(config).uses_sbd:
         notes += dict.fromkeys(sbd_notes)
     said = {note.text for note in (*notes, *cib.notes)}

@@ -23,6 +23,7 @@ from quorate.families.kit.steps import OWN_KINDS, Undecided, count_past, titles_
 from quorate.families.kit.what_if import course_of, next_failure, starting
 from quorate.families.pacemaker.config import Config, Resource
 from quorate.families.pacemaker.explanation import STYLE, causes_of
+from quorate.families.pacemaker.fencing.lead import condition_for_winner
 from quorate.families.pacemaker.fencing.partial import always_taken
 from quorate.families.pacemaker.fencing.rules import BY_PRIORITY, fencing_of
 from quorate.families.pacemaker.fencing.simulation import Ending
@@ -114,7 +115,7 @@ def _assumptions(config: Config, kinds: Collection[str], causes: Sequence[str]) 
     if config.corosync.sites and fencing_of(config).has_disk:
         yield _DISK_REMAINS
     yield from (text for kind, text in _ASSUMED_FOR.items() if kind in kinds)
-    if WHO_FENCES_FIRST in causes and fencing_of(config).stagger == BY_PRIORITY:
+    if WHO_FENCES_FIRST in causes and condition_for_winner(config) == BY_PRIORITY:
         yield BY_PRIORITY
 
 

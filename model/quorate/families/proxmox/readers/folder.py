@@ -12,6 +12,7 @@ from quorate.checker.files import shown
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.corosync.recognition import is_conf, is_status, shows_votes, texts_in
+from quorate.families.kit.empty_files import empty_files
 from quorate.families.kit.supplement import Table
 from quorate.families.proxmox.config import MOST_GUESTS, Config
 from quorate.families.proxmox.readers.config import Sources, config_of
@@ -214,4 +215,5 @@ def read_config(named: Sequence[Path], supplement: Path | None) -> tuple[Config,
         pasted = given.guests[name][1] if name in given.guests else None
         given.guests[name] = real.parent.parent.name, counting(path, pasted)
     sources = Sources(given, paths.root, conf or paths.root, paths.is_whole)
-    return config_of(sources, Table.read(supplement) if supplement else None, report)
+    config, notes = config_of(sources, Table.read(supplement) if supplement else None, report)
+    return config, [*notes, *empty_files(paths.root if paths.is_whole else named[0])]

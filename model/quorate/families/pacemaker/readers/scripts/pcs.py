@@ -7,6 +7,7 @@ from operator import attrgetter
 from posixpath import normpath
 from typing import Any
 
+from quorate.checker.notes import Note, NoteKind
 from quorate.families.kit.value_types import ValueType, integer
 from quorate.families.pacemaker.readers.scripts.build import Build
 from quorate.families.pacemaker.readers.scripts.draft import (
@@ -20,7 +21,7 @@ from quorate.families.pacemaker.readers.scripts.pcs_constraints import change_co
 from quorate.families.pacemaker.readers.scripts.pcs_resources import change_resources, clauses
 from quorate.families.pacemaker.readers.scripts.shell import SHOWN_UNKNOWN
 from quorate.families.pacemaker.settings import CLUSTER_OPTIONS
-from quorate.families.pacemaker.value_types import is_placeholder
+from quorate.families.pacemaker.value_types import DURATION, SCORE, is_placeholder
 
 _QUORUM = ("wait_for_all", "auto_tie_breaker", "last_man_standing", "last_man_standing_window")
 _TOTEM = ("token", "consensus", "join", "token_coefficient")
@@ -109,18 +110,45 @@ def apply_pcs(build: Build, arguments: list[str], output: str) -> None:
         case _:
             if file:
                 build.pending.setdefault(file, build.place)
-            if words[:2] == ["property", "set"] and "--force" not in flags:
+            if words[:2] == ["property", "set"]:
                 words[2:] = [
                     f"{name}={text}"
                     for name, text in pairs(words[2:]).items()
-                    if _accepts(build, CLUSTER_OPTIONS.type_of(name), name, text)
+                    if _sets_property(build, name, text, is_forced="--force" in flags)
                 ]
             _change_cib(cib, words, flags, build.nodes)
 
 
+def _sets_property(build: Build, name: str, text: str, *, is_forced: bool) -> bool:
+    """Return whether any version of pcs sets a property, and warn if only some do (V4)."""
+    if not _is_literal(text) or (is_forced and name != "stonith-watchdog-timeout"):
+        return True
+    value_type = CLUSTER_OPTIONS.type_of(name)
+    if not (is_forced or _accepts(build, value_type, name, text)):
+        return False
+    if spelling := _required_spelling(value_type, text):
+        problem = f"some versions of pcs refuse this value of {name}; use {spelling}"
+        build.refusals.append(Note(NoteKind.WARNING, build.place, problem, id="pcs-may-refuse"))
+    return True
+
+
+def _required_spelling(value_type: ValueType[Any], text: str) -> str:
+    """Describe what pcs expects instead of a value that Pacemaker accepts, if anything."""
+    if value_type.accepted == DURATION.accepted:
+        return "" if re.fullmatch(r"\+?\d+|\d+(?:s|sec|m|min|h|hr)", text) else DURATION.accepted
+    if value_type.accepted == SCORE.accepted:
+        return "" if re.fullmatch(r"[+-]?(?:\d+|INFINITY)", text) else SCORE.accepted
+    value = value_type.parse(text)
+    return value if isinstance(value, str) and value != text else ""
+
+
+def _is_literal(text: str) -> bool:
+    return bool(text) and SHOWN_UNKNOWN not in text and not is_placeholder(text)
+
+
 def _accepts(build: Build, value_type: ValueType[Any], name: str, text: str) -> bool:
     """Check a value that pcs validates, so that it never reaches the daemon's fallback."""
-    if not text or SHOWN_UNKNOWN in text or is_placeholder(text):
+    if not _is_literal(text):
         return True
     strict = replace(value_type, fallback=None)
     return strict.read(name, text, build.place, build.refusals.append) is not None

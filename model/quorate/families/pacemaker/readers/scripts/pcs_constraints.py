@@ -14,6 +14,7 @@ from quorate.families.pacemaker.readers.scripts.draft import (
     pairs,
 )
 from quorate.families.pacemaker.readers.scripts.pcs_resources import clauses
+from quorate.families.pacemaker.value_types import TRUTH
 
 _ROLE = r"(?:((?i:master|slave|promoted|unpromoted|started|stopped)) )?"
 _ACTION = r"(?:(start|stop|promote|demote) )?"
@@ -49,6 +50,8 @@ def change_constraints(cib: Draft, words: list[str]) -> None:
             pattern = rf"{_ACTION}(\S+) then {_ACTION}(\S+)"
             values = {"first-action": "start", "then-action": "start"}
             values |= _matched(pattern, "first-action first then-action then", rest)
+            if values.get("kind", "").islower() or values.get("kind", "").isupper():
+                raise Unread("has a kind other than Mandatory, Optional or Serialize")
             strength = values.get("kind") or values.get("score", "mandatory")
             name = f"order-{values['first']}-{values['then']}-{strength}"
             _add(cib, Element("rsc_order", values), name)
@@ -73,6 +76,9 @@ def _add(cib: Draft, constraint: Element, name: str) -> None:
     for part in constraint.walk():
         if not re.fullmatch(_SCORE, part.get("score", "0")):
             raise Unread("has a score that pcs rejects")
+        for key in ("symmetrical", "sequential"):
+            if part.get(key).lower() in TRUTH.keys() - {"true", "false"}:
+                raise Unread(f"sets {key} to a value other than true or false")
         for key in part.attributes.keys() & {"role", "rsc-role", "with-rsc-role", "kind"}:
             part.attributes[key] = part.get(key).capitalize()
     name, taken = re.sub(r"[^\w.-]", "", name), {e.id for e in cib.section("constraints").children}

@@ -1,0 +1,38 @@
+"""Finds the empty files that failed commands leave in an export.
+
+Readers recognise most files by their content, so they would skip these without a word.
+"""
+
+import os
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from quorate.checker.family import head_of
+from quorate.checker.notes import Note, NoteKind
+from quorate.errors import Place
+from quorate.text import written
+
+_NEVER_EMPTY = re.compile(
+    r"(?:.*[-_])?(?:status|health|members|member-list|nodes|cib|crm_mon|quorumtool)\.(?:txt|json|xml)"
+    r"|(?:ceph|crm|etcd|etcdctl|ha-manager|patronictl|pcs|pvecm|sbd|status)(?:[-_].*)?\.txt"
+    r"|.+\.(?:cib|crm|pcs)|(?:corosync|sentinel)\.conf|(?:patroni|show-config|kubernetes)\.ya?ml"
+)
+
+
+def empty_files(folder: Path, *, with_hosts: bool = False) -> Iterator[Note]:
+    """Warn about each empty status or configuration file, optionally in the hosts' folders too."""
+    for path in sorted(folder.glob("[!.]*")):
+        if _NEVER_EMPTY.fullmatch(path.name) and _is_blank(path):
+            problem = f"{written(path.name)} is empty, so the command that wrote it may have failed"
+            text = f"{problem}; save it again, or remove it"
+            yield Note(NoteKind.WARNING, Place.of(path), text, id="empty-file")
+        elif with_hosts and os.path.isdir(path):
+            yield from empty_files(path)
+
+
+def _is_blank(path: Path) -> bool:
+    head = head_of(path)
+    # PowerShell's redirection writes a byte order mark even without any output.
+    has_text = bool(head.strip(b" \t\r\n\0\xef\xbb\xbf\xfe\xff"))
+    return not has_text and os.path.isfile(path) and os.path.getsize(path) == len(head)
