@@ -211,7 +211,7 @@ class _Loader(yaml.SafeLoader):
                 raise InputError(
                     "this value is invalid for its YAML type; put it in quotes", place
                 ) from None
-        return Value(node.value, place, is_quoted=bool(node.style))
+        return Value(node.value, place, is_quoted=bool(getattr(node, "style", None)))
 
 
 def _refuse_deep(depth: int, place: Place) -> None:
