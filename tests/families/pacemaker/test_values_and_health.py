@@ -177,6 +177,8 @@ def test_raising_a_timeout_above_msgwait_adds_no_condition(tmp_path):
         ("property set stonith-watchdog-timeout=%s --force", "0", "0ms"),
         ("constraint order pdu then address kind=%s", "Optional", "optional"),
         ("constraint order pdu then address symmetrical=%s", "False", "no"),
+        ("resource create app Dummy op monitor enabled=%s", "True", "yes"),
+        ("quorum update wait_for_all=%s", "1", "2"),
     ],
 )
 def test_a_value_that_only_pcs_refuses_is_a_doubt(tmp_path, command, good, bad):

@@ -23,7 +23,8 @@ from quorate.families.pacemaker.readers.scripts.shell import SHOWN_UNKNOWN
 from quorate.families.pacemaker.settings import CLUSTER_OPTIONS
 from quorate.families.pacemaker.value_types import DURATION, SCORE, is_placeholder
 
-_QUORUM = ("wait_for_all", "auto_tie_breaker", "last_man_standing", "last_man_standing_window")
+_SWITCHES = ("wait_for_all", "auto_tie_breaker", "last_man_standing")
+_QUORUM = (*_SWITCHES, "last_man_standing_window")
 _TOTEM = ("token", "consensus", "join", "token_coefficient")
 _WITH_VALUE = {
     *("-f", "-u", "-p", "--group", "--before", "--after", "--name", "--transport"),
@@ -197,9 +198,19 @@ def _setup(build: Build, words: list[str], flags: Mapping[str, str]) -> None:
         elif keyword == "transport":
             build.set_corosync("totem", {"transport": "".join(rest[:1])})
         elif keyword in {"totem", "quorum"}:
-            build.set_corosync(keyword, pairs(rest))
+            _set_options(build, keyword, pairs(rest))
     for section, keys in (("quorum", _QUORUM), ("totem", _TOTEM)):
-        build.set_corosync(section, {key: flags[f"--{key}"] for key in keys if f"--{key}" in flags})
+        _set_options(
+            build, section, {key: flags[f"--{key}"] for key in keys if f"--{key}" in flags}
+        )
+
+
+def _set_options(build: Build, section: str, options: Mapping[str, str]) -> None:
+    """Set options of corosync. Unlike corosync itself, pcs takes only 0 or 1 for a switch."""
+    for key in _SWITCHES:
+        if options.get(key, "").isdigit() and options[key] not in {"0", "1"}:
+            raise Unread(f"sets {key} to a value other than 0 or 1")
+    build.set_corosync(section, options)
 
 
 def _add_nodes(build: Build, words: list[str]) -> None:
@@ -218,7 +229,7 @@ def _add_nodes(build: Build, words: list[str]) -> None:
 def _quorum(build: Build, words: list[str]) -> None:
     match words:
         case ["update", *rest]:
-            build.set_corosync("quorum", pairs(rest))
+            _set_options(build, "quorum", pairs(rest))
             if build.name:
                 build.record("update-quorum")
         case ["expected-votes", votes] if votes == str(len(build.nodes)):

@@ -140,6 +140,8 @@ def _operations(words: list[str]) -> list[Element]:
     for name, rest in operations:
         values = {"name": name, "interval": "60s" if name == "monitor" else "0s", **pairs(rest)}
         values.pop("OCF_CHECK_LEVEL", None)
+        if values.get("enabled", "1").lower() not in {"true", "false", "1", "0"}:
+            raise Unread("sets enabled to a value other than true or false")
         result.append(Element("op", values))
     return result
 
