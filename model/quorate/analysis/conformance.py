@@ -6,10 +6,12 @@ A *driver* is a class constructed from the initial state. It has one method per 
 
 import pprint
 import re
+from abc import ABC, abstractmethod
+from contextlib import AbstractContextManager, nullcontext
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any, TypeAlias, TypeVar
 
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
 from quorate.checker.specs.explanation import SpecExplanation
@@ -27,27 +29,31 @@ from quorate.text import enumerated
 Driver: TypeAlias = Callable[[dict[str, Any]], Any]
 Calls: TypeAlias = Sequence[tuple[str, Mapping[str, Any]]]
 """Actions, each with its arguments as a log has them."""
+Observed: TypeAlias = Mapping[tuple[Any, ...], Any]
+"""Values of an implementation, by attribute or by an attribute and one of its keys."""
 
 
 class Departure(AssertionError):
     """Raised when the implementation rejects a valid step or reaches a different state."""
 
 
-class _Pair:
+class Pair(ABC):
     """A spec and an implementation that take the same steps."""
 
-    def __init__(self, instance: SpecInstance, driver: Driver, start: SpecState) -> None:
+    def __init__(self, instance: SpecInstance, start: SpecState) -> None:
         self.debugger, self.start, self.state = Debugger(instance), start, start
-        self.implementation = driver(copied(dict(start)))
+        self.sampler = Sampler(instance, Random(0))
         self.steps: list[SpecStep] = []
-        for name in ("state", *(action.name for action in instance.actions)):
-            if not callable(getattr(self.implementation, name, None)):
-                reason = (
-                    f"the driver has no method {name}; define state() and one method for each "
-                    "action"
-                )
-                raise InputError(reason, place_of(type(self.implementation)))
-        if differences := self._differences():
+        self.differences: list[str] = []
+        self.has_ended = False
+
+    @property
+    def run(self) -> SpecRun:
+        return SpecRun(self.start, tuple(self.steps))
+
+    def begin(self) -> None:
+        self._start_implementation()
+        if differences := self._compare():
             raise AssertionError(f"At the start, {differences}.")
 
     def take(self, action: Method, arguments: Arguments) -> None:
@@ -59,25 +65,75 @@ class _Pair:
         self.state = step.state
         called = f"step {len(self.steps)}, {call(step.action, step.arguments)}"
         called += ", which the spec does not allow" if after is None else ""
-        given = parameters_in(arguments)
-        if picks := picks_in(arguments):
-            given["picks"] = [*picks.values()]
         try:
-            getattr(self.implementation, step.action)(**copied(given))
+            self._step_implementation(step)
         except Disabled:
             if after is not None:
                 raise Departure(f"The implementation refuses {called}.") from None
-        if differences := self._differences():
+        if differences := self._compare():
             raise Departure(f"After {called}, {differences}.")
 
-    def _differences(self) -> str:
+    def take_random(self, first: int, seed: int, *, may_refuse: bool) -> None:
+        """Take a step of the action with the index `first`, or else of the next enabled one."""
+        sampler, actions = self.sampler, self.debugger.instance.actions
+        sampler.random.seed(seed)
+        sampler.look_at(self.state)
+        # The order does not depend on which steps are possible, so the same numbers tend to
+        # mean the same step when hypothesis removes earlier ones.
+        for action in actions[first:] + actions[:first]:
+            for parameters in sampler.choices(action, self.state):
+                enabled = next(sampler.outcomes(action, self.state, parameters), None)
+                if enabled or may_refuse:
+                    self.take(action, enabled[0] if enabled else parameters)
+                    return
+
+    def _compare(self) -> str:
+        self.differences = mismatches(self._observe(), self.state, "the implementation")
+        return enumerated(self.differences)
+
+    @abstractmethod
+    def _start_implementation(self) -> None: ...
+
+    @abstractmethod
+    def _step_implementation(self, step: SpecStep) -> None: ...
+
+    @abstractmethod
+    def _observe(self) -> Observed: ...
+
+
+_Pair = TypeVar("_Pair", bound=Pair)
+
+
+class _PythonPair(Pair):
+    """A pair whose implementation is behind a driver class."""
+
+    def __init__(self, instance: SpecInstance, driver: Driver, start: SpecState) -> None:
+        super().__init__(instance, start)
+        self._driver = driver
+
+    def _start_implementation(self) -> None:
+        self.implementation = self._driver(copied(dict(self.start)))
+        for name in ("state", *(action.name for action in self.debugger.instance.actions)):
+            if not callable(getattr(self.implementation, name, None)):
+                reason = (
+                    f"the driver has no method {name}; define state() and one method for each "
+                    "action"
+                )
+                raise InputError(reason, place_of(type(self.implementation)))
+
+    def _step_implementation(self, step: SpecStep) -> None:
+        given = parameters_in(step.arguments)
+        if picks := picks_in(step.arguments):
+            given["picks"] = [*picks.values()]
+        getattr(self.implementation, step.action)(**copied(given))
+
+    def _observe(self) -> Observed:
         types = {a.name: a.type for a in self.debugger.instance.attributes}
         seen = self.implementation.state()
         if not isinstance(seen, Mapping) or not seen or seen.keys() - types.keys():
             reason = f"state() must return a dict with some of the keys {', '.join(types)}"
             raise InputError(reason, place_of(type(self.implementation)))
-        observed = {(name,): self.debugger.value(v, types[name]) for name, v in seen.items()}
-        return enumerated(mismatches(observed, self.state, "the implementation"))
+        return {(name,): self.debugger.value(v, types[name]) for name, v in seen.items()}
 
 
 def state_machine(
@@ -94,45 +150,56 @@ def state_machine(
     pytest collects its `TestCase` attribute. With `refusals`, the machine also tries steps that the
     spec does not allow.
     """
-    try:
-        from hypothesis import note, stateful, strategies  # noqa: PLC0415 - it is optional
-    except ImportError:
-        raise InputError("a state machine needs hypothesis; pip install hypothesis") from None
     instance = instance_of(spec, name, sizes, constants)
+    more = ["refusals=True"] if refusals else []
+
+    def note_call(pair: Pair) -> None:
+        from hypothesis import note  # noqa: PLC0415 - it is optional
+
+        note(f"To repeat it: quorate.play(spec, driver, {_arguments(instance, pair.run, *more)})")
+
+    return machine_of(
+        instance, lambda start: _PythonPair(instance, driver, start), note_call, refusals=refusals
+    )
+
+
+def machine_of(
+    instance: SpecInstance,
+    new_pair: Callable[[SpecState], _Pair],
+    after_run: Callable[[_Pair], None],
+    *,
+    refusals: bool = False,
+    guard: Callable[[], AbstractContextManager[None]] = nullcontext,
+) -> Any:
+    """Build a state machine that makes a pair for each run. Each rule runs inside `guard`."""
+    try:
+        from hypothesis import stateful, strategies  # noqa: PLC0415 - it is optional
+    except ImportError:
+        raise InputError("testing a driver needs Hypothesis; run pip install hypothesis") from None
     if not instance.actions:
         raise InputError(
             "the spec has no actions; mark one with @q.action", place_of(instance.spec)
         )
-    more = ["refusals=True"] if refusals else []
     numbers = strategies.integers(0, 2**16)
 
     class Machine(stateful.RuleBasedStateMachine):
-        pair: _Pair | None = None
+        pair: Any = None
 
         @stateful.initialize(seed=numbers)
         def start(self, seed: int) -> None:
-            self.pair = _Pair(instance, driver, Sampler(instance, Random(seed)).initial_state())
+            with guard():
+                self.pair = new_pair(Sampler(instance, Random(seed)).initial_state())
+                self.pair.begin()
 
         @stateful.rule(first=strategies.integers(0, len(instance.actions) - 1), seed=numbers)
         def step(self, first: int, seed: int) -> None:
-            assert self.pair
-            sampler, state = Sampler(instance, Random(seed)), self.pair.state
-            sampler.look_at(state)
-            # The order does not depend on which steps are possible, so the same numbers tend to
-            # mean the same step when hypothesis removes earlier ones.
-            for action in instance.actions[first:] + instance.actions[:first]:
-                for parameters in sampler.choices(action):
-                    enabled = next(sampler.outcomes(action, state, parameters), None)
-                    if enabled or (refusals and seed % 2):
-                        self.pair.take(action, enabled[0] if enabled else parameters)
-                        return
+            if not self.pair.has_ended:
+                with guard():
+                    self.pair.take_random(first, seed, may_refuse=refusals and seed % 2 == 1)
 
         def teardown(self) -> None:
             if self.pair:
-                run = SpecRun(self.pair.start, tuple(self.pair.steps))
-                note(
-                    f"To repeat it: quorate.play(spec, driver, {_arguments(instance, run, *more)})"
-                )
+                after_run(self.pair)
 
     Machine.__name__ = Machine.__qualname__ = f"{instance.spec.__name__}Machine"
     return Machine
@@ -159,7 +226,8 @@ def play(
         initial = Sampler(instance, Random(0)).initial_state()
     else:
         initial = _read(instance, "the start", start, {a.name: a.type for a in instance.attributes})
-    pair = _Pair(instance, driver, initial)
+    pair = _PythonPair(instance, driver, initial)
+    pair.begin()
     for number, (called, data) in enumerate(steps, 1):
         if called not in actions:
             raise InputError(

@@ -1,5 +1,6 @@
 """The commands that run one spec, or write it for other tools."""
 
+import os
 from collections.abc import Callable
 from functools import wraps
 from pathlib import Path
@@ -7,6 +8,8 @@ from typing import Any
 
 import click
 
+from quorate.report.files.itf_folder import earlier_traces, write_traces
+from quorate.analysis import drive as driving
 from quorate.analysis import simulate as running
 from quorate.analysis.export import export as exported
 from quorate.analysis.replay import replay as replayed
@@ -34,15 +37,27 @@ def with_spec(command: Callable[..., Any]) -> Callable[..., Any]:
     return run
 
 
-def _output_option(*suffixes: str, text: str) -> Callable[[Callable[..., Any]], Any]:
-    def checked(_: click.Context, __: click.Parameter, path: Path | None) -> Path | None:
-        if path and path.suffix not in suffixes:
-            raise click.BadParameter(f"name a file that ends in {' or '.join(suffixes)}")
-        if path:
+def _output_option(
+    *suffixes: str, text: str, takes_folder: bool = False
+) -> Callable[[Callable[..., Any]], Any]:
+    def checked(_: click.Context, __: click.Parameter, given: str | None) -> Path | None:
+        if given is None:
+            return None
+        path = Path(given)
+        is_folder = path.is_dir() or not path.suffix or given.endswith(("/", os.sep))
+        if path.suffix in suffixes:
             refuse_unwritable_file(path, ())
+        elif takes_folder and given and is_folder:
+            earlier_traces(path)
+        else:
+            folder = ", or a folder" if takes_folder else ""
+            raise click.BadParameter(f"name a file that ends in {' or '.join(suffixes)}{folder}")
         return path
 
-    return click.option("-o", "--output", type=PATH, metavar="FILE", callback=checked, help=text)
+    metavar = "PATH" if takes_folder else "FILE"
+    return click.option(
+        "-o", "--output", type=click.Path(), metavar=metavar, callback=checked, help=text
+    )
 
 
 @click.command()
@@ -51,26 +66,37 @@ def _output_option(*suffixes: str, text: str) -> Callable[[Callable[..., Any]], 
 @click.option(
     "--runs",
     type=click.IntRange(1, 100_000),
-    default=1,
-    show_default=True,
-    help="The number of traces.",
+    help=f"The number of traces. The default is 1, or {driving.RUNS} with a driver.",
 )
 @click.option(
     "--steps",
     type=click.IntRange(0, 100_000),
-    default=20,
+    help=f"The maximum length of a trace. The default is 20, or {driving.STEPS} with a driver.",
+)
+@click.option(
+    "--driver",
+    metavar="COMMAND",
+    help="Test a program: send it each step as a line of JSON, and compare the state in its reply.",
+)
+@click.option(
+    "--driver-timeout",
+    type=click.FloatRange(0, min_open=True),
+    metavar="SECONDS",
+    default=driving.SECONDS,
     show_default=True,
-    help="The maximum number of steps in a trace.",
+    help="How long to wait for each reply.",
 )
 @_output_option(
     ".jsonl",
     ".json",
     ".svg",
-    text="Write the last trace as a log (.jsonl), ITF (.json) or a diagram (.svg).",
+    text="Write the last trace as a log (.jsonl), ITF (.json) or a diagram (.svg), "
+    "or write every trace to a folder as ITF.",
+    takes_folder=True,
 )
 @json_option
 @click.option("-q", "--quiet", is_flag=True, help="Print only a trace that violates a property.")
-def simulate(*, output: Path | None, as_json: bool, quiet: bool, **options: Any) -> None:
+def simulate(*, driver: str | None, driver_timeout: float, output: Path | None, as_json: bool, quiet: bool, **options: Any) -> None:
     """Print random traces of SPEC, and check its safety properties on them.
 
     The command stops at the first violation or error. A successful simulation is not a proof. If an
@@ -79,7 +105,12 @@ def simulate(*, output: Path | None, as_json: bool, quiet: bool, **options: Any)
     Like graph, replay and export, the command uses the spec's first size. You can name the members,
     as in --size Node=a,b,c.
     """
-    result = running.simulate(**options)
+    options = {name: value for name, value in options.items() if value is not None}
+    result: running.Simulation | driving.ProgramTest
+    if driver is None:
+        result = running.simulate(**options)
+    else:
+        result = driving.drive(command=driver, seconds=driver_timeout, **options)
     click.echo(
         json_text(result.to_json()).rstrip() if as_json else "\n".join(result.lines(quiet=quiet))
     )
@@ -90,7 +121,10 @@ def simulate(*, output: Path | None, as_json: bool, quiet: bool, **options: Any)
             ".json": lambda: json_text(last.itf()),
             ".svg": lambda: svg(last.picture()),
         }
-        write(output, forms[output.suffix]())
+        if output.suffix in forms:
+            write(output, forms[output.suffix]())
+        else:
+            write_traces(output, (run.itf() for run in result.runs))
     raise SystemExit(result.exit_code)
 
 

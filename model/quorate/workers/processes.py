@@ -88,7 +88,7 @@ def started(method: StartMethod, serve: Serve, *arguments: object) -> tuple[Base
             target=_serve_alone, args=(serve, ours if method.inherits else None, theirs, arguments)
         )
         process.daemon = True
-        with _signals_held(), _without_error_stream(method):
+        with signals_held(), _without_error_stream(method):
             process.start()
     except BaseException:
         ours.close()
@@ -130,7 +130,11 @@ def ended(process: BaseProcess, pipe: Pipe) -> None:
 def how_it_ended(process: BaseProcess, timeout: float) -> str:
     """Why a process closed its pipe, as the end of a sentence."""
     process.join(timeout)
-    code = process.exitcode
+    return exit_in_words(process.exitcode)
+
+
+def exit_in_words(code: int | None) -> str:
+    """Describe the exit code of a process that has closed its pipe."""
     if code is None:
         return "closed its pipe without exiting"
     if code >= 0:
@@ -191,7 +195,7 @@ def _end_after(sentinel: int) -> None:
 
 
 @contextmanager
-def _signals_held() -> Iterator[None]:
+def signals_held() -> Iterator[None]:
     """Blocks signals while a process starts. No signal then reaches the child before it has set its
     handlers, or the parent before it knows the child."""
     if sys.platform == "win32":

@@ -14,7 +14,7 @@ from quorate.errors import InputError, Place
 from quorate.spec.choices import parameters_in, picks_in
 from quorate.spec.history import HISTORY_TYPE
 from quorate.spec.instance import Method, SpecInstance
-from quorate.spec.interpreter import Arguments, SpecRun
+from quorate.spec.interpreter import Arguments, SpecRun, SpecState, SpecStep
 from quorate.spec.language import Each, Sort
 from quorate.spec.processes import LOCALS
 from quorate.spec.types import DictType, SortType, Type
@@ -56,13 +56,40 @@ class Log:
     ignored: Sequence[str]
 
 
+class _Misfit:
+    """A program's value outside the spec's type, such as a counter that has passed its bound."""
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+
+    def __repr__(self) -> str:
+        return self._text
+
+
+def json_line(step: SpecStep | None = None, state: SpecState | None = None) -> str:
+    line: dict[str, Any] = {}
+    if step is not None:
+        line = {"action": step.action, "arguments": named_json(step.arguments)}
+    if state is not None:
+        line["state"] = named_json(state)
+    return json.dumps(line, ensure_ascii=False) + "\n"
+
+
 def json_lines(run: SpecRun) -> str:
-    lines: list[dict[str, Any]] = [{"state": named_json(run.initial)}]
-    lines += [
-        {"action": s.action, "arguments": named_json(s.arguments), "state": named_json(s.state)}
-        for s in run.steps
-    ]
-    return "".join(json.dumps(line, ensure_ascii=False) + "\n" for line in lines)
+    return json_line(state=run.initial) + "".join(json_line(s, s.state) for s in run.steps)
+
+
+def read_reply(line: str, instance: SpecInstance) -> tuple[Mapping[tuple[Any, ...], Any], set[str]]:
+    """Read a driver's reply, and return its state and its ignored keys. Raises `InputError`."""
+    place, line = Place(""), plain(line).strip()
+    record = _parsed(line, place) if line.startswith("{") else {}
+    if isinstance(record.get("state"), dict) and record["state"]:
+        entry = _entry(instance, instance.member, place, record, first=True, keeps_misfits=True)
+        if entry.state:
+            return entry.state, record.keys() - set(KEYS)
+    raise InputError(
+        'this has no state to compare; reply with {"state": {...}} on one line, and log to stderr'
+    )
 
 
 def read_log(path: Path, instance: SpecInstance, asked: Collection[str] = ()) -> Log:
@@ -123,8 +150,10 @@ def _parsed(text: str, place: Place) -> Any:
     try:
         return json.loads(text, object_pairs_hook=unique)
     except json.JSONDecodeError as error:
-        reason = f"this is not JSON ({error.msg.lower()}); write one JSON object per line, or ITF"
-        raise InputError(reason, replace(place, line=place.line or error.lineno)) from None
+        reason = f"this is not JSON ({error.msg.lower()}); write one JSON object per line"
+        if place.source:  # A driver's reply is not in a file.
+            reason, place = f"{reason}, or ITF", replace(place, line=place.line or error.lineno)
+        raise InputError(reason, place) from None
     except (ValueError, RecursionError):
         raise InputError("a value is too long or too deeply nested; shorten it", place) from None
 
@@ -166,7 +195,7 @@ def _object(data: Any, place: Place) -> dict[str, Any]:
 
 
 def _entry(
-    instance: SpecInstance, member: MemberNamed, place: Place, record: Any, *, first: bool
+    instance: SpecInstance, member: MemberNamed, place: Place, record: Any, *, first: bool, keeps_misfits: bool = False
 ) -> Entry:
     def at(key: str) -> Place:
         return replace(place, key=".".join(filter(None, (place.key, written(key)))))
@@ -181,6 +210,8 @@ def _entry(
         try:
             return read(data, type_, member)
         except ValueError as error:
+            if keeps_misfits and read is from_json:
+                return _Misfit(f"{written(json.dumps(data))} ({error})")
             reason = f"{written(json.dumps(data))} does not fit the spec; {error}"
             raise InputError(reason, at(key)) from None
 
