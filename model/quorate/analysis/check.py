@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set
 from dataclasses import replace
+from os import PathLike
 from pathlib import Path
 from typing import Any, TypeAlias
 
@@ -11,10 +12,11 @@ from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
 from quorate.checker.family import Loaded
 from quorate.checker.model import Subject
-from quorate.checker.parallel.run import Limits
+from quorate.checker.parallel.run import InProcessLimits, Limits
 from quorate.checker.query import QueryKind
 from quorate.checker.results import Mark, Result, Run
 from quorate.checker.selection import Progress, Selection, VariantSelection, solve, solve_together
+from quorate.checker.spec_classes import load_class
 from quorate.checker.specs.files import Settings, Sizes
 from quorate.checker.specs.guards import unneeded_guards
 from quorate.errors import InputError, Place
@@ -24,7 +26,9 @@ from quorate.report.files.output import ArtifactWriter
 from quorate.report.files.renderer import renderer
 from quorate.report.reports import Checked, CheckReport, Diagram
 from quorate.report.text.specs import are_of_specs
+from quorate.spec.language import Spec
 from quorate.workers.pool import keeping_workers
+from quorate.workers.processes import start_method
 
 Show: TypeAlias = Callable[[str], object]
 """A callback that receives a progress line about once a second, and an empty line at the end."""
@@ -35,7 +39,7 @@ def ignore(_: str) -> None:
 
 
 def check(
-    *paths: AnyPath,
+    *paths: AnyPath | type[Spec],
     claims: Sequence[str] = (),
     supplement: AnyPath | None = None,
     output: AnyPath | None = None,
@@ -46,7 +50,7 @@ def check(
     mutants: bool = False,
     diagram: AnyPath | None = None,
 ) -> CheckReport:
-    """Check the properties of the clusters or specs in each file or folder.
+    """Check the properties of the clusters or specs in each file or folder, and of spec classes.
 
     `claims` selects properties by name; the default is all of them. `supplement` is a settings file
     (`--with`) that supplies what an export lacks. Diagrams and certificates are written to the
@@ -58,11 +62,31 @@ def check(
     lists them as `unreadable` instead.
     """
     settings = Settings(sizes or {}, constants or {})
-    with diagram_file(diagram, [*paths, supplement]) as file:
-        inputs = read_for_check(paths, supplement, settings, optional_path(output))
-        clusters = [*check_each(inputs.loaded, claims, output, limits, progress, mutants=mutants)]
+    files = [path for path in paths if not isinstance(path, type)]
+    if wrong := [path for path in files if not isinstance(path, str | PathLike)]:
+        raise InputError(
+            f"a {type(wrong[0]).__name__} object cannot be checked; pass a path or a spec class"
+        )
+    classes = [load_class(spec, settings) for spec in paths if isinstance(spec, type)]
+    if classes:
+        limits = _limits_for_classes(limits or Limits())
+    with diagram_file(diagram, [*files, supplement]) as file:
+        inputs = Inputs([])
+        if files or not classes:
+            inputs = read_for_check(files, supplement, settings, optional_path(output))
+        elif supplement is not None:
+            raise InputError("a spec has no settings file; remove the supplement")
+        loaded = [*inputs.loaded, *classes]
+        clusters = [*check_each(loaded, claims, output, limits, progress, mutants=mutants)]
     drawn = draw_first(clusters, file) if file else None
     return CheckReport(clusters, unreadable=inputs.unreadable, diagram=drawn)
+
+
+def _limits_for_classes(limits: Limits) -> Limits:
+    """Only a forked worker has the class itself. Any other would import a file that may differ."""
+    if limits.scheduler is not None:
+        raise InputError("a spec class cannot be sent to a scheduler; pass the path of its file")
+    return limits if start_method().inherits else InProcessLimits(limits.seconds)
 
 
 def draw_first(clusters: Sequence[Checked], file: DiagramFile) -> Diagram:

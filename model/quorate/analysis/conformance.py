@@ -7,8 +7,8 @@ A *driver* is a class constructed from the initial state. It has one method per 
 import pprint
 import re
 from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
-from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from random import Random
 from typing import Any, TypeAlias, TypeVar
@@ -21,6 +21,7 @@ from quorate.spec.debugger import Debugger
 from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
 from quorate.spec.interpreter import Arguments, SpecRun, SpecState, SpecStep
 from quorate.spec.language import Disabled, Role
+from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.sampling import Sampler
 from quorate.spec.types import Type, copied
 from quorate.spec.values import call, from_json, has_picks, mismatches, named_json
@@ -59,7 +60,8 @@ class Pair(ABC):
     def take(self, action: Method, arguments: Arguments) -> None:
         """Takes a step in both the spec and the implementation. If the spec does not allow the
         step, the implementation must not change either."""
-        after = self.debugger.step(action, self.state, arguments)
+        with stopping_at_breakpoints():
+            after = self.debugger.step(action, self.state, arguments)
         step = SpecStep(action.name, arguments, self.state if after is None else after)
         self.steps.append(step)
         self.state = step.state
@@ -75,6 +77,13 @@ class Pair(ABC):
 
     def take_random(self, first: int, seed: int, *, may_refuse: bool) -> None:
         """Take a step of the action with the index `first`, or else of the next enabled one."""
+        for action, parameters in self._calls(first, seed):
+            enabled = next(self.sampler.outcomes(action, self.state, parameters), None)
+            if enabled or may_refuse:
+                self.take(action, enabled[0] if enabled else parameters)
+                return
+
+    def _calls(self, first: int, seed: int) -> Iterator[tuple[Method, Arguments]]:
         sampler, actions = self.sampler, self.debugger.instance.actions
         sampler.random.seed(seed)
         sampler.look_at(self.state)
@@ -82,10 +91,7 @@ class Pair(ABC):
         # mean the same step when hypothesis removes earlier ones.
         for action in actions[first:] + actions[:first]:
             for parameters in sampler.choices(action, self.state):
-                enabled = next(sampler.outcomes(action, self.state, parameters), None)
-                if enabled or may_refuse:
-                    self.take(action, enabled[0] if enabled else parameters)
-                    return
+                yield action, parameters
 
     def _compare(self) -> str:
         self.differences = mismatches(self._observe(), self.state, "the implementation")
@@ -159,19 +165,25 @@ def state_machine(
         note(f"To repeat it: quorate.play(spec, driver, {_arguments(instance, pair.run, *more)})")
 
     return machine_of(
-        instance, lambda start: _PythonPair(instance, driver, start), note_call, refusals=refusals
+        instance,
+        lambda start, _: _PythonPair(instance, driver, start),
+        note_call,
+        refusals=refusals,
     )
 
 
 def machine_of(
     instance: SpecInstance,
-    new_pair: Callable[[SpecState], _Pair],
+    new_pair: Callable[[SpecState, int], _Pair],
     after_run: Callable[[_Pair], None],
     *,
     refusals: bool = False,
     guard: Callable[[], AbstractContextManager[None]] = nullcontext,
 ) -> Any:
-    """Build a state machine that makes a pair for each run. Each rule runs inside `guard`."""
+    """Build a state machine that makes a pair from the initial state and seed of each run.
+
+    Each rule runs inside `guard`.
+    """
     try:
         from hypothesis import stateful, strategies  # noqa: PLC0415 - it is optional
     except ImportError:
@@ -188,7 +200,7 @@ def machine_of(
         @stateful.initialize(seed=numbers)
         def start(self, seed: int) -> None:
             with guard():
-                self.pair = new_pair(Sampler(instance, Random(seed)).initial_state())
+                self.pair = new_pair(Sampler(instance, Random(seed)).initial_state(), seed)
                 self.pair.begin()
 
         @stateful.rule(first=strategies.integers(0, len(instance.actions) - 1), seed=numbers)

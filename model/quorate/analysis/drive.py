@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
+from random import Random
 from typing import Any
 
 from quorate.analysis.conformance import Departure, Observed, Pair, machine_of
@@ -16,6 +17,7 @@ from quorate.spec.choices import parameters_in
 from quorate.spec.debugger import Violation
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments, SpecError, SpecRun, SpecState, SpecStep
+from quorate.spec.types import BoolType
 from quorate.spec.values import call, mismatches, natural, place
 from quorate.text import enumerated, escaped, number_of, written
 from quorate.workers.programs import Program, ProgramError
@@ -24,7 +26,10 @@ RUNS, STEPS, SECONDS = 100, 50, 10.0
 MOST_STEPS = 500
 """Hypothesis discards longer examples."""
 
-_MOST_SHRINKS = 200
+_POSTPONED_SHARE, _UNBIASED_SHARE = 0.35, 0.25
+_MOST_IDLE_STEPS = 10
+"""How many steps a run takes once the spec's state can no longer change."""
+_MOST_SHRINKS = 100
 _STDERR_CHARACTERS = 400
 
 
@@ -132,10 +137,24 @@ class _ProgramPair(Pair):
     violation: Violation | None = None
 
     def __init__(
-        self, instance: SpecInstance, start: SpecState, program: Program, coverage: Coverage
+        self,
+        instance: SpecInstance,
+        start: SpecState,
+        program: Program,
+        coverage: Coverage,
+        seed: int,
     ) -> None:
         super().__init__(instance, start)
         self._program, self._coverage = program, coverage
+        # Uniform choices rarely get far, because some early step aborts or crashes. So each run
+        # postpones some of the actions, and some values of their Boolean parameters.
+        random = Random(seed)
+        kinds: list[object] = [action.name for action in instance.actions]
+        for action in instance.actions:
+            flags = (name for name, type_ in action.parameters if type_ == BoolType())
+            kinds += ((action.name, name, value) for name in flags for value in (False, True))
+        self._postponed = [kind for kind in kinds if random.random() < _POSTPONED_SHARE]
+        self._idle_steps = 0
 
     @property
     def fails(self) -> bool:
@@ -157,9 +176,27 @@ class _ProgramPair(Pair):
         self._check_spec([before, self.state])
 
     def take_random(self, first: int, seed: int, *, may_refuse: bool) -> None:
-        length = len(self.steps)
-        super().take_random(first, seed, may_refuse=may_refuse)
-        self.has_ended |= len(self.steps) == length
+        """Prefer a step that changes the state and is not postponed."""
+        calls = [*self._calls(first, seed)]
+        takes_any = self.sampler.random.random() < _UNBIASED_SHARE
+        if not takes_any:
+            calls.sort(key=lambda call: self._is_postponed(*call))
+        idle = None
+        for action, parameters in calls:
+            for arguments, after in self.sampler.outcomes(action, self.state, parameters):
+                if takes_any or after != self.state:
+                    self.take(action, arguments)
+                    return
+                idle = idle or (action, arguments)
+        self._idle_steps += 1
+        if idle and self._idle_steps <= _MOST_IDLE_STEPS:
+            self.take(*idle)
+        else:
+            self.has_ended = True
+
+    def _is_postponed(self, action: Method, parameters: Arguments) -> bool:
+        kinds = (action.name, *((action.name, *item) for item in parameters.items()))
+        return any(kind in self._postponed for kind in kinds)
 
     def _check_spec(self, states: Sequence[SpecState]) -> None:
         self.sampler.look_at(self.state)
@@ -185,7 +222,9 @@ class _ProgramPair(Pair):
         except ProgramError as error:
             raise ProgramError(f"was sent {request}, and {error}") from None
         except InputError as error:
-            raise ProgramError(f"was sent {request}, and replied `{written(text)}`: {error}") from None
+            raise ProgramError(
+                f"was sent {request}, and replied `{written(text)}`: {error}"
+            ) from None
         self._coverage.compared.update(self._reply)
         self._coverage.ignored.update(ignored)
 
@@ -205,8 +244,8 @@ class _Session:
         self._failures: list[_ProgramPair] = []
         self._shrinks = 0
 
-    def _pair(self, start: SpecState) -> _ProgramPair:
-        return _ProgramPair(self._instance, start, self._program, self.coverage)
+    def _pair(self, start: SpecState, seed: int = 0) -> _ProgramPair:
+        return _ProgramPair(self._instance, start, self._program, self.coverage, seed)
 
     def _record(self, pair: _ProgramPair) -> None:
         if pair.fails:
@@ -308,7 +347,9 @@ def _session(instance: SpecInstance, command: str, seconds: float) -> Iterator[_
             program.finish()
     except ProgramError as error:
         # Stack frames in Node, Java and .NET follow the message, and would crowd it out.
-        lines = (line for line in program.stderr.splitlines() if not line.lstrip().startswith("at "))
+        lines = (
+            line for line in program.stderr.splitlines() if not line.lstrip().startswith("at ")
+        )
         tail = escaped(" ".join(" ".join(lines).split())[-_STDERR_CHARACTERS:])
         stderr = f" (its stderr ends with: {tail})" if tail else ""
         raise InputError(f"the driver {error}{stderr}") from None

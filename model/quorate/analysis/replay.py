@@ -17,6 +17,7 @@ from quorate.spec.debugger import SAFETY, Debugger, Violation, assignments
 from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
 from quorate.spec.interpreter import Arguments, SpecError, SpecRun, SpecState, SpecStep, key
 from quorate.spec.language import Role
+from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.sampling import count
 from quorate.spec.types import values_of
 from quorate.spec.values import call, has_picks, mismatches
@@ -68,6 +69,7 @@ class Replay:
         }
 
 
+@stopping_at_breakpoints()
 def replay(
     spec: SpecSource,
     log: str | Path,

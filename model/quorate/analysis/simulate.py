@@ -15,6 +15,7 @@ from quorate.spec.diagrams.state_graph import state_graph_picture
 from quorate.spec.instance import SpecInstance, place_of
 from quorate.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep
 from quorate.spec.language import Role
+from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.sampling import Sampler
 from quorate.text import number_of
 
@@ -52,6 +53,7 @@ class Simulation:
         return {"seed": self.seed, "violated": violated, "runs": [r.data() for r in self.runs]}
 
 
+@stopping_at_breakpoints()
 def simulate(
     spec: SpecSource,
     *,

@@ -192,3 +192,7 @@ class NeverHappens:
 
 Answer: TypeAlias = ProofFound | NeverHappens | Refuted | HoldsTo | Unknown
 """A verdict without formulas, which can be sent to another process and stored."""
+
+
+def forget_models() -> None:
+    _model.cache_clear()

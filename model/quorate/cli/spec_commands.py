@@ -8,7 +8,6 @@ from typing import Any
 
 import click
 
-from quorate.report.files.itf_folder import earlier_traces, write_traces
 from quorate.analysis import drive as driving
 from quorate.analysis import simulate as running
 from quorate.analysis.export import export as exported
@@ -19,6 +18,7 @@ from quorate.checker.specs.logs import json_lines
 from quorate.cli.shared import PATH, json_option, with_settings
 from quorate.drawing.layout import svg
 from quorate.errors import Place
+from quorate.report.files.itf_folder import earlier_traces, write_traces
 from quorate.report.files.writing import json_text, refuse_unwritable_file, write
 
 
@@ -96,11 +96,21 @@ def _output_option(
 )
 @json_option
 @click.option("-q", "--quiet", is_flag=True, help="Print only a trace that violates a property.")
-def simulate(*, driver: str | None, driver_timeout: float, output: Path | None, as_json: bool, quiet: bool, **options: Any) -> None:
+def simulate(
+    *,
+    driver: str | None,
+    driver_timeout: float,
+    output: Path | None,
+    as_json: bool,
+    quiet: bool,
+    **options: Any,
+) -> None:
     """Print random traces of SPEC, and check its safety properties on them.
 
     The command stops at the first violation or error. A successful simulation is not a proof. If an
     action has more than 2,000 choices of arguments, 300 are sampled.
+
+    A breakpoint() in an action stops in the debugger.
 
     Like graph, replay and export, the command uses the spec's first size. You can name the members,
     as in --size Node=a,b,c.

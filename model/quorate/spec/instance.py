@@ -34,6 +34,7 @@ from quorate.spec.reading import (
     functions_of,
     named_by,
     required_in,
+    source_lines,
     tree_of,
 )
 from quorate.spec.types import (
@@ -493,7 +494,8 @@ def place_of(owner: Any, key: str = "") -> Place:
     """Where a class or function is defined."""
     owner = inspect.unwrap(owner)
     try:
-        return Place(inspect.getsourcefile(owner) or "", inspect.getsourcelines(owner)[1], key)
+        file, _, line = source_lines(owner)
+        return Place(file, line, key)
     except (OSError, TypeError):
         return Place(owner.__name__, key=key)
 

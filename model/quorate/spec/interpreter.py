@@ -4,13 +4,15 @@ is an independent check of compiled steps."""
 import contextlib
 import copy
 import itertools
+import signal
+import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeAlias, TypeVar
 
-from quorate.errors import InputError, QuorateError
+from quorate.errors import Ended, InputError, QuorateError
 from quorate.spec.choices import Picks, call_with_picks, every_pick, picks_in
 from quorate.spec.instance import MISSING, Attribute, Late, Method, SpecInstance, place_of
 from quorate.spec.language import MEMBERS, Disabled, Each, Role
@@ -81,6 +83,12 @@ class SpecRun:
 def key(state: SpecState) -> tuple[Any, ...]:
     """A hashable key that is equal for equal states of one instance."""
     return tuple(map(frozen, state.values()))
+
+
+def _is_debugger_exit(error: BaseException) -> bool:
+    """Whether the user has quit pdb, which raises `SystemExit` from Python 3.14 on."""
+    *_, (frame, _) = traceback.walk_tb(error.__traceback__)
+    return frame.f_globals.get("__name__") in ("bdb", "pdb")
 
 
 def _meaning(method: Method, result: Any) -> Any:
@@ -321,6 +329,8 @@ class Interpreter:
         try:
             yield
         except (Exception, SystemExit) as error:
+            if _is_debugger_exit(error):
+                raise Ended(signal.SIGINT) from None
             raise SpecError(what, f"raises {error!r}") from error
         finally:
             MEMBERS.reset(token)

@@ -32,8 +32,10 @@ MEMBERS: ContextVar[Mapping[type, tuple[Any, ...]]] = ContextVar("members")
 
 
 LATE = "__needs_members__"
-"""In a class, the numbers of its lines that have looped over a sort. Its module collects them by
-the name of the class, since from Python 3.12 on a comprehension hides the class's namespace."""
+"""In a class, the numbers of its lines that have looped over a sort, each with the body's code.
+
+Its module collects them by the name of the class, since from Python 3.12 on a comprehension
+hides the class's namespace."""
 
 
 _COMPREHENSIONS = ("<dictcomp>", "<genexpr>", "<listcomp>", "<setcomp>")
@@ -71,7 +73,7 @@ def _members_for(caller: FrameType, sort: Any) -> tuple[Any, ...]:
         return _members(sort)
     # The start of an attribute is evaluated again when the members are known.
     lines = caller.f_globals.setdefault(LATE, {})
-    lines.setdefault(caller.f_code.co_qualname, set()).add(caller.f_lineno)
+    lines.setdefault(caller.f_code.co_qualname, {})[caller.f_lineno] = caller.f_code
     return (sort(0, sort.__name__),)
 
 
@@ -128,7 +130,7 @@ class Spec:
     def __init_subclass__(cls, violates: str | tuple[str, ...] = ()) -> None:
         cls.__violates__ = (violates,) if isinstance(violates, str) else tuple(violates)
         for base in cls.__mro__:
-            if lines := _globals_of(base.__module__).get(LATE, {}).get(base.__qualname__):
+            if lines := _globals_of(base.__module__).get(LATE, {}).pop(base.__qualname__, None):
                 setattr(base, LATE, lines)
 
 

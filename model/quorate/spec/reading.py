@@ -124,12 +124,31 @@ def _definitions(module: ast.Module) -> dict[tuple[str, int], ast.FunctionDef]:
     return {(f.name, (f.decorator_list[0] if f.decorator_list else f).lineno): f for f in functions}
 
 
+def source_lines(owner: Any) -> tuple[str, list[str], int]:
+    """Return the file, lines and first line number of a definition, or raise as `inspect` does.
+
+    A class is found by its methods, because `inspect` cannot find one in a notebook.
+    """
+    for method in filter(
+        inspect.isfunction, vars(owner).values() if inspect.isclass(owner) else ()
+    ):
+        code = method.__code__
+        if code.co_qualname == f"{owner.__qualname__}.{code.co_name}":
+            file, text = code.co_filename, file_text(code.co_filename)
+            definition = definition_of(method)
+            for node in ast.walk(parsed(file, text)):
+                if isinstance(node, ast.ClassDef) and definition in node.body:
+                    first = min(part.lineno for part in (node, *node.decorator_list))
+                    return file, linecache.getlines(file)[first - 1 : node.end_lineno], first
+    return inspect.getsourcefile(owner) or "", *inspect.getsourcelines(owner)
+
+
 def tree_of(owner: Any) -> ast.AST | None:
     """Return the statement that defines a function, a lambda or a class, if it has a source."""
     if inspect.isfunction(inner := inspect.unwrap(owner)) and (tree := definition_of(inner)):
         return tree
     try:
-        return ast.parse(textwrap.dedent(inspect.getsource(owner))).body[0]
+        return ast.parse(textwrap.dedent("".join(source_lines(owner)[1]))).body[0]
     except (OSError, TypeError, SyntaxError):
         return None
 

@@ -146,3 +146,8 @@ def _is_step(instance: SpecInstance, before: SpecState, after: SpecState) -> boo
     if not all(has_type(after[a.name], a.type, python.members) for a in instance.attributes):
         return False
     return any(after in python.tries(action, before) for action in instance.actions)
+
+
+def forget_starts() -> None:
+    _abstract.cache_clear()
+    _starts.cache_clear()

@@ -132,7 +132,7 @@ class Program:
         )
 
     def finish(self) -> None:
-        """Close the program's input and let it clean up. Raises `ProgramError` for surplus lines."""
+        """Close the program's input and let it clean up. Raises `ProgramError` for more output."""
         self._requests.put(b"")
         with suppress(Empty):
             if self._replies.get(timeout=_GRACE):

@@ -80,6 +80,19 @@ class LocalProcesses:
             yield from _Progress(work, pool).results(watch, self.engines)
 
 
+class ThisProcess:
+    """An `Executor` for queries that no worker can get. It cannot stop code that never returns."""
+
+    def results(self, work: Work, watch: Watch) -> Iterator[Result]:
+        discharged = Discharged()
+        for batch in work.batches(1):
+            queries = [work.queries[place] for place in batch.places]
+            watch(queries)
+            yield from decide_batch(
+                queries, work.seconds, certify=work.certify, discharged=discharged
+            )
+
+
 def _related(work: Work, last: Batch, batch: Batch) -> bool:
     """Systems about the same thing share many obligations, which a process discharges once."""
     about = work.queries[last.places[0]].claim.about

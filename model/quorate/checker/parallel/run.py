@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from quorate.checker.parallel.executor import Executor, GivenQueries, Source, Watch, Work
-from quorate.checker.parallel.local import LocalProcesses
+from quorate.checker.parallel.local import LocalProcesses, ThisProcess
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Result
 from quorate.checker.symmetry import Representatives
@@ -56,6 +56,14 @@ class Limits:
         return LocalProcesses(
             self.processes, hints=self.hints, render=self.render, borrowing=self.borrowing
         )
+
+
+class InProcessLimits(Limits):
+    """Limits under which the calling process answers the queries itself."""
+
+    @property
+    def executor(self) -> Executor:
+        return ThisProcess()
 
 
 def run(

@@ -195,7 +195,13 @@ def _object(data: Any, place: Place) -> dict[str, Any]:
 
 
 def _entry(
-    instance: SpecInstance, member: MemberNamed, place: Place, record: Any, *, first: bool, keeps_misfits: bool = False
+    instance: SpecInstance,
+    member: MemberNamed,
+    place: Place,
+    record: Any,
+    *,
+    first: bool,
+    keeps_misfits: bool = False,
 ) -> Entry:
     def at(key: str) -> Place:
         return replace(place, key=".".join(filter(None, (place.key, written(key)))))

@@ -1,6 +1,5 @@
 """A compiled spec of one size as a model."""
 
-import inspect
 import itertools
 import math
 import re
@@ -29,6 +28,7 @@ from quorate.spec.compiler import (
 from quorate.spec.debugger import NO_ERRORS, TRIGGER
 from quorate.spec.instance import Method, SpecInstance, place_of
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
+from quorate.spec.reading import source_lines
 from quorate.system import (
     ActionKind,
     Always,
@@ -97,7 +97,10 @@ class SpecModel:
         """The location of the symbol's attribute or method, or else that of the spec class."""
         name = re.split(r"\W", symbol.name)[0] if symbol else ""
         for base in (base for base in self.instance.spec.__mro__[:-1] if name):
-            lines, first = inspect.getsourcelines(base)
+            try:
+                _, lines, first = source_lines(base)
+            except (OSError, TypeError):
+                continue
             for number, line in enumerate(lines, first):
                 if match := re.match(rf"( +(def )?){name}\s*(?(2)\(|:)", line):
                     return replace(place_of(base), line=number, column=len(match[1]) + 1)

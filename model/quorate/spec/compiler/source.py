@@ -43,15 +43,24 @@ def source_of(function: FunctionType, text: str | None = None) -> Source:
     if code.co_name == "<lambda>" or code.co_flags & _SUSPENDS:
         raise NotCompiled("only plain functions are compiled; write it with def and return", place)
     tree = definition_of(function, text)
-    lines, codes = _lines_and_fingerprints(code.co_filename, text)
-    key = (code.co_name, code.co_firstlineno)
-    # pytest rewrites the asserts of test modules, and notebooks compile cells in pieces.
-    is_comparable = os.path.exists(code.co_filename) and "@pytest_ar" not in function.__globals__
-    if tree is None or not lines or (is_comparable and codes.get(key) != _fingerprint(code)):
-        raise InputError("the file has changed since it was imported; import it again", place)
+    lines, _ = _lines_and_fingerprints(code.co_filename, text)
+    if tree is None or not lines:
+        raise InputError(_CHANGED, place)
+    refuse_changed(code, function.__globals__, text)
     return Source(function, tree, lines)
 
 
+def refuse_changed(code: CodeType, scope: dict[str, Any], text: str | None = None) -> None:
+    """Raise `InputError` if the code's file no longer compiles to this code."""
+    file, line = code.co_filename, code.co_firstlineno
+    # pytest rewrites the asserts of test modules, and notebooks compile cells in pieces.
+    if os.path.exists(file) and "@pytest_ar" not in scope:
+        _, codes = _lines_and_fingerprints(file, text or file_text(file, scope))
+        if _fingerprint(code) not in codes.get((code.co_name, line), ()):
+            raise InputError(_CHANGED, Place(file, line, code.co_name))
+
+
+_CHANGED = "the file has changed since it was imported; import it again"
 _SUSPENDS = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
 _Key = tuple[str, int]
 
@@ -63,7 +72,10 @@ def _lines_and_fingerprints(file: str, text: str) -> tuple[tuple[str, ...], dict
         code = compile(parsed(file, text), "", "exec", flags, dont_inherit=True)
     except SyntaxError:
         return (), {}
-    codes = {(c.co_name, c.co_firstlineno): _fingerprint(c) for c in codes_in(code)}
+    codes: dict[_Key, list[Any]] = {}
+    for inner in codes_in(code):
+        # Several lambdas can start on one line.
+        codes.setdefault((inner.co_name, inner.co_firstlineno), []).append(_fingerprint(inner))
     return tuple(text.split("\n")), codes
 
 

@@ -9,6 +9,7 @@ import heapq
 import itertools
 import math
 import operator
+import os
 import sys
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -21,6 +22,7 @@ from quorate.spec.language import Sort
 from quorate.spec.order.loops import COMMUTING, Loop
 from quorate.spec.order.runs import (
     LOOSE_DICT,
+    MAY_DEBUG,
     REMEDY,
     RUN,
     OrderError,
@@ -41,6 +43,7 @@ _ITERATING = {
     *map(id, (all, any, max, min, sorted, sum, heapq.nlargest, heapq.nsmallest, math.fsum)),
 }
 """Functions that only iterate over their arguments, and so can be given ordered copies."""
+_DEBUGGERS = ("pdb", "bdb", "pudb", "ipdb.__main__", "IPython.core.debugger", "_pytest.debugging")
 _IGNORING = {
     *map(id, (set, frozenset, len, bool, int, abs, next, type, isinstance, id, print, vars)),
     *map(id, (getattr, hasattr, setattr, copy.copy, copy.deepcopy, dataclasses.replace)),
@@ -234,6 +237,9 @@ class Hooks:
             inner = self.calling(function.func, None)
             return functools.partial(inner, *function.args, **function.keywords)
         name, owner = getattr(function, "__name__", ""), getattr(function, "__self__", None)
+        if function is breakpoint or (name == "set_trace" and function.__module__ in _DEBUGGERS):
+            # A wrapper's frame would be the one in which the debugger stops.
+            return function if MAY_DEBUG.get() else _refuse_breakpoint
         if getattr(function, "__objclass__", None) in (*_CONTAINERS, str) and owner is None:
             return lambda own, *given: self.calling(getattr(own, name), None)(*given)
         if name in _METHODS and isinstance(owner, list | deque | dict | str | type):
@@ -465,6 +471,13 @@ def _hash(value: Any) -> int:
     if any(isinstance(part, str | bytes | enum.Enum) for part in within(value)):
         _refuse("this value changes with PYTHONHASHSEED; use fixed values, or q.choose(...)")
     return hash(value)
+
+
+def _refuse_breakpoint(*_: object, **__: object) -> None:
+    run = RUN.get()
+    is_search = run is not None and run.keeps_order is not None
+    if is_search and os.environ.get("PYTHONBREAKPOINT") != "0":
+        _refuse("a search cannot stop at a breakpoint; remove it, or debug with quorate simulate")
 
 
 def _refuse(reason: str) -> None:

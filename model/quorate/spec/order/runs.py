@@ -4,6 +4,7 @@ import itertools
 import math
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import cache, partial
 from types import FrameType
@@ -94,7 +95,18 @@ class Run:
 
 
 RUN: ContextVar[Run | None] = ContextVar("run", default=None)
+MAY_DEBUG = ContextVar("may debug", default=False)
 _is_users_module = cache(is_users)
+
+
+@contextmanager
+def stopping_at_breakpoints() -> Iterator[None]:
+    """Let the spec's breakpoints stop. They are skipped when a step runs again to be explained."""
+    token = MAY_DEBUG.set(True)
+    try:
+        yield
+    finally:
+        MAY_DEBUG.reset(token)
 
 
 def users_place() -> Place:

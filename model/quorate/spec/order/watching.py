@@ -221,3 +221,9 @@ def order_doubt(instance: SpecInstance, *, of_failure: bool = False) -> str:
 
 def watched(instance: SpecInstance) -> Watch | None:
     return vars(instance.spec).get(_WATCH)
+
+
+def forget_watch(spec: type) -> None:
+    """Make the next `watch` read the spec's functions again."""
+    if _WATCH in vars(spec):
+        delattr(spec, _WATCH)
