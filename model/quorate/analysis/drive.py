@@ -1,9 +1,10 @@
 """Tests a program in any language against a spec (docs/protocols/spec-to-code.md)."""
 
+import sys
 import tempfile
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Any
@@ -328,14 +329,20 @@ def _run_machine(machine: Callable[[], Any], seed: int, runs: int, steps: int) -
         suppress_health_check=[*hypothesis.HealthCheck],
         verbosity=hypothesis.Verbosity.quiet,
     )
-    # Even without a database, Hypothesis would leave a cache in the current folder.
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
+        # Even without a database, Hypothesis would leave a cache in the current folder.
         configuration.set_hypothesis_home_dir(folder)
-        try:
-            run: Any = stateful.run_state_machine_as_test
-            run(hypothesis.seed(seed)(machine), settings=settings)
-        finally:
-            configuration.set_hypothesis_home_dir(None)
+        stack.callback(configuration.set_hypothesis_home_dir, None)
+        # It also draws literals from the imported modules, so that a seed would give other runs on
+        # another machine. There is no setting for that.
+        providers: Any = sys.modules.get("hypothesis.internal.conjecture.providers")
+        with suppress(AttributeError):
+            stack.callback(
+                setattr, providers, "_get_local_constants", providers._get_local_constants
+            )
+            providers._get_local_constants = providers.Constants
+        run: Any = stateful.run_state_machine_as_test
+        run(hypothesis.seed(seed)(machine), settings=settings)
 
 
 @contextmanager

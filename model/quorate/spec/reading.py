@@ -138,7 +138,7 @@ def source_lines(owner: Any) -> tuple[str, list[str], int]:
             definition = definition_of(method)
             for node in ast.walk(parsed(file, text)):
                 if isinstance(node, ast.ClassDef) and definition in node.body:
-                    first = min(part.lineno for part in (node, *node.decorator_list))
+                    first = min([node.lineno, *(own.lineno for own in node.decorator_list)])
                     return file, linecache.getlines(file)[first - 1 : node.end_lineno], first
     return inspect.getsourcefile(owner) or "", *inspect.getsourcelines(owner)
 
