@@ -16,7 +16,7 @@ from quorate.text import written
 _NEVER_EMPTY = re.compile(
     r"(?:.*[-_])?(?:status|health|members|member-list|nodes|cib|crm_mon|quorumtool)\.(?:txt|json|xml)"
     r"|(?:ceph|crm|etcd|etcdctl|ha-manager|patronictl|pcs|pvecm|sbd|status)(?:[-_].*)?\.txt"
-    r"|sbd|.+\.(?:cib|crm|pcs)|(?:corosync|sentinel)\.conf|(?:patroni|show-config|kubernetes)\.ya?ml"
+    r"|.+\.(?:cib|crm|pcs)|(?:corosync|sentinel)\.conf|(?:patroni|show-config|kubernetes)\.ya?ml"
 )
 
 
