@@ -27,7 +27,8 @@ RUNS, STEPS, SECONDS = 100, 50, 10.0
 MOST_STEPS = 500
 """Hypothesis discards longer examples."""
 
-_POSTPONED_SHARE, _UNBIASED_SHARE = 0.35, 0.25
+_POSTPONED_SHARE = 0.35
+_UNBIASED_EVERY = 4
 _MOST_IDLE_STEPS = 10
 """How many steps a run takes once the spec's state can no longer change."""
 _MOST_SHRINKS = 100
@@ -178,10 +179,10 @@ class _ProgramPair(Pair):
 
     def take_random(self, first: int, seed: int, *, may_refuse: bool) -> None:
         """Prefer a step that changes the state and is not postponed."""
-        calls = [*self._calls(first, seed)]
-        takes_any = self.sampler.random.random() < _UNBIASED_SHARE
+        calls = self._calls(first, seed)
+        takes_any = seed % _UNBIASED_EVERY == 1
         if not takes_any:
-            calls.sort(key=lambda call: self._is_postponed(*call))
+            calls = self._postponed_last(calls)
         idle = None
         for action, parameters in calls:
             for arguments, after in self.sampler.outcomes(action, self.state, parameters):
@@ -195,9 +196,17 @@ class _ProgramPair(Pair):
         else:
             self.has_ended = True
 
-    def _is_postponed(self, action: Method, parameters: Arguments) -> bool:
-        kinds = (action.name, *((action.name, *item) for item in parameters.items()))
-        return any(kind in self._postponed for kind in kinds)
+    def _postponed_last(
+        self, calls: Iterator[tuple[Method, Arguments]]
+    ) -> Iterator[tuple[Method, Arguments]]:
+        postponed = []
+        for action, parameters in calls:
+            kinds = (action.name, *((action.name, *item) for item in parameters.items()))
+            if any(kind in self._postponed for kind in kinds):
+                postponed.append((action, parameters))
+            else:
+                yield action, parameters
+        yield from postponed
 
     def _check_spec(self, states: Sequence[SpecState]) -> None:
         self.sampler.look_at(self.state)
@@ -262,7 +271,7 @@ class _Session:
 
         @contextmanager
         def guard() -> Iterator[None]:
-            if self._shrinks > _MOST_SHRINKS:
+            if len(self.passed) == runs or self._shrinks > _MOST_SHRINKS:
                 raise _Stop
             try:
                 yield
@@ -281,7 +290,7 @@ class _Session:
                 raise error.__context__ from None
             if errors:
                 raise errors[0] from None
-            if not self._failures:
+            if not self._failures and len(self.passed) < runs:
                 raise
         if not self._failures:
             return None
