@@ -123,14 +123,15 @@ INTERPRETER = (
     "spec.interpreter spec.language spec.liveness spec.order spec.processes spec.reading "
     "spec.sources spec.types spec.values errors text"
 )
+HISTORIES = "spec.history spec.history_summaries spec.libraries spec.linearizability spec.snapshots"
 TRUSTED = {
     "evidence.proof_checker evidence.certificates.systems evidence.first_order": (
         "evidence.certificates.texts evidence.cores evidence.first_order_data evidence.invariants "
         "evidence.liveness evidence.obligation evidence.wellformed system errors"
     ),
     "evidence.replay": "system errors",
-    "engines.spec_search": f"spec.libraries spec.network {INTERPRETER}",
-    "evidence.plain_search": f"evidence.spec_replay {INTERPRETER}",
+    "engines.spec_search": f"spec.network {HISTORIES} {INTERPRETER}",
+    "evidence.plain_search": f"evidence.spec_replay {HISTORIES} {INTERPRETER}",
 }
 """The checks that docs/soundness.md names as trusted, each with everything that it imports."""
 
