@@ -108,7 +108,7 @@ def constructs(module, name):
     [
         ("ProofFound", "checker.accept"),
         ("NeverHappens", "checker.accept"),
-        ("Exhausted", "checker.specs.python_model"),
+        ("Exhausted", "checker.specs.python_checker"),
         # The second module reads a certificate, only to rebuild its obligations.
         ("AnySizeProof", "evidence.first_order evidence.first_order_data"),
     ],
@@ -130,7 +130,7 @@ TRUSTED = {
         "evidence.liveness evidence.obligation evidence.wellformed system errors"
     ),
     "evidence.replay": "system errors",
-    "engines.spec_search": f"spec.network {HISTORIES} {INTERPRETER}",
+    "engines.spec_search": f"spec.network spec.weights {HISTORIES} {INTERPRETER}",
     "evidence.plain_search": f"evidence.spec_replay {HISTORIES} {INTERPRETER}",
 }
 """The checks that docs/soundness.md names as trusted, each with everything that it imports."""

@@ -10,9 +10,10 @@ from hypothesis import strategies as st
 
 from quorate.checker.batch import decide_batch
 from quorate.checker.query import ProofFound, Query, QueryKind
-from quorate.checker.specs import python_model
+from quorate.checker.specs import python_checker
 from quorate.checker.specs.files import claims_of
-from quorate.checker.specs.python_model import Exhausted, PythonChecker, PythonModel
+from quorate.checker.specs.python_checker import Exhausted, PythonChecker
+from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search import outside
 from quorate.engines.spec_search.search import EVERY_STATE, Search
 from quorate.errors import InputError
@@ -302,7 +303,7 @@ def test_liveness_agrees_with_the_symbolic_engines(seed):
     ("guard", "expected"), [("True", Refuted), ("n == next(iter(Node))", Exhausted)]
 )
 def test_a_guess_of_symmetry_finds_runs_but_proves_nothing(guard, expected, monkeypatch):
-    monkeypatch.setattr(python_model, "_BEFORE_GUESSING", 0)
+    monkeypatch.setattr(python_checker, "_BEFORE_GUESSING", 0)
     spec = instance(
         action(f"q.require({guard})\nself.term[n] = min(2, self.term[n] + 1)"),
         action("return min(self.term.values()) < 2", "low", decorator="q.always"),

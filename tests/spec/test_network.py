@@ -8,7 +8,8 @@ import pytest
 import quorate as q
 from quorate.checker.model import Context
 from quorate.checker.specs.explanation import explain
-from quorate.checker.specs.python_model import Exhausted, PythonChecker, PythonModel
+from quorate.checker.specs.python_checker import Exhausted, PythonChecker
+from quorate.checker.specs.python_model import PythonModel
 from quorate.spec.diagrams.events import events
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter

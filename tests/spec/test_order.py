@@ -8,7 +8,8 @@ import textwrap
 import pytest
 
 from quorate.analysis.spec_input import instance_of
-from quorate.checker.specs.python_model import Exhausted, PythonChecker, PythonModel
+from quorate.checker.specs.python_checker import Exhausted, PythonChecker
+from quorate.checker.specs.python_model import PythonModel
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter
 from quorate.spec.network import may_count_copies

@@ -77,20 +77,22 @@ class Pair(ABC):
 
     def take_random(self, first: int, seed: int, *, may_refuse: bool) -> None:
         """Take a step of the action with the index `first`, or else of the next enabled one."""
-        for action, parameters in self._calls(first, seed):
+        for action, parameters in self._calls(first, seed, may_refuse=may_refuse):
             enabled = next(self.sampler.outcomes(action, self.state, parameters), None)
             if enabled or may_refuse:
                 self.take(action, enabled[0] if enabled else parameters)
                 return
 
-    def _calls(self, first: int, seed: int) -> Iterator[tuple[Method, Arguments]]:
+    def _calls(
+        self, first: int, seed: int, *, may_refuse: bool = False
+    ) -> Iterator[tuple[Method, Arguments]]:
         sampler, actions = self.sampler, self.debugger.instance.actions
         sampler.random.seed(seed)
         sampler.look_at(self.state)
         # The order does not depend on which steps are possible, so the same numbers tend to
         # mean the same step when hypothesis removes earlier ones.
         for action in actions[first:] + actions[:first]:
-            for parameters in sampler.choices(action, self.state):
+            for parameters in sampler.choices(action, None if may_refuse else self.state):
                 yield action, parameters
 
     def _compare(self) -> str:

@@ -10,6 +10,7 @@ from random import Random
 from typing import Any
 
 from quorate.analysis.conformance import Departure, Observed, Pair, machine_of
+from quorate.analysis.simulate import count_table
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
 from quorate.checker.specs.explanation import SpecExplanation, explain_run, subject_of
 from quorate.checker.specs.logs import json_line, read_reply
@@ -57,8 +58,15 @@ class ProgramTest:
     is_flaky: bool = False
 
     @property
+    def last(self) -> SpecExplanation:
+        return self.runs[-1]
+
+    def each_run(self) -> Iterator[SpecExplanation]:
+        return iter(self.runs)
+
+    @property
     def exit_code(self) -> int:
-        if self.runs[-1].fails:
+        if self.last.fails:
             return NOT_AS_EXPECTED
         return ALL_AS_EXPECTED if self.coverage.has_change else UNDECIDED
 
@@ -78,13 +86,13 @@ class ProgramTest:
         return [a.name for a in self.instance.attributes if not (a.is_constant or a.name in names)]
 
     def lines(self, *, quiet: bool = False) -> Iterator[str]:
-        if self.runs[-1].fails:
-            yield from (self.runs[-1].text(), "")
+        if self.last.fails:
+            yield from (self.last.text(), "")
         else:
             counts = self._counts
             if not quiet:
                 yield f"spec: {subject_of(self.instance)}"
-                yield f"Steps: {', '.join(f'{name} {n}' for name, n in counts.items())}."
+                yield from count_table("Steps of each action", counts)
             for label, names in (
                 ("Never ran", [name for name, count in counts.items() if not count]),
                 ("Compared", self._compared),
@@ -96,7 +104,7 @@ class ProgramTest:
         yield self._conclusion()
 
     def _conclusion(self) -> str:
-        last, steps = self.runs[-1], sum(self._counts.values())
+        last, steps = self.last, sum(self._counts.values())
         where = f"in run {len(self.runs)} (seed {self.seed})"
         if last.violation:
             return f"FAIL: {last.violation.name} fails in the spec itself, {where}."
@@ -115,7 +123,7 @@ class ProgramTest:
         return f"The program follows the spec in {extent}. This is not a proof."
 
     def to_json(self) -> dict[str, Any]:
-        last = self.runs[-1]
+        last = self.last
         return {
             "seed": self.seed,
             "violated": last.violation and last.violation.name,

@@ -1,11 +1,15 @@
 """Runs a spec without a solver: at random, or through all its states."""
 
-from collections.abc import Iterator, Mapping
+from collections import Counter, deque
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property, partial
+from itertools import islice, starmap
 from random import Random
 from typing import Any
 
-from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
+from quorate.analysis.random_runs import NotCached, RandomRun, cached_runs, plain_runs, sometimes_of
+from quorate.analysis.spec_input import Sizes, SpecSource, instance_of, is_compiled
 from quorate.checker.specs.explanation import SpecExplanation, explain_run, subject_of
 from quorate.checker.specs.python_model import PythonModel, why_unbounded
 from quorate.engines.spec_search.search import EVERY_STATE, Search
@@ -13,44 +17,118 @@ from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, InputError
 from quorate.spec.debugger import Debugger, Violation
 from quorate.spec.diagrams.state_graph import state_graph_picture
 from quorate.spec.instance import SpecInstance, place_of
-from quorate.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep
+from quorate.spec.interpreter import SpecError, SpecState, SpecStep
 from quorate.spec.language import Role
 from quorate.spec.order.runs import stopping_at_breakpoints
-from quorate.spec.sampling import Sampler
-from quorate.text import number_of
+from quorate.text import escaped, number_of
 
 MOST_COUNTED, MOST_DRAWN = 100_000, 300
+_NOTICEABLY_SLOW = 1000
+"""With so many steps, the summary says why the steps were not cached."""
 
 
-@dataclass(frozen=True)
 class Simulation:
     """The result of `simulate`. If a property fails, the last of the `runs` shows the failure."""
 
-    seed: int
-    runs: tuple[SpecExplanation, ...]
+    def __init__(
+        self,
+        instance: SpecInstance,
+        seed: int,
+        runs: Iterable[RandomRun],
+        *,
+        keeps_runs: bool,
+        why_slow: str = "",
+    ) -> None:
+        self.seed, self._instance, self._why_slow = seed, instance, why_slow
+        self._kept = deque[tuple[int, RandomRun]](maxlen=None if keeps_runs else 1)
+        self._steps, self._shown = Counter[str](), Counter[str]()
+        for number, run in enumerate(runs, 1):
+            self._kept.append((number, run))
+            self._steps.update(run.actions)
+            self._shown.update(run.shown)
+        self._count = self._kept[-1][0]
+
+    def _explained(self, number: int, random_run: RandomRun) -> SpecExplanation:
+        run, violation = random_run.outcome()
+        title = f"Run {number} with seed {self.seed}"
+        if len(run.steps) < len(random_run.actions):
+            title += f", shrunk to {number_of(len(run.steps), 'step')}"
+        return explain_run(self._instance, run, title, violation)
+
+    def each_run(self) -> Iterator[SpecExplanation]:
+        """Yield the `runs` without holding all their states in memory."""
+        yield from starmap(self._explained, islice(self._kept, len(self._kept) - 1))
+        yield self.last
+
+    @cached_property
+    def runs(self) -> tuple[SpecExplanation, ...]:
+        return tuple(self.each_run())
+
+    @cached_property
+    def last(self) -> SpecExplanation:
+        return self._explained(*self._kept[-1])
 
     @property
     def violation(self) -> Violation | None:
-        return self.runs[-1].violation
+        return self.last.violation if self._kept[-1][1].fails else None
 
     @property
     def exit_code(self) -> int:
         return NOT_AS_EXPECTED if self.violation else ALL_AS_EXPECTED
 
+    @property
+    def actions(self) -> dict[str, int]:
+        """The number of steps of each action."""
+        return {action.name: self._steps[action.name] for action in self._instance.actions}
+
+    @property
+    def sometimes(self) -> dict[str, int]:
+        """For each `sometimes` property, the number of runs in which it held."""
+        names = (method.name for method in sometimes_of(self._instance))
+        return {name.replace("_", "-"): self._shown[name] for name in names}
+
     def lines(self, *, quiet: bool = False) -> Iterator[str]:
-        for run in self.runs:
-            if run.violation or not quiet:
+        for run in () if quiet else self.each_run():
+            if not run.violation:
                 yield from (run.text(), "")
+        yield from self._coverage()
         if self.violation:
-            yield f"FAIL: {self.violation.name} fails in run {len(self.runs)} (seed {self.seed})."
+            yield from ("", self.last.text(), "")
+            yield f"FAIL: {self.violation.name} fails in run {self._count} (seed {self.seed})."
         else:
-            steps = number_of(sum(len(run.run.steps) for run in self.runs), "step")
-            runs = number_of(len(self.runs), "run")
+            runs, steps = number_of(self._count, "run"), number_of(self._steps.total(), "step")
             yield f"No safety property fails in {runs} with {steps}. This is not a proof."
 
+    def _coverage(self) -> Iterator[str]:
+        yield from count_table("Steps of each action", self.actions)
+        yield from count_table(f"Runs, out of {self._count:,}, that reached", self.sometimes)
+        unused = [name for name, steps in self.actions.items() if not steps]
+        for label, names in (
+            ("Never ran", [name for name in unused if not self._shown[name]]),
+            ("Never changed the state", [name for name in unused if self._shown[name]]),
+            ("Never held", [name for name, runs in self.sometimes.items() if not runs]),
+        ):
+            if names:
+                yield f"{label}: {', '.join(names)}."
+        if self._why_slow and self._steps.total() >= _NOTICEABLY_SLOW:
+            yield f"The simulation was slow, because it could not cache steps: {self._why_slow}."
+
     def to_json(self) -> dict[str, Any]:
-        violated = self.violation and self.violation.name
-        return {"seed": self.seed, "violated": violated, "runs": [r.data() for r in self.runs]}
+        return {
+            "seed": self.seed,
+            "violated": self.violation and self.violation.name,
+            "actions": self.actions,
+            "sometimes": self.sometimes,
+            "runs": [run.data() for run in self.each_run()],
+        }
+
+
+def count_table(heading: str, counts: Mapping[str, int]) -> Iterator[str]:
+    """Yield a heading and a line for each count, or nothing if all counts are 0."""
+    if cells := {name: f"{count:,}" for name, count in counts.items() if count}:
+        left, right = max(map(len, cells)), max(map(len, cells.values()))
+        yield f"{heading}:"
+        yield from (f"  {name:{left}}  {cell:>{right}}" for name, cell in cells.items())
 
 
 @stopping_at_breakpoints()
@@ -63,55 +141,25 @@ def simulate(
     seed: int = 0,
     runs: int = 1,
     steps: int = 20,
+    keep_runs: bool = True,
 ) -> Simulation:
     """Simulate random executions of a spec, stopping at the first safety violation.
 
-    Each execution has at most `steps` steps.
+    Each execution has at most `steps` steps. Without `keep_runs`, the result has only the last one,
+    so that the memory does not grow with their number.
     """
     if runs < 1 or steps < 0:
         raise InputError(
             "a simulation needs at least one run, and the number of steps cannot be negative"
         )
     instance = instance_of(spec, name, sizes, constants)
-    sampler, explained = Sampler(instance, Random(seed)), []
-    for number in range(1, runs + 1):
-        run, violation = _random_run(sampler, steps)
-        explained.append(explain_run(instance, run, f"Run {number} with seed {seed}", violation))
-        if violation:
-            break
-    return Simulation(seed, tuple(explained))
-
-
-def _random_run(sampler: Sampler, length: int) -> tuple[SpecRun, Violation | None]:
+    model = PythonModel(instance, is_compiled=is_compiled(instance))
+    result = partial(Simulation, instance, seed, keeps_runs=keep_runs)
     try:
-        state = initial = sampler.initial_state()
-    except SpecError as error:
-        raise InputError(
-            f"{error}; correct the initial state", place_of(sampler.instance.spec)
-        ) from None
-    steps: list[SpecStep] = []
-    violation = sampler.unsafe([state])
-    while not violation and len(steps) < length and sampler.is_within_constraints(state):
-        step, violation = _random_step(sampler, state)
-        if step is None:
-            break
-        steps.append(step)
-        state = step.state
-    return SpecRun(initial, tuple(steps)), violation
-
-
-def _random_step(sampler: Sampler, state: SpecState) -> tuple[SpecStep | None, Violation | None]:
-    """A step that changes nothing is taken only if a property fails for it."""
-    sampler.look_at(state)
-    actions = sampler.instance.actions
-    for action in sampler.random.sample(actions, len(actions)):
-        for arguments, after in sampler.outcomes(action, state):
-            if isinstance(after, SpecError):
-                return None, Violation(action, arguments, after)
-            violation = sampler.unsafe([state, after])
-            if violation or after != state:
-                return SpecStep(action.name, arguments, after), violation
-    return None, None
+        return result(cached_runs(model, runs, steps, Random(seed)))
+    except NotCached as obstacle:
+        why_slow = escaped(str(obstacle))
+    return result(plain_runs(instance, runs, steps, Random(seed)), why_slow=why_slow)
 
 
 @dataclass(frozen=True)

@@ -48,7 +48,7 @@ def instance_of(
     instance = settings.instance(spec)
     instance = replace(instance, sizes={**instance.sizes, **names})
     refuse_slips(instance)
-    if not _is_compiled(instance):
+    if not is_compiled(instance):
         watch(instance)
     for attribute in (a for a in instance.attributes if a.start is not MISSING):
         try:
@@ -58,7 +58,7 @@ def instance_of(
     return instance
 
 
-def _is_compiled(instance: SpecInstance) -> bool:
+def is_compiled(instance: SpecInstance) -> bool:
     try:
         return not compiled(instance, ()).uncompiled
     except InputError:

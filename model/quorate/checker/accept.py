@@ -6,7 +6,7 @@ from functools import cached_property
 from quorate.checker.claim import Claim
 from quorate.checker.inferred import sources
 from quorate.checker.query import Answer, NeverHappens, ProofFound, Query, QueryKind
-from quorate.checker.specs.python_model import Exhausted
+from quorate.checker.specs.python_checker import Exhausted
 from quorate.engines.spec_search.search import ENGINE as SEARCH
 from quorate.errors import EvidenceError
 from quorate.evidence.certificates.systems import StoredSystem

@@ -21,6 +21,8 @@ from quorate.errors import Place
 from quorate.report.files.itf_folder import earlier_traces, write_traces
 from quorate.report.files.writing import json_text, refuse_unwritable_file, write
 
+_TRACE_SUFFIXES = (".jsonl", ".json", ".svg")
+
 
 def with_spec(command: Callable[..., Any]) -> Callable[..., Any]:
     """Adds SPEC, --spec, --size and --const, as the arguments of the functions in `analysis`."""
@@ -65,7 +67,7 @@ def _output_option(
 @click.option("--seed", type=int, default=0, show_default=True, help="The random seed.")
 @click.option(
     "--runs",
-    type=click.IntRange(1, 100_000),
+    type=click.IntRange(1, 100_000_000),
     help=f"The number of traces. The default is 1, or {driving.RUNS} with a driver.",
 )
 @click.option(
@@ -87,15 +89,13 @@ def _output_option(
     help="How long to wait for each reply.",
 )
 @_output_option(
-    ".jsonl",
-    ".json",
-    ".svg",
+    *_TRACE_SUFFIXES,
     text="Write the last trace as a log (.jsonl), ITF (.json) or a diagram (.svg), "
     "or write every trace to a folder as ITF.",
     takes_folder=True,
 )
 @json_option
-@click.option("-q", "--quiet", is_flag=True, help="Print only a trace that violates a property.")
+@click.option("-q", "--quiet", is_flag=True, help="Omit the traces that violate no property.")
 def simulate(
     *,
     driver: str | None,
@@ -107,8 +107,8 @@ def simulate(
 ) -> None:
     """Print random traces of SPEC, and check its safety properties on them.
 
-    The command stops at the first violation or error. A successful simulation is not a proof. If an
-    action has more than 2,000 choices of arguments, 300 are sampled.
+    The command stops at the first violation or error, and shrinks that trace. It also prints how
+    often each action ran and each sometimes property held. A successful simulation is not a proof.
 
     A breakpoint() in an action stops in the debugger.
 
@@ -118,14 +118,14 @@ def simulate(
     options = {name: value for name, value in options.items() if value is not None}
     result: running.Simulation | driving.ProgramTest
     if driver is None:
-        result = running.simulate(**options)
+        is_folder = output is not None and output.suffix not in _TRACE_SUFFIXES
+        result = running.simulate(**options, keep_runs=as_json or is_folder or not quiet)
     else:
         result = driving.drive(command=driver, seconds=driver_timeout, **options)
-    click.echo(
-        json_text(result.to_json()).rstrip() if as_json else "\n".join(result.lines(quiet=quiet))
-    )
+    for line in [json_text(result.to_json()).rstrip()] if as_json else result.lines(quiet=quiet):
+        click.echo(line)
     if output:
-        last = result.runs[-1]
+        last = result.last
         forms: dict[str, Callable[[], str]] = {
             ".jsonl": lambda: json_lines(last.run),
             ".json": lambda: json_text(last.itf()),
@@ -134,7 +134,7 @@ def simulate(
         if output.suffix in forms:
             write(output, forms[output.suffix]())
         else:
-            write_traces(output, (run.itf() for run in result.runs))
+            write_traces(output, (run.itf() for run in result.each_run()))
     raise SystemExit(result.exit_code)
 
 

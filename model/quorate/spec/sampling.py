@@ -3,7 +3,8 @@
 import math
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import cached_property
 from itertools import islice
 from random import Random
 from typing import Any, TypeVar, assert_never
@@ -49,6 +50,12 @@ def count(types: Iterable[Type], members: Members) -> float:
     return math.prod(_count(type_, members) for type_ in types)
 
 
+def is_listed(method: Method, members: Members) -> bool:
+    """Whether the parameters that do not take their values from the state have few values."""
+    types = (type_ for name, type_ in method.parameters if name not in method.sources)
+    return count(types, members) <= MOST_LISTED
+
+
 def _count(type_: Type, members: Members) -> float:
     match type_:
         case IntType(low, high):
@@ -81,16 +88,26 @@ class Sampler(Debugger):
     _seen: list[Any] = field(default_factory=list)
     _listed: dict[str, list[Arguments]] = field(default_factory=dict)
 
+    @cached_property
+    def _with_sources(self) -> dict[str, Method]:
+        """The actions whose possible arguments are in the state, as messages are in the network."""
+        actions = replace(self.instance, lists_parameters=True).actions
+        return {a.name: a for a in actions if a.sources and not a.tried and self._is_listed(a)}
+
+    def _is_listed(self, method: Method) -> bool:
+        return is_listed(method, self.members)
+
     def look_at(self, state: SpecState) -> None:
         """Samples favour the values in this state, since a random message was hardly ever sent."""
-        if not all(map(self.is_listed, self.instance.methods)):
+        if not all(map(self._is_listed, self.instance.methods)):
             self._seen[:] = _within(tuple(state.values()))
 
-    def is_listed(self, method: Method) -> bool:
-        return count(dict(method.parameters).values(), self.instance.members) <= MOST_LISTED
-
     def choices(self, method: Method, state: SpecState | None = None) -> Iterator[Arguments]:
-        if method.name not in self._listed and self.is_listed(method):
+        """Without a `state`, the choices may also have messages that were never sent."""
+        if state is not None and method.name in self._with_sources:
+            present = list(super().choices(self._with_sources[method.name], state))
+            return iter(self.random.sample(present, len(present)))
+        if method.name not in self._listed and self._is_listed(method):
             self._listed[method.name] = list(super().choices(method))
         if (listed := self._listed.get(method.name)) is not None:
             return iter(self.random.sample(listed, len(listed)))

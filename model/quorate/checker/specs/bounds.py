@@ -18,7 +18,8 @@ from quorate.checker.specs.explicit_batch import ExplicitBatch
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.other_sizes import SMALL_SIZES, AnySizeSpecModel, with_sizes
-from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonChecker, PythonModel
+from quorate.checker.specs.python_checker import PythonChecker
+from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
 from quorate.checker.specs.vacuity import why_vacuous
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.language import ANY, LIVENESS

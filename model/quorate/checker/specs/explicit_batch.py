@@ -23,7 +23,8 @@ from quorate.checker.specs.induction import StepFinder
 from quorate.checker.specs.induction_report import describe
 from quorate.checker.specs.model import SpecModel, for_some
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, refuted_in_few_rounds
-from quorate.checker.specs.python_model import Exhausted, PythonChecker, PythonModel
+from quorate.checker.specs.python_checker import WALKING_SHARE, Exhausted, PythonChecker
+from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.search import ENGINE
 from quorate.errors import InputError
 from quorate.evidence.certificates.making import search_certificate
@@ -65,6 +66,7 @@ class ExplicitBatch:
     certify: bool
     _searched_for: float = 0.0
     """The seconds that the search has been given, for all queries together."""
+    _has_walked: bool = False
     _any_size: AnySizeProver | None = None
     _liveness: "ExplicitBatch | None" = None
     """A search that skips the safety properties, which the symbolic engines usually prove."""
@@ -124,11 +126,11 @@ class ExplicitBatch:
         if live and is_shared and live._searched_for >= self._searched_for:
             return live._decided(query, symbolic)
         if symbolic is None or (isinstance(model, SpecModel) and model.not_compiled(_name(query))):
-            return self._searched_up_to(query, self.seconds)
+            return self._searched_up_to(query, self.seconds, walks=True)
         if _name(query) == NO_DEADLOCK:
             if query.claim.is_warning:
                 return self._deadlock_warning(query)
-            return self._searched_up_to(query, self.seconds)
+            return self._searched_up_to(query, self.seconds, walks=True)
         if self._searched_for and not self.certify and _is_exact(known := self._result(query)):
             return known
         for result in self._turns(query, symbolic):
@@ -174,7 +176,17 @@ class ExplicitBatch:
         yield self._searched_up_to(query, most)
         if general:
             yield self._proved_for_any_size(query, general)
+        yield self._walked(query)
         yield result
+
+    def _walked(self, query: Query) -> Result:
+        """Take random walks as a last resort, once for all queries."""
+        if not self._has_walked and not self._is_liveness(_name(query)):
+            self._has_walked = True
+            self.begins()
+            self.python.walk(countdown(WALKING_SHARE * self.seconds))
+            self.begins()
+        return self._result(query)
 
     def _in_few_rounds(self, query: Query) -> Iterator[Result]:
         """Searches for a counterexample with only a few rounds. Large quorums make counterexamples
@@ -238,16 +250,18 @@ class ExplicitBatch:
                 )
         return result
 
-    def _searched_up_to(self, query: Query, seconds: float) -> Result:
+    def _searched_up_to(self, query: Query, seconds: float, *, walks: bool = False) -> Result:
         """Continue the one search for all queries until it has had `seconds` in total."""
         if seconds <= self._searched_for:
             return self._result(query)
         more, self._searched_for = seconds - self._searched_for, seconds
-        return self._searched(query, more)
+        return self._searched(query, more, walks=walks)
 
-    def _searched(self, query: Query, seconds: float, most_calls: int | None = None) -> Result:
+    def _searched(
+        self, query: Query, seconds: float, most_calls: int | None = None, *, walks: bool = False
+    ) -> Result:
         self.begins()
-        self.python.search(countdown(seconds), most_calls)
+        self.python.search(countdown(seconds), most_calls, walks=walks)
         self.begins()
         return self._result(query)
 

@@ -11,7 +11,8 @@ from quorate.checker.model import Context, Explanation
 from quorate.checker.portfolio import searched
 from quorate.checker.specs.induction import LARGEST_SIZE
 from quorate.checker.specs.model import SpecModel
-from quorate.checker.specs.python_model import PythonChecker, PythonModel
+from quorate.checker.specs.python_checker import PythonChecker
+from quorate.checker.specs.python_model import PythonModel
 from quorate.engines import bmc, random_walks
 from quorate.engines.spec_search.search import Found
 from quorate.errors import EvidenceError, InputError

@@ -12,7 +12,8 @@ from quorate.checker.query import Query
 from quorate.checker.specs.claims import PropertyOf
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel
-from quorate.checker.specs.python_model import PythonChecker, PythonModel
+from quorate.checker.specs.python_checker import PythonChecker
+from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.calls import Call, Leaf, Outcome
 from quorate.engines.spec_search.search import Search
 from quorate.engines.spec_search.trees import CallTree

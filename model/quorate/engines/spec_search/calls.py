@@ -232,6 +232,10 @@ class Calls:
         choices = Interpreter(self.instance).choices
         return [self._call(m, {}, arguments) for m in methods for arguments in choices(m, sources)]
 
+    def renewed(self, call: Call) -> Call:
+        """Return this object's call for a step that another `Calls` may have made."""
+        return self._call(call.method, {}, call.arguments)
+
     def _call(self, method: Method, known: Mapping[str, int], more: Arguments) -> Call:
         numbers = {**known, **{name: self.number(value) for name, value in more.items()}}
         key = (method.name, method.function, *numbers.items())

@@ -8,6 +8,7 @@ their meaning. For the same reason, a set or dict can gain a field whenever a ne
 
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Any, TypeAlias
 
 from quorate.engines.spec_search.values import Maker, Unsupported, check_unshared, in_fixed_order
@@ -64,10 +65,14 @@ class Layout:
     def __init__(self, instance: SpecInstance, maker: Maker, whole: Collection[str]) -> None:
         self._instance, self._maker, self._numbering = instance, maker, maker.numbering
         self.width = self.key_count = 0
+        self.most_keys = MOST_KEYS
         self.masks: list[int] = []
         self.numbers: list[dict[int, int]] = []
         """For each field, the number of the value that each bit pattern stands for."""
         self._patterns: list[dict[int, int]] = []
+        self._owners: list[int] = []
+        """The field that owns each bit."""
+        self._fields_in = lru_cache(maxsize=4096)(self._owners_of)
         self._unions_with: list[list[int]] = []
         self._unions: dict[tuple[int, ...], int] = {(): self._new_field()}
         self._selections: dict[Split, dict[int, Callable[[Any], bool]]] = {}
@@ -133,6 +138,7 @@ class Layout:
                     self.masks[own] |= 1 << self.width
                     growing += self._unions_with[own]
                 self.width += 1
+                self._owners.append(field)
             mask, last = self.masks[field], next(reversed(patterns.values()), 0)
             patterns[number] = ((last | ~mask) + 1) & mask  # The carry skips other fields' bits.
             self.numbers[field][patterns[number]] = number
@@ -173,7 +179,7 @@ class Layout:
         return field
 
     def _note_stored(self, split: Split, field: int) -> None:
-        if len(split.stored) == MOST_KEYS:
+        if len(split.stored) == self.most_keys:
             raise CannotSplit(split.name)
         split.stored.append(field)
         self.key_count += 1
@@ -191,6 +197,18 @@ class Layout:
         """Return the number in each field whose key is present."""
         masks, numbers, is_full = self.masks, self.numbers, split.has_every_key
         return {f: numbers[f][bits] for f in split.stored if (bits := state & masks[f]) or is_full}
+
+    def present(self, split: Split, state: State) -> Iterable[int]:
+        """Return the fields whose keys are present, in time that does not grow with the others."""
+        bits = state & self.masks[split.whole]
+        return split.stored if split.has_every_key else self._fields_in(bits)
+
+    def _owners_of(self, bits: int) -> Iterable[int]:
+        fields = []
+        while bits:
+            fields.append(self._owners[bits.bit_length() - 1])
+            bits &= ~self.masks[fields[-1]]
+        return fields
 
     def parts(self, split: Split, value: Any) -> dict[int, Any]:
         """Divide a plain set or dict among the fields."""

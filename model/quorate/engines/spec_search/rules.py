@@ -27,7 +27,7 @@ class Rules:
         self.at_edge: Call | None = None
         symmetry = Representatives(calls) if is_symmetric else None
         self.symmetry = None if symmetry and symmetry.is_trivial else symmetry
-        self.actions = self.tree(instance.actions, self._effects_of)
+        self.actions = self.tree_of_actions(instance.actions)
         of_steps = [method for method in properties if method.role is Role.EACH_STEP]
         self.of_states = self.tree([m for m in properties if m not in of_steps], _shown_by)
         self.of_steps = self.tree(of_steps, _shown_by)
@@ -39,6 +39,9 @@ class Rules:
     ) -> CallTree[_Result]:
         fixed = self.calls.calls_of(method for method in methods if not method.sources)
         return CallTree(self.calls, fixed, results_of, [m for m in methods if m.sources])
+
+    def tree_of_actions(self, actions: Sequence[Method]) -> CallTree[tuple[Call, Leaf]]:
+        return self.tree(actions, self._effects_of)
 
     def _effects_of(self, call: Call, leaf: Leaf) -> Sequence[tuple[Call, Leaf]]:
         method = call.method

@@ -1,28 +1,25 @@
 """Breadth-first search of the states of a spec, for all its properties at once."""
 
-import gc
 import os
 from array import array
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass
 from itertools import islice
 from typing import TYPE_CHECKING, TypeVar
 
-from quorate.engines.spec_search.calls import Call, Calls, Leaf, Outcome
+from quorate.engines.spec_search.calls import Call, Leaf, Outcome
 from quorate.engines.spec_search.layout import CannotSplit, State
-from quorate.engines.spec_search.outside import Globals, watchdog
 from quorate.engines.spec_search.rules import Finding, Rules, Step
+from quorate.engines.spec_search.setup import Setup
 from quorate.engines.spec_search.symmetry import Orbits
 from quorate.engines.spec_search.trees import CallTree
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
-from quorate.spec.history import HISTORY, History
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments
-from quorate.spec.language import LIVENESS, Each, Role
+from quorate.spec.language import LIVENESS, Role
 from quorate.spec.liveness import Edge, Lasso, StateGraph
 from quorate.spec.order.runs import OrderMatters
-from quorate.spec.reading import EVERY, used_whole
 
 if TYPE_CHECKING:
     from quorate.engines.spec_search.blocks import Blocks, StateTable
@@ -47,6 +44,10 @@ class Found:
     steps: tuple[tuple[Method, Arguments], ...]
     loop_start: int | None = None
 
+    @classmethod
+    def of(cls, start: int, calls: Sequence[Call]) -> "Found":
+        return cls(start, tuple((call.method, call.arguments) for call in calls))
+
 
 class Search:
     """Looks for a run for each of the `wanted`: a property that is refuted, a `sometimes` that is
@@ -66,38 +67,22 @@ class Search:
         is_symmetric: bool = False,
     ) -> None:
         self._instance, self._wanted = instance, set(wanted)
-        self._globals = None if is_compiled else Globals(instance)
+        # A graph shows each state with its own history.
+        self._setup = Setup(
+            instance, is_compiled=is_compiled, keeps_histories=EVERY_STATE in wanted
+        )
         self._liveness = [m for m in instance.with_role(*LIVENESS) if m.name in wanted]
         # A loop among representatives need not be one of the spec, or be fair.
         self.is_symmetric = is_symmetric and not self._liveness
         self._renames_steps = is_symmetric and not self.is_symmetric
-        used = used_whole(instance.spec)
-        self._reads_all = EVERY in used and not is_compiled
-        self._whole = {
-            attribute.name
-            for attribute in instance.attributes
-            if used & {EVERY, attribute.name}
-            and not (is_compiled and isinstance(attribute.start, Each))
-        }
-        if EVERY_STATE in wanted and issubclass(instance.spec, History):
-            self._whole.add(HISTORY)  # A graph shows each state with its own history.
-        self._keeps_order = False
         self._may_go_on: Callable[[], bool] = lambda: True
         self._begin()
 
     def _begin(self) -> None:
-        outside = self._globals
-        self.calls = Calls(
-            self._instance,
-            self._whole,
-            checks_order=outside is not None,
-            keeps_order=self._keeps_order,
-            reads_all=self._reads_all,
-            shared=outside.changeable if outside else (),
-        )
+        self.calls = self._setup.calls
         self._rules = Rules(
             self.calls,
-            [*filter(self._is_asked, self._instance.methods)],
+            properties_for(self._instance, self._wanted),
             is_symmetric=self.is_symmetric,
             deadlocks=NO_DEADLOCK in self._wanted,
         )
@@ -118,32 +103,19 @@ class Search:
         self._truths: list[Leaf] = []
         """The values so far of the first of the `_unanswered`, by state."""
 
-    def _is_asked(self, method: Method) -> bool:
-        if method.role in (Role.INIT, Role.ACTION, Role.FAULT):
-            return False
-        if method.role is Role.ALWAYS and EVERY_STATE in self._wanted:
-            return True  # The layout must suit the invariants, which a graph evaluates later.
-        name = TRIGGER + method.name if method.role in LIVENESS else method.name
-        return name in self._wanted or NO_ERRORS in self._wanted
-
     def run(self, may_go_on: Callable[[], bool]) -> None:
         """Goes on until all that is wanted is decided, or `may_go_on` says no."""
         self._may_go_on, self._next_look = may_go_on, 0
-        with watchdog(lambda: self.calls.pulse), _collecting_seldom(), suppress(TimeoutError):
+        with self._setup.guarded(), suppress(TimeoutError):
             while True:
                 try:
                     self._explore()
                     while self.is_complete and self._unanswered:
                         self._answer(self._unanswered[0])
                     break
-                except CannotSplit as refusal:
-                    self._whole.add(refusal.attribute)
-                except OrderMatters:
-                    self._keeps_order = True
-                self._begin()
-        self.calls.check_class()
-        if self._globals:
-            self._globals.check()
+                except (CannotSplit, OrderMatters) as obstacle:
+                    self._setup.restart(obstacle)
+                    self._begin()
 
     @property
     def states(self) -> "list[State] | StateTable":
@@ -299,7 +271,7 @@ class Search:
             if name in self._open:
                 start, calls, state = self._path_to(number)
                 last = dict(reversed(self._rules.examine(state)[1]))[name]
-                self.found[name] = _found(start, [*calls, last] if last else calls)
+                self.found[name] = Found.of(start, [*calls, last] if last else calls)
                 self._open.remove(name)
 
     def _path_to(self, number: int) -> tuple[int, list[Call], State]:
@@ -335,7 +307,7 @@ class Search:
         name = call.method.name
         if name not in self.found and (lasso := self._lasso(call)):
             start, calls, _ = self._path_to(lasso.trigger)
-            first = _found(start, calls).steps
+            first = Found.of(start, calls).steps
             rest = self._with_picks(lasso.trigger, (*lasso.stem, *lasso.loop))
             self.found[name] = Found(start, (*first, *rest), len(first) + len(lasso.stem))
         self._unanswered.remove(call)
@@ -353,16 +325,15 @@ class Search:
         return find(self._truths)
 
 
-@contextmanager
-def _collecting_seldom() -> Iterator[None]:
-    """The garbage collector would walk the growing trees again and again."""
-    usual = gc.get_threshold()
-    gc.set_threshold(200_000, 50, 50)
-    try:
-        yield
-    finally:
-        gc.set_threshold(*usual)
+def properties_for(instance: SpecInstance, wanted: Collection[str]) -> list[Method]:
+    """Return the properties that must be evaluated to find the wanted names."""
 
+    def is_needed(method: Method) -> bool:
+        if method.role in (Role.INIT, Role.ACTION, Role.FAULT):
+            return False
+        if method.role is Role.ALWAYS and EVERY_STATE in wanted:
+            return True  # The layout must suit the invariants, which a graph evaluates later.
+        name = TRIGGER + method.name if method.role in LIVENESS else method.name
+        return name in wanted or NO_ERRORS in wanted
 
-def _found(start: int, calls: Sequence[Call]) -> Found:
-    return Found(start, tuple((call.method, call.arguments) for call in calls))
+    return [*filter(is_needed, instance.methods)]

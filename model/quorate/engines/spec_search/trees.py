@@ -5,9 +5,9 @@ fields, so one look at a field ends all whose first guard fails. LTSmin caches t
 """
 
 from array import array
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 from typing import Generic, TypeAlias, TypeVar
 
 from quorate.engines.spec_search.calls import NETWORK, Call, Calls, Leaf, Outcome, Path
@@ -55,7 +55,7 @@ class CallTree(Generic[_Result]):
         self._learners: list[_Learner] = []
         self._shared: dict[Call, int] = {}
         self._receiving: dict[Call, int] = {}
-        self._fans: list[int] = []
+        self._fans: dict[int, tuple[Split, Callable[[int], int]]] = {}
         self._size = self._key_count = 0
         self.version += 1
         self._branch(NOTHING, (self._calls, ()), {})
@@ -85,6 +85,28 @@ class CallTree(Generic[_Result]):
             node = children[item].get(state & masks[field] if field >= 0 else after & masks[~field])
             items += self.child(item, state, after) if node is None else node
         return results
+
+    def shuffled(self, state: State, fraction: Callable[[], float]) -> Iterator[_Result]:
+        """Yield the results for a state in random order, and make calls only as they are needed.
+
+        The caller must `refresh` the tree now and then.
+        """
+        masks, fields, children, fans = self._layout.masks, self.fields, self._children, self._fans
+        items = [ROOT]
+        while items:
+            item = items.pop()
+            if item < 0:
+                yield self.kept[~item]
+                continue
+            node = children[item].get(state & masks[fields[item]]) if item not in fans else None
+            if node is None:
+                node = self._present(item, state) if item in fans else self.child(item, state)
+            items += node if len(node) < 2 else sorted(node, key=lambda _: fraction())
+
+    def _present(self, fan: int, state: State) -> Node:
+        """Return the branches of a fan for the keys that are present, which are usually few."""
+        split, branch_for = self._fans[fan]
+        return tuple(map(branch_for, self._layout.present(split, state)))
 
     def child(self, branch: int, state: State, after: State = 0) -> Node:
         """Return the node to which a branch leads, making the calls if it is not known yet."""
@@ -155,14 +177,10 @@ class CallTree(Generic[_Result]):
 
     def _fan(self, split: Split, branch_for: Callable[[int], int]) -> int:
         """Return a branch that leads to one branch for each field of a set or dict."""
-        branches: list[int] = []
-
-        def learn(_: State) -> Node:
-            branches.extend(map(branch_for, split.stored[len(branches) :]))
-            return tuple(branches)
-
-        self._fans.append(self._branch(NOTHING, learn, {}))
-        return self._fans[-1]
+        branch_for = cache(branch_for)
+        fan = self._branch(NOTHING, lambda _: tuple(map(branch_for, split.stored)), {})
+        self._fans[fan] = split, branch_for
+        return fan
 
     def _for_each_channel(self, call: Call) -> int:
         """Return a branch that repeats a receiving call for each occupied field of the network."""

@@ -1,0 +1,191 @@
+"""The random runs of `simulate`, over cached steps if possible and otherwise with plain calls."""
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+from itertools import islice
+from random import Random
+from typing import TypeAlias
+
+from quorate.checker.specs.python_model import PythonModel
+from quorate.engines.spec_search.walks import Walk, Walks
+from quorate.errors import InputError, QuorateError
+from quorate.spec.debugger import NO_ERRORS, SAFETY, Debugger, Violation, states_of
+from quorate.spec.instance import Method, SpecInstance, place_of
+from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
+from quorate.spec.language import Role
+from quorate.spec.reading import codes_of, functions_of
+from quorate.spec.sampling import MOST_LISTED, Sampler, is_listed
+from quorate.spec.types import UnsupportedType
+from quorate.spec.values import call
+from quorate.spec.weights import Weights
+
+_DEBUGGING = ("breakpoint", "set_trace", "print")
+
+_Outcome: TypeAlias = tuple[SpecRun, Violation | None]
+
+
+class NotCached(QuorateError):
+    """Raised if only plain calls can simulate a spec. The message gives the reason."""
+
+
+@dataclass(frozen=True)
+class RandomRun:
+    """A run with the names of its `actions`. Its states are computed only by `outcome`.
+
+    `shown` has the actions that were seen to be enabled, and the `sometimes` properties that held.
+    """
+
+    actions: Sequence[str]
+    shown: Collection[str]
+    outcome: Callable[[], _Outcome]
+    fails: bool
+
+
+def sometimes_of(instance: SpecInstance) -> list[Method]:
+    """Return the `sometimes` properties, including those that a process reaches its labels."""
+    return [method for method in instance.methods if method.role is Role.SOMETIMES]
+
+
+def cached_runs(model: PythonModel, most: int, length: int, random: Random) -> Iterator[RandomRun]:
+    """Yield runs up to the first failure. Raises `NotCached`, possibly after the last run."""
+    instance = model.instance
+    _refuse_uncached(instance)
+    safety = instance.with_role(*SAFETY)
+    wanted = {NO_ERRORS, *(method.name for method in safety)}
+    next_start = _starts(model, random)
+    try:
+        walks = Walks(instance, [*safety, *sometimes_of(instance)], is_compiled=model.is_compiled)
+        with walks.guarded():
+            for _ in range(most):
+                walk = walks.take(next_start(), length, wanted, random)
+                if edge := walks.at_edge:
+                    step = call(edge.method.name, edge.arguments)
+                    raise NotCached(f"{step} has an int without bounds; use q.Range")
+                actions = [step.method.name for step in walk.steps]
+                if failure := min(wanted & walk.shown, default=""):
+                    shortened = walks.shortened(walk, failure)
+                    outcome = partial(_replayed_failure, instance, shortened, failure)
+                else:
+                    outcome = partial(_replayed, instance, walk)
+                yield RandomRun(actions, walk.shown, outcome, bool(failure))
+                if failure:
+                    break
+    except InputError as error:
+        raise NotCached(f"{error.place.relative()}: {error.reason}") from None
+    except (UnsupportedType, RecursionError) as error:
+        raise NotCached(str(error)) from None
+
+
+def _refuse_uncached(instance: SpecInstance) -> None:
+    for function in functions_of(instance.spec):
+        used = {name for code in codes_of(function) for name in code.co_names}
+        for name in filter(used.__contains__, _DEBUGGING):
+            raise NotCached(f"{function.__name__} calls {name}")
+    for method in (*instance.actions, *instance.with_role(*SAFETY), *sometimes_of(instance)):
+        if not is_listed(method, instance.members):
+            raise NotCached(f"{method.name} has more than {MOST_LISTED:,} choices of arguments")
+
+
+def _starts(model: PythonModel, random: Random) -> Callable[[], SpecState]:
+    """Return a function that picks an initial state. A few are listed, and many are sampled."""
+    starts: list[SpecState] = []
+    if model.ways_to_start <= MOST_LISTED:
+        with suppress(SpecError):  # The sampler reports the error.
+            starts = [*islice(Interpreter(model.source).initial_states(), MOST_LISTED)]
+    if 0 < len(starts) < MOST_LISTED:
+        return partial(random.choice, starts)
+    return partial(_sampled_start, Sampler(model.source, random))
+
+
+def _sampled_start(sampler: Sampler) -> SpecState:
+    try:
+        return sampler.initial_state()
+    except SpecError as error:
+        place = place_of(sampler.instance.spec)
+        raise InputError(f"{error}; correct the initial state", place) from None
+
+
+def _replayed(instance: SpecInstance, walk: Walk) -> _Outcome:
+    python, state, steps = Interpreter(instance), walk.start, []
+    for step in walk.steps:
+        after = None
+        with suppress(SpecError):
+            after = python.step(step.method, state, step.arguments)
+        if after is None:
+            raise _not_replayed(instance)
+        steps.append(SpecStep(step.method.name, step.arguments, state := after))
+    return SpecRun(walk.start, tuple(steps)), None
+
+
+def _replayed_failure(instance: SpecInstance, walk: Walk, name: str) -> _Outcome:
+    run, _ = _replayed(instance, walk)
+    debugger, states = Debugger(instance), states_of(run)
+    violation = debugger.unsafe(states) or (debugger.error(states) if name == NO_ERRORS else None)
+    if violation is None:
+        raise _not_replayed(instance)
+    return run, violation
+
+
+def _not_replayed(instance: SpecInstance) -> InputError:
+    reason = "a run could not be repeated; make sure that the spec depends only on its state"
+    return InputError(reason, place_of(instance.spec))
+
+
+def plain_runs(
+    instance: SpecInstance, most: int, length: int, random: Random
+) -> Iterator[RandomRun]:
+    """Yield runs up to the first failure, calling the spec's methods for every step."""
+    sampler = Sampler(instance, random)
+    for _ in range(most):
+        yield (run := _plain_run(sampler, length))
+        if run.fails:
+            break
+
+
+def _plain_run(sampler: Sampler, length: int) -> RandomRun:
+    state = initial = _sampled_start(sampler)
+    weights, shown = Weights(sampler.instance.actions, sampler.random), set[str]()
+    steps: list[SpecStep] = []
+    violation = sampler.unsafe([state]) or _note_sometimes(sampler, state, shown)
+    while not violation and len(steps) < length and sampler.is_within_constraints(state):
+        step, violation = _plain_step(sampler, state, weights, shown)
+        if step is None:
+            break
+        steps.append(step)
+        state = step.state
+        violation = violation or _note_sometimes(sampler, state, shown)
+    outcome = SpecRun(initial, tuple(steps)), violation
+    return RandomRun([step.action for step in steps], shown, lambda: outcome, bool(violation))
+
+
+def _plain_step(
+    sampler: Sampler, state: SpecState, weights: Weights, shown: set[str]
+) -> tuple[SpecStep | None, Violation | None]:
+    """A step that changes nothing is taken only if a property fails for it."""
+    sampler.look_at(state)
+    actions = sampler.instance.actions
+    for action in map(actions.__getitem__, weights.order()):
+        for arguments, after in sampler.outcomes(action, state):
+            if isinstance(after, SpecError):
+                return None, Violation(action, arguments, after)
+            shown.add(action.name)
+            violation = sampler.unsafe([state, after])
+            if violation or after != state:
+                return SpecStep(action.name, arguments, after), violation
+    return None, None
+
+
+def _note_sometimes(sampler: Sampler, state: SpecState, shown: set[str]) -> Violation | None:
+    """Add the `sometimes` properties that hold to `shown`, and return an error in one of them."""
+    for method in sometimes_of(sampler.instance):
+        for arguments in sampler.choices(method):
+            if method.name in shown:
+                break
+            try:
+                if sampler.evaluate(method, arguments, state):
+                    shown.add(method.name)
+            except SpecError as error:
+                return Violation(method, arguments, error)
+    return None

@@ -1,0 +1,270 @@
+"""Decides the claims of a spec of one size, by an explicit search and by random walks."""
+
+import time
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+
+import psutil
+
+from quorate.checker.specs.python_model import PythonModel, why_unbounded
+from quorate.checker.specs.walking import Walker
+from quorate.engines.spec_search.search import ENGINE, Found, Search
+from quorate.errors import EvidenceError, InputError
+from quorate.spec.history import HISTORY, History
+from quorate.spec.history_summaries import reader_of_history
+from quorate.spec.interpreter import SpecError
+from quorate.spec.language import LIVENESS, OrderedSort
+from quorate.spec.order import order_doubt
+from quorate.system import Refuted, Unknown
+from quorate.system.cpu_time import countdown
+from quorate.text import number_of
+from quorate.workers.race import announce
+
+MOST_MEGABYTES = 4000
+_BEFORE_GUESSING = 35_000
+"""The calls after which a search is interrupted for one that assumes symmetry."""
+WALKING_SHARE = 1 / 4
+"""The last part of the time limit, which the walks get if the search cannot finish."""
+_EARLY_SHARE, _TURNS = 1 / 14, 12
+"""Before that, the walks get this share of each turn. A quick search ends within the first turn."""
+
+
+@dataclass(frozen=True)
+class Exhausted:
+    """The result of a complete search that found no wanted run. The search has seen all `states`,
+    or with `symmetry` one of each set of states that differ only in names."""
+
+    states: int
+    symmetry: bool
+
+
+class PythonChecker:
+    """One search for all the `wanted` of a model. Once one of the `decisive` is refuted, the user
+    should not wait long for the others."""
+
+    def __init__(
+        self, model: PythonModel, wanted: Sequence[str], decisive: Collection[str]
+    ) -> None:
+        self.model, self._wanted, self._decisive = model, wanted, decisive
+        self._search: Search | None = None
+        self._refusal = self._why_stopped = ""
+        self._most_work: int | None = None
+        self._megabytes = 0
+        self._guessed: Mapping[str, Found] = {}
+        self._limit_with_walks, self._until_walks = 0.0, countdown(0)
+        self._walker: Walker | None = None
+
+    def search(
+        self,
+        remaining_seconds: Callable[[], float],
+        most_calls: int | None = None,
+        *,
+        walks: bool = False,
+    ) -> None:
+        """Goes on from where it has stopped. With `most_calls`, it stops after so many calls of
+        Python on any machine, as `Search.work` counts them. With `walks`, random walks get a part
+        of the time."""
+        if self._refusal or (most_calls is not None and self.model.ways_to_start > most_calls):
+            return
+        self._limit_with_walks = remaining_seconds() if walks else 0.0
+        self._until_walks = countdown(self._limit_with_walks / _TURNS)
+        with self._noting_refusal():
+            if self._search is None:
+                self.model.refuse_unlisted()
+                self._search = Search(
+                    self.model.instance,
+                    self._wanted,
+                    is_compiled=self.model.is_compiled,
+                    is_symmetric=self.model.is_symmetric,
+                )
+            if most_calls is None and self._may_guess_symmetry:
+                self._run(self._search, remaining_seconds, _BEFORE_GUESSING)
+                self._guess_symmetry(self._search, remaining_seconds)
+            self._run(self._search, remaining_seconds, most_calls)
+        if walks:
+            self.walk(remaining_seconds)
+
+    def walk(self, remaining_seconds: Callable[[], float]) -> None:
+        """Take random walks if the search has neither finished nor found a failure."""
+        if wanted := self._left_for_walks():
+            model = self.model
+            with self._noting_refusal():
+                if self._walker is None:
+                    self._walker = Walker(model.instance, wanted, is_compiled=model.is_compiled)
+                self._walker.walk(
+                    wanted, lambda: remaining_seconds() > 0 and not self._has_failure()
+                )
+
+    def _left_for_walks(self) -> list[str]:
+        """Return the undecided names that a finite trace can show."""
+        search, walker = self._search, self._walker
+        if search is None or search.is_complete or self._refusal or self._has_failure():
+            return []
+        if walker and walker.refusal:
+            return []
+        liveness = {method.name for method in self.model.instance.with_role(*LIVENESS)}
+        return [name for name in self._wanted if name not in liveness and not self._found(name)]
+
+    def _walk_if_due(self) -> None:
+        if (turn := self._limit_with_walks / _TURNS) and self._until_walks() <= 0:
+            self._until_walks = countdown(turn)
+            if self._walker and self._walker.found.keys() & self._decisive:
+                self._most_work = 0  # The search has had one turn to find a shorter trace.
+            self.walk(countdown(_EARLY_SHARE * turn))
+
+    def _found(self, name: str) -> Found | None:
+        """Return a trace for this name, preferably the search's, which is the shortest."""
+        search, walker = self._search, self._walker
+        traces = (search.found if search else {}, self._guessed, walker.found if walker else {})
+        return next((own[name] for own in traces if name in own), None)
+
+    def _has_failure(self) -> bool:
+        return any(map(self._found, self._decisive))
+
+    @contextmanager
+    def _noting_refusal(self) -> Iterator[None]:
+        try:
+            yield
+        except InputError as error:
+            self._refusal = f"{error.place.relative()}: {error.reason}"
+        except SpecError as error:
+            self._refusal = str(error)
+        except RecursionError:
+            self._refusal = "a value in the state is nested too deeply; bound its depth"
+
+    def finished(self, name: str) -> Search | None:
+        """Return the search if it has covered every state without refuting this property."""
+        search = None if self._refusal or name not in self._wanted else self._search
+        return search if search and search.rules_out(name) else None
+
+    @property
+    def is_blocked(self) -> bool | None:
+        """Whether the network's capacity blocks a step, or None if the search cannot tell yet."""
+        search = self._search
+        if search is None or self._refusal:
+            return None
+        if search.at_capacity:
+            return True
+        # A symbolic proof also covers the ints that the search does not try.
+        is_partial = self.model.is_compiled and self.model.tried
+        return False if search.is_complete and not is_partial else None
+
+    @property
+    def _may_guess_symmetry(self) -> bool:
+        sorts = self.model.instance.members.items()
+        has_alike = any(len(own) > 2 and not issubclass(sort, OrderedSort) for sort, own in sorts)
+        return has_alike and not self.model.is_compiled
+
+    def _guess_symmetry(self, search: Search, remaining_seconds: Callable[[], float]) -> None:
+        """Searches for a failure on the assumption that members are symmetric. Nothing shows that a
+        spec that is not compiled treats members alike. A search that assumes it proves nothing, but
+        gets to a deep failure sooner, and runs are replayed."""
+        responses = {method.name for method in self.model.instance.with_role(*LIVENESS)}
+        wanted = [name for name in self._decisive if name not in responses]
+        if search.is_complete or not wanted or self._has_failure():
+            return
+        guess = Search(self.model.instance, wanted, is_compiled=True, is_symmetric=True)
+        kept = remaining_seconds() / 3
+        with suppress(InputError, SpecError, LookupError, RecursionError):
+            self._run(guess, lambda: remaining_seconds() - kept, None, is_guess=True)
+        self._guessed = guess.found
+
+    def _run(
+        self,
+        search: Search,
+        remaining_seconds: Callable[[], float],
+        most_calls: int | None,
+        *,
+        is_guess: bool = False,
+    ) -> None:
+        shown_at, first_done, first_seconds = time.monotonic(), search.done, remaining_seconds()
+
+        def may_finish(seconds: float) -> bool:
+            """Whether the search could empty its queue in time, if it became twice as fast."""
+            speed = (search.done - first_done) / max(first_seconds - seconds, 0.1)
+            return len(search.states) - search.done <= 2 * speed * seconds
+
+        def may_go_on() -> bool:
+            nonlocal shown_at
+            if time.monotonic() > shown_at + 1:
+                shown_at = time.monotonic()
+                announce(f"{ENGINE}, {search.count:,} states, depth {search.depth}")
+                self._megabytes = psutil.Process().memory_info().rss >> 20
+            self._walk_if_due()
+            if is_guess and (search.found or self._has_failure()):
+                return False
+            seconds = remaining_seconds()
+            is_late = seconds < WALKING_SHARE * self._limit_with_walks and not is_guess
+            if is_late and not may_finish(seconds) and self._left_for_walks():
+                seconds = 0
+            self._why_stopped = self._limit(search, seconds, most_calls)
+            return not self._why_stopped
+
+        search.run(may_go_on)
+
+    def _limit(self, search: Search, seconds: float, most_calls: int | None) -> str:
+        """The one that is reached, if any."""
+        work = search.work
+        if self._most_work is None and self._has_failure():
+            self._most_work = work + max(work // 2, 20_000)
+        if self._most_work is not None and work > self._most_work:
+            return "the search stopped soon after a failure"
+        if most_calls is not None and work > most_calls:
+            return "only a brief search was made"
+        if self._megabytes > MOST_MEGABYTES:
+            return f"the search needed more than {MOST_MEGABYTES} MB"
+        return "the search timed out" if seconds <= 0 else ""
+
+    def verdict(self, name: str) -> Refuted | Exhausted | Unknown:
+        search = self._search
+        if search is None or self._refusal:
+            return Unknown(
+                self._refusal or "there are too many initial states for a brief search", ENGINE
+            )
+        if not self.model.is_compiled and (
+            doubt := order_doubt(self.model.instance, of_failure=True)
+        ):
+            return Unknown(doubt, ENGINE)
+        if found := self._found(name):
+            try:
+                trace = self.model.trace(found)
+                self.model.confirm(trace, name)
+            except (EvidenceError, SpecError) as error:
+                reason = (
+                    f"the counterexample could not be replayed ({error}); make sure that the spec "
+                    "depends only on its state, and not on the iteration order of a set"
+                )
+                return Unknown(reason, ENGINE)
+            is_shortest = name in search.found and found.loop_start is None
+            return Refuted(trace, ENGINE, shortest=is_shortest and not self.model.tried)
+        if not search.rules_out(name):
+            return Unknown(self._why_open(search), ENGINE)
+        if edge := search.at_edge:
+            return Unknown(why_unbounded(edge), ENGINE)
+        if not self.model.is_compiled and (doubt := order_doubt(self.model.instance)):
+            return Unknown(doubt, ENGINE)
+        return Exhausted(search.count, search.is_symmetric)
+
+    def _why_open(self, search: Search) -> str:
+        states = f"{search.count:,} states"
+        if search.is_complete:
+            return f"{self._why_stopped} while looking for loops among its {states}"
+        if refusal := self._walker and self._walker.refusal:
+            return f"{refusal.place.relative()}: {refusal.reason}"
+        name, values = search.growing()
+        depth = number_of(max(0, search.depth - 1), "step")
+        remedy = "bound it or use smaller sizes" if self.model.instance.sorts else "bound it"
+        if name == HISTORY and issubclass(self.model.instance.spec, History):
+            remedy = "use fewer clients, calls or values"
+            if reader := reader_of_history(self.model.instance):
+                remedy += f" (whole histories are kept, because {reader} may read them)"
+        progress = f"{self._why_stopped}, having covered {states} and all traces of up to {depth}"
+        if self._walker and self._walker.count:
+            progress += f", plus {self._walker.count:,} random walks"
+            if not self._has_failure():
+                remedy += ". To look for deeper bugs, raise --timeout or run quorate simulate"
+        return (
+            f"{progress}; {name} varies most, with {values:,} values in the latest states, so "
+            f"{remedy}"
+        )

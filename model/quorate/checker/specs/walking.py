@@ -1,0 +1,54 @@
+"""The random walks with which `check` looks for failures beyond the depth of its search."""
+
+from collections.abc import Callable, Collection
+from itertools import islice
+from random import Random
+
+from quorate.engines.spec_search.search import ENGINE, Found, properties_for
+from quorate.engines.spec_search.walks import Walks
+from quorate.errors import InputError
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import Interpreter
+from quorate.spec.sampling import MOST_LISTED
+from quorate.workers.race import announce
+
+_LENGTHS = (32, 64, 64, 128, 512)
+"""Each walk has one of these limits, because the depth of a bug is not known."""
+_BETWEEN_ANNOUNCEMENTS = 200
+
+
+class Walker:
+    """A fixed sequence of walks, so that every machine finds the same traces.
+
+    `refusal` is what a complete search would have refused about a state that a walk has reached.
+    """
+
+    def __init__(
+        self, instance: SpecInstance, wanted: Collection[str], *, is_compiled: bool
+    ) -> None:
+        self._walks = Walks(instance, properties_for(instance, wanted), is_compiled=is_compiled)
+        self._starts = [*islice(Interpreter(instance).initial_states(), MOST_LISTED)]
+        self._random = Random(0)
+        self.found: dict[str, Found] = {}
+        self.count = 0
+        self.refusal: InputError | None = None
+
+    def walk(self, wanted: Collection[str], may_go_on: Callable[[], bool]) -> None:
+        """Take further walks, and keep a shortened trace for each wanted name that they show."""
+        open_names = {*wanted} - self.found.keys()
+        try:
+            with self._walks.guarded():
+                while open_names and self._starts and not self.refusal and may_go_on():
+                    open_names -= self._walk_once(open_names)
+        except InputError as error:
+            self.refusal = error
+
+    def _walk_once(self, wanted: set[str]) -> set[str]:
+        start, length = self._random.randrange(len(self._starts)), self._random.choice(_LENGTHS)
+        walk = self._walks.take(self._starts[start], length, wanted, self._random)
+        self.count += 1
+        if self.count % _BETWEEN_ANNOUNCEMENTS == 0:
+            announce(f"{ENGINE}, {self.count:,} random walks")
+        for name in sorted(wanted & walk.shown):
+            self.found[name] = Found.of(start, self._walks.shortened(walk, name).steps)
+        return wanted & walk.shown

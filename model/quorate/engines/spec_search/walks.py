@@ -1,0 +1,193 @@
+"""Random walks over the cached steps of a spec, which reach states too deep for a full search."""
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from random import Random
+from typing import TypeVar
+
+from quorate.engines.spec_search.calls import Call, Outcome
+from quorate.engines.spec_search.layout import CannotSplit, State
+from quorate.engines.spec_search.rules import Rules, Step
+from quorate.engines.spec_search.setup import Setup
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
+from quorate.spec.instance import Method, SpecInstance
+from quorate.spec.interpreter import SpecState
+from quorate.spec.language import Role
+from quorate.spec.order.runs import OrderMatters
+from quorate.spec.weights import Weights
+
+MOST_CALLS, MOST_KEYS = 250_000, 2000
+"""Past these limits, the next walk starts with an empty cache, which bounds the memory.
+
+Walks store no states, so they can afford more keys, and thus wider states, than a search.
+"""
+_SHORTENING_WORK = 200_000
+_BETWEEN_REFRESHES = 1000
+
+_Result = TypeVar("_Result")
+
+
+@dataclass
+class Walk:
+    """The steps from an initial state, and the names that they have `shown`.
+
+    The names are those of a `Search`. They include an action that was enabled but changed nothing.
+    """
+
+    start: SpecState
+    steps: list[Call] = field(default_factory=list)
+    shown: set[str] = field(default_factory=set)
+
+
+class Walks:
+    """Takes walks on which the `properties` are evaluated, within the context `guarded()`.
+
+    Each action has its own tree, and a step looks no further than the first call that is enabled.
+    This matters for the specs whose calls are seldom cached.
+    """
+
+    def __init__(
+        self, instance: SpecInstance, properties: Sequence[Method], *, is_compiled: bool
+    ) -> None:
+        self._instance, self._properties = instance, properties
+        self._setup = Setup(instance, is_compiled=is_compiled)
+        self.guarded = self._setup.guarded
+        self._followed = 0
+        self._begin()
+
+    def _begin(self) -> None:
+        self._calls = self._setup.calls
+        self._calls.layout.most_keys = 2 * MOST_KEYS
+        self._rules = Rules(self._calls, self._properties, is_symmetric=False, deadlocks=True)
+        self._trees = [self._rules.tree_of_actions([action]) for action in self._instance.actions]
+        self._start: tuple[SpecState, State] | None = None
+
+    def _restart(self, obstacle: CannotSplit | OrderMatters | None = None) -> None:
+        self._setup.restart(obstacle)
+        self._begin()
+
+    def _retrying(self, attempt: Callable[[], _Result]) -> _Result:
+        while True:
+            try:
+                return attempt()
+            except (CannotSplit, OrderMatters) as obstacle:
+                self._restart(obstacle)
+
+    @property
+    def _work(self) -> int:
+        """The effort so far, which is the same on every machine."""
+        return self._calls.count + self._followed
+
+    @property
+    def at_edge(self) -> Call | None:
+        """A step that was possible with the first or last of the ints that are tried."""
+        return self._rules.at_edge
+
+    def take(self, start: SpecState, length: int, wanted: Collection[str], random: Random) -> Walk:
+        """Take at most `length` random steps, and stop as soon as a `wanted` name is shown."""
+        if self._calls.count // 2 > MOST_CALLS or self._calls.layout.key_count > MOST_KEYS:
+            self._restart()
+        return self._retrying(lambda: self._take(start, length, frozenset(wanted), random))
+
+    def _take(self, start: SpecState, length: int, wanted: frozenset[str], random: Random) -> Walk:
+        rules, state, walk = self._rules, self._encoded(start), Walk(start)
+        weights, shown = Weights(self._instance.actions, random), walk.shown
+        shown.update(rules.of_states.results(state))
+        while len(walk.steps) < length and wanted.isdisjoint(shown) and rules.is_within(state):
+            if len(walk.steps) % _BETWEEN_REFRESHES == 0:
+                for tree in self._trees:
+                    tree.refresh()
+            step = self._random_step(state, weights, wanted, shown)
+            may_be_stuck = step is None or step[0].method.role is Role.FAULT
+            if NO_DEADLOCK in wanted and may_be_stuck and self._shows(state, NO_DEADLOCK):
+                shown.add(NO_DEADLOCK)
+                break
+            if step is None:
+                break
+            walk.steps.append(step[0])
+            shown.update(self._shown_by(state, step))
+            state = step[1]
+        return walk
+
+    def _random_step(
+        self, state: State, weights: Weights, wanted: frozenset[str], shown: set[str]
+    ) -> Step | None:
+        """Choose a step that changes the state, or one that shows a `wanted` name."""
+        masks = self._calls.layout.masks
+        for number in weights.order():
+            for call, change in self._trees[number].shuffled(state, weights.fraction):
+                if change is Outcome.RAISES:
+                    shown.add(NO_ERRORS)
+                    if NO_ERRORS in wanted:
+                        return None
+                    continue
+                step = call, state & ~masks[change[0]] ^ change[1]
+                if step[1] != state or not wanted.isdisjoint(self._shown_by(state, step)):
+                    return step
+                shown.add(call.method.name)
+        return None
+
+    def _encoded(self, start: SpecState) -> State:
+        if self._start is None or self._start[0] is not start:
+            self._start = start, self._calls.encoded(start)
+        return self._start[1]
+
+    def _shown_by(self, before: State, step: Step) -> list[str]:
+        (call, after), rules = step, self._rules
+        of_step = rules.of_steps.results(before, after)
+        return [call.method.name, *rules.of_states.results(after), *of_step]
+
+    def _shows(self, state: State, name: str) -> bool:
+        return (name, None) in self._rules.examine(state)[1]
+
+    def shortened(self, walk: Walk, name: str) -> Walk:
+        """Remove the steps that the walk does not need to show this name, within a work limit."""
+        return replace(walk, steps=self._retrying(lambda: self._shortened(walk, name)))
+
+    def _shortened(self, walk: Walk, name: str) -> list[Call]:
+        start, most_work = self._encoded(walk.start), self._work + _SHORTENING_WORK
+        # The calls may be from before a restart, when values had other numbers.
+        steps = [self._calls.renewed(call) for call in walk.steps]
+        if name == NO_ERRORS and (exact := self._follow(start, steps, name)) is not None:
+            steps = exact
+        is_shrinking = True
+        while is_shrinking:
+            is_shrinking = False
+            for omitted in _omissions(steps):
+                if self._work > most_work:
+                    return steps
+                rest = [call for number, call in enumerate(steps) if number not in omitted]
+                shorter = self._follow(start, rest, name) if len(rest) < len(steps) else None
+                if shorter is not None:
+                    steps[:], is_shrinking = shorter, True
+        return steps
+
+    def _follow(self, state: State, calls: Sequence[Call], name: str) -> list[Call] | None:
+        """Take those of the steps that are enabled, and return them if they show the name."""
+        trees = {a.name: tree for a, tree in zip(self._instance.actions, self._trees, strict=True)}
+        taken: list[Call] = []
+        for call in calls:
+            self._followed += 1
+            change = dict(trees[call.method.name].results(state)).get(call, Outcome.RAISES)
+            if change is not Outcome.RAISES and self._rules.is_within(state):
+                after = self._calls.successor(state, change)
+                if name == NO_ERRORS and name in self._rules.of_steps.results(state, after):
+                    return taken  # As in a search, the trace ends before the step with the error.
+                taken.append(call)
+                if name in self._shown_by(state, (call, after)):
+                    return taken
+                state = after
+        return taken if name in (NO_ERRORS, NO_DEADLOCK) and self._shows(state, name) else None
+
+
+def _omissions(steps: Sequence[Call]) -> Iterator[Sequence[int]]:
+    """Yield positions to leave out: ever shorter stretches, and then pairs of steps.
+
+    The caller may shorten the list meanwhile. Later steps come first, so that an omission does not
+    move the positions that are yet to come.
+    """
+    for size in (1 << power for power in reversed(range(len(steps).bit_length()))):
+        for end in range(len(steps), size - 1, -size):
+            yield range(end - size, end)
+    for last in reversed(range(len(steps))):
+        yield from ((first, last) for first in reversed(range(last)) if last < len(steps))

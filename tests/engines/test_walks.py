@@ -1,0 +1,161 @@
+"""Random walks over cached steps, in `simulate` and in `check`."""
+
+from itertools import pairwise
+from random import Random
+
+import pytest
+from hypothesis import given, note
+from hypothesis import strategies as st
+
+import quorate as q
+from quorate.checker.specs.python_checker import PythonChecker
+from quorate.checker.specs.python_model import PythonModel
+from quorate.engines.spec_search import walks
+from quorate.spec.debugger import states_of
+from quorate.spec.interpreter import Interpreter
+from quorate.system import Refuted, Unknown
+from quorate.system.cpu_time import countdown
+from tests.cli.running import in_a_process
+from tests.engines.test_python_search import STATEMENTS, action, instance
+from tests.spec_examples import FOLDER
+from tests.sweeping import examples
+
+NOISE = action("self.line.append(n)", "noise")
+CLIMB = action("self.x += 1", "climb", "")
+LOW = action("return self.x < 25", "low", "", "q.always")
+
+
+def simulated(*methods, **options):
+    return q.simulate(instance(*methods).spec, **options)
+
+
+def summary(result):
+    return "\n".join(result.lines(quiet=True))
+
+
+def walked(spec, *names, seconds=60.0):
+    """Return a checker that has searched a few states, and has then taken walks."""
+    checker = PythonChecker(PythonModel(spec), names, names)
+    checker.search(lambda: 60, 100)
+    checker.walk(countdown(seconds))
+    return checker
+
+
+@examples(15)
+@given(st.integers(0, 2**32))
+def test_every_walk_is_a_run_of_plain_calls_and_fails_where_they_do(seed):
+    random = Random(seed)
+    bodies = ["\n".join(random.sample(STATEMENTS, random.randint(1, 3))) for _ in range(2)]
+    note(bodies)
+    actions = [action(body, f"step{number}") for number, body in enumerate(bodies)]
+    result = simulated(*actions, action("return self.x < 2", "low", "", "q.always"), runs=5)
+    python = Interpreter(result.last.instance)
+    for explained in result.runs:
+        states = states_of(explained.run)
+        assert all(after in [s.state for s in python.steps(b)] for b, after in pairwise(states))
+        is_low = [state["x"] < 2 for state in states]
+        assert all(is_low[:-1])
+        assert is_low[-1] != (explained.violation is not None and explained.violation.name == "low")
+
+
+@pytest.mark.parametrize("debugging", ["", "\nprint(end='')"], ids=["cached", "plain"])
+def test_a_simulation_counts_actions_and_sometimes(debugging):
+    result = simulated(
+        action(f"q.require(self.x < 3)\nself.x += 1{debugging}", "climb", ""),
+        action("q.require(self.x > 3)\nself.x = 0", "fall", ""),
+        action("q.require(self.x == 3)", "rest", ""),
+        action("return self.x == 2", "is_two", "", "q.sometimes"),
+        action("return self.x == 4", "is_four", "", "q.sometimes"),
+        runs=400,
+    )
+    assert result.to_json()["actions"] == {"climb": 1200, "fall": 0, "rest": 0}
+    assert result.to_json()["sometimes"] == {"is-two": 400, "is-four": 0}
+    text = summary(result)
+    assert "Never ran: fall.\nNever changed the state: rest.\nNever held: is-four.\n" in text
+    assert ("could not cache steps: climb calls print" in text) == bool(debugging)
+
+
+def test_a_failing_run_is_shrunk():
+    result = simulated(NOISE, CLIMB, LOW, runs=50, steps=100)
+    assert [step.action for step in result.last.run.steps] == ["climb"] * 25
+    assert "shrunk to 25 steps" in summary(result)
+
+
+@pytest.mark.parametrize(
+    "method",
+    [
+        action("self.x = 1 // (9 - self.x)", "divide", ""),
+        action("return 1 // (9 - self.x) > 5", "divide", "", "q.sometimes"),
+        action("return 1 // (9 - after.x) < 5", "divide", "after", "q.each_step"),
+    ],
+    ids=["action", "sometimes", "each_step"],
+)
+def test_an_error_is_found_and_replayed(method):
+    violation = simulated(NOISE, CLIMB, method, runs=100, steps=40).violation
+    assert (violation.name, violation.method.name) == ("no-errors", "divide")
+    assert isinstance(
+        walked(instance(NOISE, CLIMB, method), "no-errors").verdict("no-errors"), Refuted
+    )
+
+
+def test_a_step_that_changes_nothing_can_violate_a_property():
+    grows = action("return after.x > self.x or self.x < 3", "grows", "after", "q.each_step")
+    result = simulated(CLIMB, action("q.require(self.x > 2)", "rest", ""), grows, runs=20)
+    assert [step.action for step in result.last.run.steps] == ["climb"] * 3 + ["rest"]
+
+
+def test_a_spec_that_the_cache_refuses_is_still_simulated():
+    result = simulated(action("self.logs[n] = self.logs[m]\nself.x += 1"), LOW, steps=30)
+    assert result.violation.name == "low"
+
+
+def test_large_ints_are_sampled():
+    result = simulated(action("self.x = amount // 9", parameters="amount: int"), LOW, runs=50)
+    assert result.violation.name == "low"
+
+
+def test_the_cache_starts_afresh_and_only_the_last_run_is_kept(monkeypatch):
+    monkeypatch.setattr(walks, "MOST_CALLS", 50)
+    restarts, restart = [], walks.Walks._restart
+    monkeypatch.setattr(walks.Walks, "_restart", lambda *a: restarts.append(restart(*a)))
+    result = simulated(NOISE, runs=30, keep_runs=False)
+    assert len(restarts) > 3
+    assert result.actions == {"noise": 600}
+    assert [run.heading.title for run in result.runs] == ["Run 30 with seed 0"]
+
+
+@pytest.mark.slow
+def test_a_seed_gives_the_same_runs_with_any_hashes():
+    words = ("simulate", FOLDER / "abd.py", "--runs", 30)
+    first, second = (in_a_process(*words, env={"PYTHONHASHSEED": n}).stdout for n in "12")
+    assert "Run 30 with seed 0" in first
+    assert first == second
+
+
+@pytest.mark.slow
+def test_check_refutes_beyond_the_depth_of_its_search():
+    spec = instance(NOISE, CLIMB, LOW)
+    checker = PythonChecker(PythonModel(spec), ["low"], ["low"])
+    checker.search(countdown(2), walks=True)
+    verdict = checker.verdict("low")
+    assert (len(verdict.trace), verdict.shortest) == (25, False)
+
+
+def test_walks_find_a_deep_deadlock():
+    noise = action("q.require(self.x < 20)\nself.line.append(n)", "noise")
+    spec = instance(noise, action("q.require(self.x < 20)\nself.x += 1", "climb", ""))
+    assert len(walked(spec, "no-deadlock").verdict("no-deadlock").trace) == 20
+
+
+def test_walks_prove_nothing():
+    spec = instance(NOISE, action("return self.x < 25", "low", "", "q.always"))
+    verdict = walked(spec, "low", seconds=0.1).verdict("low")
+    assert isinstance(verdict, Unknown)
+    assert "random walks" in verdict.reason
+    assert "raise --timeout or run quorate simulate" in verdict.reason
+
+
+def test_a_refusal_that_only_a_walk_reaches_is_the_reason_for_unknown():
+    shares = action("q.require(self.x > 20)\nself.logs[n] = self.logs[m]", "shares")
+    verdict = walked(instance(NOISE, CLIMB, shares), "no-errors").verdict("no-errors")
+    assert "store a copy" in verdict.reason
