@@ -117,13 +117,13 @@ class Bench:
             run = replace(run, cpu=float(reported[1]))
         return replace(run, answer=UNDECIDED) if run.is_proved and run.cpu > self.limit else run
 
-    def tlc(self, files: Mapping[str, bytes]) -> Run:
+    def tlc(self, files: Mapping[str, bytes], *options: str) -> Run:
         """`files` are a module and its configuration, by their names."""
         for name, content in files.items():
             (self.folder / name).write_bytes(content)
         java = ["java", "-XX:+UseParallelGC", "-cp", str(Path(os.environ["QUORATE_TLC"]).resolve())]
         module = next(name for name in files if name.endswith(".tla"))
-        command = [*java, "tlc2.TLC", "-workers", "auto", module]
+        command = [*java, "tlc2.TLC", "-workers", "auto", *options, module]
         return self.run(command, "No error has been found", "^Error: .* violated")
 
 
@@ -150,6 +150,7 @@ def missing() -> dict[str, str]:
             mypyvy.strip() and shutil.which(shlex.split(mypyvy)[0]),
             "set QUORATE_MYPYVY to the command that starts it",
         ),
+        "Quint": (shutil.which("quint"), "put quint on the PATH"),
         "ABC": (abc.program(), "put berkeley-abc or abc on the PATH"),
         "ivybench": (ivybench_files(), "set QUORATE_IVYBENCH to a checkout"),
     }

@@ -3,7 +3,7 @@
     python -m benchmarks.peers [PART...] [--limit SECONDS] [--write]
 
 QUORATE_TLC names tla2tools.jar, QUORATE_MYPYVY the command that starts mypyvy, and QUORATE_IVYBENCH
-a checkout of ivybench. ABC must be on the PATH. Limits are in CPU seconds.
+a checkout of ivybench. ABC and Quint must be on the PATH. Limits are in CPU seconds.
 """
 
 import argparse
@@ -29,12 +29,14 @@ from benchmarks.protocols import (
     LARGE_SNAPSHOTS,
     OWN_SPECS,
     PROTOCOLS,
+    SIMULATED,
     SPECS,
     Protocol,
     compiled_examples,
     without_variant,
 )
 from benchmarks.run import PAGE, ROOT, replaced
+from benchmarks.simulators import in_quint, in_quorate, in_tlc
 from quorate.analysis.spec_input import instance_of
 from quorate.checker.claim import Expectation
 from quorate.engines import abc
@@ -117,6 +119,26 @@ def _beside_tlc(bench: Bench, measured: Sequence[Protocol]) -> Iterator[str]:
         )
         yield _row(name, protocol.label, _states(theirs), proof, *costs)
     yield from ("", *notes, *_mean(cpu, "CPU ratios"), *_mean(wall, "wall ratios"))
+
+
+def simulation(bench: Bench) -> Iterator[str]:
+    peers = {n: own for n, own in (("TLC", in_tlc), ("Quint", in_quint)) if n not in missing()}
+    yield _head("protocol", "simulator", "steps", "wall s", "steps per second", "ratio")
+    ratios: dict[str, list[float]] = {name: [] for name in peers}
+    for protocol in SIMULATED:
+        our_steps, ours = in_quorate(bench, protocol)
+        speed = our_steps / ours.wall
+        yield _row(
+            protocol.file.stem, "quorate", f"{our_steps:,}", f"{ours.wall:.1f}", f"{speed:,.0f}", ""
+        )
+        for name, simulator in peers.items():
+            steps, run = simulator(bench, protocol)
+            ratios[name].append(steps / run.wall / speed)
+            cells = f"{steps:,}", f"{run.wall:.1f}", f"{steps / run.wall:,.0f}"
+            yield _row("", name, *cells, f"{ratios[name][-1]:.2f}")
+    yield ""
+    for name, own in ratios.items():
+        yield from _mean(own, f"ratios to {name}")
 
 
 def membership(bench: Bench) -> Iterator[str]:
@@ -267,6 +289,7 @@ def states(bench: Bench) -> Iterator[str]:
 PARTS: Mapping[str, tuple[Callable[[Bench], Iterator[str]], str]] = {
     "protocols": (protocols, "TLC"),
     "classics": (classics, "TLC"),
+    "simulation": (simulation, ""),
     "misses": (misses, ""),
     "membership": (membership, ""),
     "memory": (memory, ""),
@@ -306,7 +329,7 @@ def main() -> None:
         if peer in missing():
             print(f"{missing()[peer]}\n")
             continue
-        is_long = part in (protocols, classics, membership, memory)
+        is_long = part in (protocols, classics, simulation, membership, memory)
         text, limit = "", options.limit * (_LONG if is_long else 1)
         with tempfile.TemporaryDirectory() as folder:
             for line in part(Bench(Path(folder), limit)):

@@ -37,9 +37,12 @@ class Protocol:
     def arguments(self, folder: Path) -> list[str]:
         """Return the arguments that give `quorate check` TLC's work, on a copy in `folder`."""
         asked = (f"--property={name}" for name in self.properties)
+        return [str(without_variant(self.file, folder)), *asked, *self.settings]
+
+    @property
+    def settings(self) -> list[str]:
         sizes = (f"--size={name}={n}" for name, n in self.sizes.items())
-        constants = (f"--const={name}={n}" for name, n in self.constants.items())
-        return [str(without_variant(self.file, folder)), *asked, *sizes, *constants]
+        return [*sizes, *(f"--const={name}={n}" for name, n in self.constants.items())]
 
     def for_tlc(self) -> dict[str, bytes]:
         names = (f"{self.module}.tla", f"{self.module}.cfg")
@@ -73,6 +76,13 @@ CLASSICS = (
     Protocol(OWN_SPECS / "crdt.py", "Crdt", {"Node": 3}, {"limit": 3}),
 )
 """Protocols with a network, with a set of messages, with liveness, and with whole-state steps."""
+
+SIMULATED = [
+    protocol
+    for protocol in (*PROTOCOLS, *CLASSICS)
+    if (OWN_SPECS / f"{protocol.module}.qnt").exists()
+]
+"""The protocols that are also written in Quint, with the same sizes."""
 
 LARGE_SNAPSHOTS = (
     ("--const=coins=6", "--const=capacity=3"),
