@@ -151,6 +151,28 @@ COMMON_NOTES = {
         NoEffect("the spec is checked as it is written"),
         "Change the spec as the message suggests.",
     ),
+    "unfinished-call": NoteType(
+        "In a `q.History` spec, a call never returns, or a process ends while its call is pending.",
+        NoEffect("the spec is checked as it is written"),
+        "Call `respond` when the operation completes, or `abandon` if the client gives up.",
+    ),
+    "no-step-between-calls": NoteType(
+        "In a `q.History` spec, one step both ends a client's call and starts its next call.",
+        NoEffect("the spec is checked as it is written"),
+        "Add a `yield` after `respond`, or call `invoke` in another action.",
+    ),
+    "active-while-down": NoteType(
+        "In a `q.Crashes` spec, a step receives, sends or reads state for a node that is down, "
+        "without testing whether it is down.",
+        NoEffect("the spec is checked as it is written"),
+        "Guard the step with `q.require(node not in self.down)`.",
+    ),
+    "incomplete-override": NoteType(
+        "In a `q.Crashes` spec, an overridden `crash` keeps volatile state, or an overridden "
+        "`restart` leaves the node down.",
+        NoEffect("the spec is checked as it is written"),
+        "Call the inherited method through `super()`.",
+    ),
     "unneeded-guard": NoteType(
         "No property of a spec needs this guard, or quorate could not decide whether one does.",
         NoEffect("the spec is checked with the guard in place"),

@@ -43,6 +43,10 @@ class Crashes(Spec):
     _crash_options: ClassVar[dict[str, Any]] = {}
     _node_processes: ClassVar[tuple[str, ...]] = ()
     """The processes whose first parameter is a node. They take no steps while it is down."""
+    _node_dicts: ClassVar[tuple[str, ...]] = ()
+    """The attributes in which each node has an entry of its own."""
+    _volatile: ClassVar[tuple[str, ...]] = ()
+    """The `_node_dicts` that a crash resets."""
 
     if TYPE_CHECKING:
         down: set[Any]
@@ -120,7 +124,10 @@ def _declare(
         if not is_users(method := getattr(spec, name)):
             setattr(spec, name, _with_annotations(method, {"node": nodes}))
     spec._node_processes = tuple(_processes_of(spec, nodes))
-    _define_forgetting(spec, [*_node_state(spec, SortType(nodes), durable, shared)], durable)
+    owned = [*_node_state(spec, SortType(nodes), durable, shared)]
+    spec._node_dicts = tuple(attribute.name for attribute in owned)
+    spec._volatile = tuple(name for name in spec._node_dicts if name not in durable)
+    _define_forgetting(spec, owned, durable)
     if spec._node_processes:
         _mark_uncompiled(spec, "a process that can crash is not compiled; use actions")
     else:

@@ -12,6 +12,7 @@ from quorate.checker.results import InductionCounterexample, Mark, Result
 from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.files import SpecScenario, sizes_in_words
 from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.observation import observed
 from quorate.checker.specs.other_sizes import AnySizeSpecModel, sizes_of
 from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
 from quorate.errors import Place
@@ -331,6 +332,8 @@ def _unseen(result: Result) -> str:
 def _scope(results: Sequence[Result]) -> Iterator[str]:
     """Say what the verdicts about one spec cover and assume."""
     yield from _coverage(results)
+    if (reset := observed(results).reset) is not None:
+        yield f"A crash resets {enumerated(reset) if reset else 'nothing'}."
     if longer := [result.claim.name for result in results if _may_be_shorter(result)]:
         yield f"There may be a shorter counterexample for {enumerated([*dict.fromkeys(longer)])}."
     liveness = [role.value for role in LIVENESS if scenario_of(results[0]).instance.with_role(role)]
@@ -363,6 +366,8 @@ def _warnings(results: Sequence[Result]) -> Iterator[Finding]:
         yield Finding(
             Mark.WARNING, text, file, note=Note(NoteKind.WARNING, file, text, id="incomplete-spec")
         )
+    for note in observed(results).notes:
+        yield Finding(Mark.WARNING, escaped(note.text), note.place, note=note)
 
 
 def _unknowns(results: Sequence[Result]) -> Iterator[Finding]:
@@ -382,7 +387,8 @@ def remarks(results: Sequence[Result]) -> Iterator[str]:
     """Yield the scope of the verdicts about one spec, its warnings, and the reasons for UNKNOWN."""
     yield from _scope(results)
     for finding in (*_warnings(results), *_unknowns(results)):
-        yield from (f"{finding.mark.value.capitalize()}: {finding.text}", *finding.fixes)
+        where = f"{finding.place}: " if finding.note and finding.place.line else ""
+        yield from (f"{finding.mark.value.capitalize()}: {where}{finding.text}", *finding.fixes)
 
 
 def _statement(sizes: Sequence[Result]) -> str:

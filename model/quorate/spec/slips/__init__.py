@@ -1,6 +1,7 @@
 """Refuses valid Python that leaves a part of a spec without effect, such as a forgotten decorator.
 
-A proof about such a spec would be right, but not about what its author meant.
+A proof about such a spec would be right, but not about what its author meant. Mistakes that show
+only in a spec's steps are found by the observers of `walks`, and cause warnings instead.
 """
 
 import ast
