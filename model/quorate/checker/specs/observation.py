@@ -62,9 +62,10 @@ def _observed(scenario: SpecScenario, calls: int) -> Observation:
     from quorate.spec.slips.calls import CallObserver  # noqa: PLC0415
     from quorate.spec.slips.down_nodes import DownNodeObserver  # noqa: PLC0415
     from quorate.spec.slips.overrides import OverrideObserver  # noqa: PLC0415
-    from quorate.spec.slips.walks import Observer, Walks  # noqa: PLC0415
+    from quorate.spec.slips.walks import ObservedWalks, Observer  # noqa: PLC0415
 
-    spec, walks = scenario.instance.spec, Walks(replace(scenario.instance, lists_parameters=True))
+    spec = scenario.instance.spec
+    walks = ObservedWalks(replace(scenario.instance, lists_parameters=True))
     observers: list[Observer] = [CallObserver(walks)] if issubclass(spec, History) else []
     overrides = None
     if issubclass(spec, Crashes):

@@ -12,7 +12,7 @@ from quorate.spec.language import Role
 from quorate.spec.linearizability import Invoke, Respond
 from quorate.spec.processes import END, PC, START
 from quorate.spec.reading import definition_of
-from quorate.spec.slips.walks import Observer, Slip, Step, Walks
+from quorate.spec.slips.walks import ObservedWalks, Observer, Slip, Step
 from quorate.spec.sources import Sources
 from quorate.spec.types import frozen
 
@@ -44,7 +44,7 @@ class CallObserver(Observer):
     calls_to_confirm = 10_000
     """A response often comes at the end of a long exchange of messages."""
 
-    def __init__(self, walks: Walks) -> None:
+    def __init__(self, walks: ObservedWalks) -> None:
         self._walks = walks
         self._pending: dict[Hashable, _Call] = {}
         self._last_return: dict[Hashable, Place] = {}
@@ -82,7 +82,8 @@ class CallObserver(Observer):
                     pair = last, event.place
                     self._has_gap[pair] = self._has_gap.get(pair, False) or caller not in returned
                 self._last_return.pop(process, None)
-            elif call := self._pending.pop(client, None):
+            elif client in self._pending:
+                call = self._pending.pop(client)
                 is_response = isinstance(event.subject, Respond)
                 self._close(call, process, is_response=is_response)
                 if is_response:

@@ -9,7 +9,7 @@ from quorate.spec.crashes import Crashes
 from quorate.spec.language import Role
 from quorate.spec.network import RECEIVERS, SENDERS
 from quorate.spec.processes import PC
-from quorate.spec.slips.walks import Event, Observer, Slip, Step, Walks
+from quorate.spec.slips.walks import Event, ObservedWalks, Observer, Slip, Step
 from quorate.spec.types import within
 
 _MOST_PROBES = 4
@@ -35,7 +35,7 @@ class DownNodeObserver(Observer):
     to happen then. One such observation excuses the activity, since `or` may skip the test.
     """
 
-    def __init__(self, walks: Walks, spec: type[Crashes]) -> None:
+    def __init__(self, walks: ObservedWalks, spec: type[Crashes]) -> None:
         self._walks = walks
         self._nodes = walks.instance.members[spec._crash_options["nodes"]]
         self._values: dict[str, list[Any]] = {name: [] for name in spec._node_dicts}
@@ -81,7 +81,7 @@ class DownNodeObserver(Observer):
                 self._judge(again, node)
 
     def _activities(self, step: Step) -> list[tuple[_Activity, Any]]:
-        found = {}
+        found: dict[tuple[_Activity, Any], None] = {}
         for event in step.events:
             if event.kind in _KINDS:
                 what = event.attribute or type(event.subject).__name__

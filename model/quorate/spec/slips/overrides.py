@@ -8,7 +8,7 @@ from quorate.spec.instance import place_of
 from quorate.spec.interpreter import SpecState
 from quorate.spec.processes import PC
 from quorate.spec.reading import is_users
-from quorate.spec.slips.walks import Observer, Slip, Step, Walks
+from quorate.spec.slips.walks import ObservedWalks, Observer, Slip, Step
 from quorate.text import enumerated
 
 
@@ -19,7 +19,7 @@ class OverrideObserver(Observer):
     and another action may bring the node up.
     """
 
-    def __init__(self, walks: Walks, spec: type[Crashes]) -> None:
+    def __init__(self, walks: ObservedWalks, spec: type[Crashes]) -> None:
         self._walks, self._spec = walks, spec
         self._volatile = {name: name for name in spec._volatile}
         self._volatile |= {name + PC: f"the process {name}" for name in spec._node_processes}

@@ -119,7 +119,7 @@ _PLAIN: dict[type, type] = {_Entries: dict, _Down: set}
 
 
 @dataclass
-class Walks:
+class ObservedWalks:
     """Random executions of one instance, which are the same on every machine."""
 
     instance: SpecInstance
@@ -272,7 +272,7 @@ def _instrument(spec: Any, events: list[Event]) -> None:
         def report(subject: Any) -> None:
             frame: Any = sys._getframe(2)
             while not is_users(frame.f_globals.get("__name__", "")):
-                if (frame := frame.f_back).f_code is Walks._attempt.__code__:
+                if (frame := frame.f_back).f_code is ObservedWalks._attempt.__code__:
                     break
             place = Place(frame.f_code.co_filename, frame.f_lineno)
             events.append(Event(kind, subject, place, attribute))
