@@ -53,6 +53,7 @@ COROSYNC = {
     (NO_PROOF, CRASH): {
         "rejected-config": TRIO.sub("version: 2", "version: 2\nconsensus: 6"),
         "loopback-link": TRIO.sub(r"ring0_addr: \S+1\n", "ring0_addr: 127.0.1.1\n"),
+        "unusable-address": TRIO.sub(r"ring0_addr: \S+1\n", "ring0_addr: 0.0.0.0\n"),
         "loopback-beside-names": TRIO.sub(r"(_addr: )\S+(\d)\n", r"\1host\2\n").sub(
             "ring0_addr: host1", "ring0_addr: 127.0.1.1"
         ),

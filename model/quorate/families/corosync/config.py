@@ -189,7 +189,7 @@ class Cluster(kit.Cluster):
     def is_own_address(self, host: str) -> bool:
         """On each node, this host is the node itself. Nodes that share a machine, as in a test,
         have such addresses as their own."""
-        if any(same_machine(host, own) for own in ("localhost", "ip6-localhost", "::1")):
+        if any(same_machine(host, own) for own in ("localhost", "ip6-localhost", "::1", "0.0.0.0")):
             return True
         addresses = (address for node in self.nodes for address in node.addresses)
         is_one_machine = any(address.startswith("127.") for address in addresses)

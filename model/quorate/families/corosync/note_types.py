@@ -33,6 +33,11 @@ NOTES = {
         Undecided(FAILOVER, "the nodes can reach each other on every link"),
         "Use the node's address on the network of that link.",
     ),
+    "unusable-address": NoteType(
+        "A node's ring address is another node's, a wildcard or a multicast address.",
+        Defect(FAILOVER, "the nodes can reach each other on every link"),
+        "Use the node's address on the network of that link.",
+    ),
     "incomplete-conf": NoteType(
         "corosync.conf has no `totem` section, so it is probably an excerpt.",
         Undecided(EVERY_PROPERTY, "the real corosync.conf has a valid totem section"),

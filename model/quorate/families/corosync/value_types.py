@@ -3,6 +3,7 @@
 import re
 from dataclasses import replace
 
+from quorate.families.kit.machines import is_mistyped_host
 from quorate.families.kit.value_types import ValueType, boolean, choice, integer
 
 
@@ -19,8 +20,7 @@ def number(most: int = 2**32 - 1, *, least: int = 0, example: int = 1) -> ValueT
 
 def _host(text: str) -> str:
     """Reject only what no resolver accepts, because people often mask the addresses in a copy."""
-    octets = re.fullmatch(r"([0-9]+)\.([0-9]+)\.([0-9]+)\.([0-9]+)((?:\.[0-9]+)*)", text)
-    if octets and (octets[5] or max(map(int, octets.groups()[:4])) > 255):
+    if is_mistyped_host(text) or re.match(r"[0-9.]++\s", text):
         raise ValueError(text)
     if re.search(r"^$|^[\"']|^\w+://|^[\w.:-]+(?:[/,;]|\s+#)|^[\w.-]+:[0-9]+$", text):
         raise ValueError(text)

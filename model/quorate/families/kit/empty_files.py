@@ -1,4 +1,4 @@
-"""Finds the empty files that failed commands leave in an export.
+"""Finds the files that failed commands leave in an export: empty, or with only an error message.
 
 Readers recognise most files by their content, so they would skip these without a word.
 """
@@ -18,6 +18,12 @@ _NEVER_EMPTY = re.compile(
     r"|(?:ceph|crm|etcd|etcdctl|ha-manager|patronictl|pcs|pvecm|sbd|status)(?:[-_].*)?\.txt"
     r"|.+\.(?:cib|crm|pcs)|(?:corosync|sentinel)\.conf|(?:patroni|show-config|kubernetes)\.ya?ml"
 )
+_ERRORS = re.compile(
+    rb"(?i)(?!(?s:.*)(?:crm_mon|cluster is not|the CIB|connect to \w+ at ))"
+    rb"(?:\S*@.*[#$] .*\s*+)?(?:(?:[\w./\[\] -]{1,40}: )*(?:error|cannot|can't|could not|unable"
+    rb"|connection refused|permission denied|command not found).*\s*+)++"
+)
+"""The errors that the Pacemaker and Sentinel readers interpret themselves are left out."""
 
 
 def empty_files(folder: Path, *, with_hosts: bool = False) -> Iterator[Note]:
@@ -26,6 +32,9 @@ def empty_files(folder: Path, *, with_hosts: bool = False) -> Iterator[Note]:
         if _NEVER_EMPTY.fullmatch(path.name) and _is_blank(path):
             problem = f"{written(path.name)} is empty, so the command that wrote it may have failed"
             text = f"{problem}; save it again, or remove it"
+            yield Note(NoteKind.WARNING, Place.of(path), text, id="empty-file")
+        elif _NEVER_EMPTY.fullmatch(path.name) and _ERRORS.fullmatch(head_of(path).strip()):
+            text = f"{written(path.name)} has only an error message; save it again, or remove it"
             yield Note(NoteKind.WARNING, Place.of(path), text, id="empty-file")
         elif with_hosts and os.path.isdir(path):
             yield from empty_files(path)

@@ -6,6 +6,7 @@ from ipaddress import IPv4Address, IPv6Address, ip_address
 
 _URL = re.compile(r"(?:[a-z+]++:)?//(?:.*@)?([^/?]*+)")
 _WITH_PORT = re.compile(r"\[([^\]]*+)\](?::\d*+)?|([^:]*+):\d*+")
+_MISTYPED = re.compile(r"\w\.\.\w|^[0-9][0-9ol]*+(?:\.[0-9ol]++){3,}$")
 
 
 def same_machine(one: str, other: str) -> bool:
@@ -29,6 +30,12 @@ def is_named_after(text: str, machine: str) -> bool:
         return False
     words, wanted = (re.sub(r"[\W_]", "-", host.partition(".")[0]) for host in (own, name))
     return len(wanted) > 2 and f"-{wanted}-" in f"-{words}-"
+
+
+def is_mistyped_host(address: str) -> bool:
+    """Whether the host is neither an IP address nor a name. Short forms like 127.1 are valid."""
+    host = host_of(address)
+    return isinstance(host, str) and bool(_MISTYPED.search(host))
 
 
 @lru_cache(maxsize=1024)

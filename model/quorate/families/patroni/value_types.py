@@ -4,7 +4,6 @@ import re
 from dataclasses import replace
 
 from quorate.families.deployment.values import Addresses, without_logins
-from quorate.families.kit.machines import host_of
 from quorate.families.kit.value_types import ValueType, boolean, matching, words
 
 ON, OFF = ("on", "true", "yes", "1"), ("off", "false", "no", "0")
@@ -59,12 +58,6 @@ def _addresses(pattern: str, accepted: str, good: str, bad: str) -> Addresses:
         return text
 
     return Addresses(accepted, parse, good=form.good, bad=form.bad)
-
-
-def is_mistyped_host(address: str) -> bool:
-    """Whether the host is neither an IP address nor a name. Short forms like 127.1 are valid."""
-    host = host_of(address)
-    return isinstance(host, str) and bool(re.search(r"\w\.\.\w|^([0-9]+\.){3,}[0-9]+$", host))
 
 
 def _list_of(address: str) -> str:

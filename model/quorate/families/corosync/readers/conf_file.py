@@ -22,6 +22,7 @@ from quorate.families.corosync.readers.validation import (
     loopback_links,
     rejections,
     type_of,
+    unusable_addresses,
 )
 from quorate.families.corosync.settings import SETTINGS, default
 from quorate.families.kit.cluster import MOST_NODES
@@ -172,11 +173,12 @@ def read_conf(
             option = UnmodelledOption("votes cannot be counted until corosync.conf is corrected")
             cluster = replace(cluster, unmodelled=(option,))
         return cluster, settings.notes[:_MOST_NOTES]
-    values = settings.parsed if needs_version else {"totem.version": 2, **settings.parsed}
+    implied = {} if needs_version else {"totem.version": 2, "totem.cluster_name": name}
+    values = implied | settings.parsed
     sections = [(own.parsed, own.places) for own in _merged(settings.repeated)]
     notes += rejections(cluster, values, [row.parsed for row in settings.nodes], sections)
-    notes += loopback_links([(row.parsed, row.places) for row in settings.nodes])
-    return cluster, [*settings.notes, *notes]
+    rows = [(row.parsed, row.places) for row in settings.nodes]
+    return cluster, [*settings.notes, *notes, *loopback_links(rows), *unusable_addresses(rows)]
 
 
 def _cluster(settings: Settings, source: str, name: str) -> tuple[Cluster, list[Note]]:

@@ -9,6 +9,7 @@ from quorate.errors import InputError, Place
 from quorate.families.corosync import value_types
 from quorate.families.corosync.config import MOST_LINKS, Cluster
 from quorate.families.corosync.settings import SETTINGS
+from quorate.families.kit.machines import host_of, same_machine
 from quorate.families.kit.origin import shortened
 from quorate.families.kit.value_types import ValueType
 
@@ -97,6 +98,9 @@ def rejections(
     for key, what in dict(reversed(mistakes)).items():
         text = f"corosync does not start with {what}"
         yield Note(NoteKind.WARNING, places.get(key, places[""]), text, id="rejected-config")
+    if cluster.device and "totem.cluster_name" not in values:
+        text = "corosync-qdevice does not start without a cluster name; add cluster_name to totem"
+        yield Note(NoteKind.WARNING, places["quorum.device"], text, id="rejected-config")
     for key, what in () if mistakes else outdated:
         text = f"corosync 3 does not start with {what}"
         condition = f"the nodes run corosync 2 ({text})"
@@ -120,6 +124,26 @@ def loopback_links(nodes: Sequence[tuple[_Values, Mapping[str, Place]]]) -> Iter
             # A name or a masked address may stand for a loopback address too.
             text = f"{problem} from another machine; {remedy}"
             yield Note(NoteKind.WARNING, local[0], text, id="loopback-beside-names")
+
+
+def unusable_addresses(nodes: Sequence[tuple[_Values, Mapping[str, Place]]]) -> Iterator[Note]:
+    """Report the ring addresses that cannot belong to their node alone."""
+    names = [node["name"] for node, _ in nodes if "name" in node]
+    for key in (f"ring{link}_addr" for link in range(MOST_LINKS)):
+        seen = set[object]()
+        for address, place in ((node[key], places[key]) for node, places in nodes if key in node):
+            host, problem = host_of(address), ""
+            is_name = isinstance(host, str)
+            if not isinstance(host, str) and (host.is_unspecified or host.is_multicast):
+                problem = "a wildcard or multicast address"
+            # Any other repeated name may be a mask for different addresses.
+            elif host in seen and (not is_name or any(same_machine(address, n) for n in names)):
+                problem = "the same as an earlier node's"
+            seen.add(host)
+            if problem:
+                text = f"{key} is {problem}; use the node's own address on that network"
+                yield Note(NoteKind.WARNING, place, text, id="unusable-address")
+                break
 
 
 def _uses(values: _Values, crypto: str) -> bool:
@@ -205,5 +229,5 @@ def _only_in_version_2(cluster: Cluster, values: _Values, nodes: Sequence[_Value
     if values.get("totem.interface.ttl", 1) != 1:
         yield "totem.interface.ttl", "ttl on this transport; remove ttl"
     for key in ("nodeid", "name") if cluster.link_count > 1 else ("nodeid",):
-        if not all(key in node for node in nodes):
+        if not all(node.get(key) for node in nodes):
             yield "nodelist", f"a node that has no {key}; give every node one"

@@ -129,7 +129,7 @@ def read_members(reading: Reading) -> list[Found]:
                 reading.note_invalid(whole.options)
             if election := number(whole, "election-timeout"):
                 member = replace(member, election_ms=election)
-            check_listeners(reading, whole, row, has_peers=len(listed) > 1)
+            check_listeners(reading, whole, row, listed)
             urls = whole.urls("advertise-client-urls") if whole.is_complete else urls
         has_run = row.name and row.client_urls != ""
         process = (

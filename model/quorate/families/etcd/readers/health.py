@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from quorate.errors import InputError, Place
-from quorate.families.deployment.reading import SURVIVAL, Reading, Text
+from quorate.families.deployment.reading import ALL, SURVIVAL, Reading, Text
 from quorate.families.deployment.values import from_yaml, lines_of, port_of, table_rows
 from quorate.families.etcd.readers.outputs import Listed
 from quorate.families.kit.machines import same_machine
@@ -25,6 +25,7 @@ def read_health(reading: Reading, members: Sequence[Listed]) -> dict[Listed, boo
                 f"etcdctl reports an unhealthy cluster, but not which endpoint failed; {_AGAIN}"
             )
             reading.unknown(SURVIVAL, Place(file.source), reason)
+        _check_one_cluster(reading, file, members)
         for url, is_healthy, place in rows:
             member = _member_at(url, members)
             if member is None:
@@ -46,6 +47,25 @@ def read_health(reading: Reading, members: Sequence[Listed]) -> dict[Listed, boo
     return health
 
 
+def _check_one_cluster(reading: Reading, file: Text, members: Sequence[Listed]) -> None:
+    """Members that have formed separate clusters are all healthy, but have their own leaders."""
+    rows, known = _table(file), {member.id for member in members} - {""}
+    leaders = {row.get("ID") for row, _ in rows if row.get("IS LEADER") == "true"}
+    strangers = {row["ID"] for row, _ in rows if known and row.get("ID")} - known
+    if len(leaders) > 1 or strangers:
+        what = "an ID that is not in the member list" if strangers else "several leaders"
+        reason = (
+            f"etcdctl endpoint status shows {what}, so the members may have formed separate "
+            "clusters; compare etcdctl member list on each host"
+        )
+        reading.unknown(ALL, Place(file.source), reason)
+
+
+def _table(file: Text) -> list[tuple[dict[str, str], Place]]:
+    table = table_rows(file.text, file.source)
+    return [(dict(zip(table[0][0], cells, strict=True)), place) for cells, place in table[1:]]
+
+
 def _member_at(url: str, members: Sequence[Listed]) -> Listed | None:
     found = [m for m in members if any(same_machine(url, own) for own in (*m.urls, m.name))]
     if len(found) > 1:
@@ -62,8 +82,7 @@ def _endpoints(file: Text) -> Iterator[tuple[str, bool, Place]]:
     if found := re.search(r"(?ms)^\[.*\]$", file.text):
         for entry in from_yaml(found[0], file.source).items:
             yield entry["endpoint"].text, entry["health"].text == "true", entry.place
-    table = table_rows(file.text, file.source)
-    rows = [(dict(zip(table[0][0], cells, strict=True)), place) for cells, place in table[1:]]
+    rows = _table(file)
     # The output of endpoint status has no HEALTH column. A single row may be that of a follower.
     has_leader = len(rows) == 1 or any(row.get("IS LEADER") == "true" for row, _ in rows)
     for row, place in rows:

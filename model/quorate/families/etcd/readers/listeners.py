@@ -9,7 +9,7 @@ from quorate.families.deployment.reading import SURVIVAL, Reading
 from quorate.families.deployment.values import Value, port_of
 from quorate.families.etcd.readers.options import Setup
 from quorate.families.etcd.readers.outputs import Listed
-from quorate.families.kit.machines import host_of
+from quorate.families.kit.machines import host_of, is_mistyped_host
 from quorate.families.kit.runs import named
 from quorate.families.kit.timers import Duration, Inequality
 
@@ -30,7 +30,7 @@ def is_secure(url: str) -> bool:
     return url.startswith("https:")
 
 
-def check_listeners(reading: Reading, setup: Setup, row: Listed, *, has_peers: bool) -> None:
+def check_listeners(reading: Reading, setup: Setup, row: Listed, members: Sequence[Listed]) -> None:
     name, options = named([row.name]), setup.options
     _check_limits(reading, setup)
     _check_conflicts(reading, setup)
@@ -38,7 +38,8 @@ def check_listeners(reading: Reading, setup: Setup, row: Listed, *, has_peers: b
     _check_timers(reading, setup)
     if not row.id:
         _check_name(reading, setup)
-    if not (setup.is_complete and has_peers and remote(row.urls)):
+        _check_peer_address(reading, setup, row)
+    if not (setup.is_complete and members[1:] and remote(row.urls)):
         return
     sides = (
         ("listen-peer-urls", "initial-advertise-peer-urls", row.urls[:1]),
@@ -57,15 +58,28 @@ def check_listeners(reading: Reading, setup: Setup, row: Listed, *, has_peers: b
             reading.obstacle(
                 options[local[0]].place, reason, remedy, id="cannot-connect", is_certain=is_certain
             )
+        elif any(map(is_mistyped_host, setup.urls(advertise))):
+            reason = f"{advertise} has a host that is neither an IP address nor a name; correct it"
+            reading.unknown(SURVIVAL, options[advertise].place, reason)
         else:
+            taken = [url for member in members if member != row for url in member.urls]
             for advertised in filter(None, (setup.urls(advertise), listed)):
-                check_reachable(reading, name, listen, options[listen], advertised)
+                check_reachable(reading, name, listen, options[listen], advertised, taken=taken)
 
 
 def check_reachable(
-    reading: Reading, name: str, key: str, listen: Value, advertised: Sequence[str]
+    reading: Reading,
+    name: str,
+    key: str,
+    listen: Value,
+    advertised: Sequence[str],
+    *,
+    taken: Sequence[str],
 ) -> None:
-    """Compare the addresses in the setting `key` with those that a member tells others."""
+    """Compare the addresses in the setting `key` with those that a member tells others.
+
+    `taken` has the addresses that the members of the cluster advertise.
+    """
     if any("$" in url or not port_of(url) for url in (listen.text, *advertised)):
         return
     own = [url.strip() for url in listen.text.split(",") if not are_local([url])]
@@ -82,6 +96,9 @@ def check_reachable(
         reading.obstacle(
             listen.place, reason, "make them agree", id="cannot-connect", is_certain=is_direct
         )
+    elif {*remote(own)} & {*remote(taken)} - {*remote(advertised)}:
+        reason = f"the {key} of {name} has another member's address; use the host's own address"
+        reading.unknown(SURVIVAL, listen.place, reason)
     else:
         reading.condition(SURVIVAL, f"the advertised addresses are forwarded to {key}")
 
@@ -158,6 +175,26 @@ def _check_name(reading: Reading, setup: Setup) -> None:
             "set name to its name in initial-cluster",
             id="cannot-start",
             is_certain=setup.kind == "etcd yaml",
+        )
+
+
+def _check_peer_address(reading: Reading, setup: Setup, row: Listed) -> None:
+    """Check that a founding member advertises its address in initial-cluster (E18)."""
+    key, state = "initial-advertise-peer-urls", "initial-cluster-state"
+    if not setup.options[key].text or setup.values(state) != ["new"]:
+        return
+    own, listed = ({*map(host_of, urls)} for urls in (setup.urls(key), row.urls))
+    if not setup.first_members or own == listed:
+        return
+    # etcd resolves names before it compares, but no name resolves to the wildcard.
+    has_names = any(isinstance(host, str) for host in own | listed)
+    if not has_names or "0.0.0.0" in map(str, own - listed):
+        reading.obstacle(
+            setup.options[key].place,
+            f"{key} differs from the member's entry in initial-cluster, so its first start fails",
+            "make them agree",
+            id="cannot-start",
+            is_certain=all(map(setup.is_certain, (key, "initial-cluster", state))),
         )
 
 

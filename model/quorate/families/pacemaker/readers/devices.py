@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
 from quorate.families.corosync.config import Cluster
-from quorate.families.kit.machines import host_of, is_named_after, same_machine
+from quorate.families.kit.machines import host_of, is_mistyped_host, is_named_after, same_machine
 from quorate.families.pacemaker.fencing.config import RECOVERY, WRONG_MACHINE, Doubt, FenceDevice
 from quorate.families.pacemaker.fencing.parameters import (
     DEFAULTS,
@@ -261,8 +261,12 @@ class _Device:
             is_local = bool(re.match(r"(?:ip6-)?localhost[46]?(?:\.|$)", host))
         else:
             is_local = self.agent.has_address and (host.is_loopback or host.is_unspecified)
+        is_board_url = self.agent.kind is Kind.BOARD and "://" in address
         if (is_local or _LOCAL_URI.match(address)) and not self._unusual_port():
             self._may_fail(_localhost_reason(self.element.id))
+        elif self.agent.has_address and (is_mistyped_host(address) or is_board_url):
+            name = written(self.element.id)
+            self._may_fail(f"the address of the device {name} is not a host name or an IP address")
 
     def _check_plug_format(self, targets: Sequence[str]) -> None:
         """Some agents cannot find a machine by the node name that the fencer passes (rule F14)."""

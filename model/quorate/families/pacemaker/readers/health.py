@@ -4,12 +4,14 @@ from collections.abc import Iterator, Sequence
 
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import Place
-from quorate.families.pacemaker.config import Config
+from quorate.families.pacemaker.config import Config, Resource
+from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.readers.cib import Cib
 from quorate.families.pacemaker.readers.nodes import CibNode
 from quorate.families.pacemaker.readers.status import Status
+from quorate.families.pacemaker.units import Key
 from quorate.families.pacemaker.value_types import TRUE
-from quorate.text import written
+from quorate.text import number_of, written
 
 
 def _not_shown(what: str) -> str:
@@ -30,6 +32,38 @@ def cluster_health(cib: Cib, status: Status | None) -> Iterator[Note]:
         yield Note(NoteKind.NOW, place, _not_shown(what), id="cluster-not-ready")
 
 
+def _clone_state(config: Config, resource: Resource, nodes: Sequence[CibNode]) -> str:
+    """Return the intended state of a clone's instances, if the status shows another."""
+    if not (clone := resource.clone):
+        return ""
+    promoted = _nodes_with(resource, nodes, "Promoted")
+    if len(promoted) > clone.promoted_max:
+        return f"promoted on at most {number_of(clone.promoted_max, 'node')}"
+    scheduler, running = scheduler_of(config), _nodes_with(resource, nodes)
+    keys = [Key(member.name) for member in resource.members]
+    idle = {*config.names} - running
+    for key in keys:
+        unit = scheduler.units[key]
+        if unit.unknown or unit.avoids or scheduler.crowding(key):
+            return ""
+        idle &= scheduler.certain(key)
+        for needed in (*unit.follows, *unit.after):
+            if (other := config.resource[needed.primitive]) is not resource:
+                idle &= _nodes_with(other, nodes, "Promoted" if needed.is_promoted else "")
+    is_full = clone.is_unique or (clone.clone_max is not None and len(running) >= clone.clone_max)
+    return f"running on {written(min(idle))}" if idle and not is_full else ""
+
+
+def _nodes_with(resource: Resource, nodes: Sequence[CibNode], role: str = "") -> set[str]:
+    """Return the nodes on which any part of a resource is active, optionally in one role."""
+    names = (resource.group, *(member.name for member in resource.members))
+    return {
+        node.name
+        for node in nodes
+        if any(name in node.roles and role in {"", node.roles[name]} for name in names)
+    }
+
+
 def resource_health(config: Config, nodes: Sequence[CibNode], file: Place) -> Iterator[Note]:
     """Yield a note for each enabled resource that no node runs in its intended role."""
     active = {name for node in nodes for name in node.roles}
@@ -46,7 +80,7 @@ def resource_health(config: Config, nodes: Sequence[CibNode], file: Place) -> It
             state = "running"
         elif resource.is_promotable and promoted.isdisjoint({resource.group, *names}):
             state = "promoted"
-        else:
+        elif not (state := _clone_state(config, resource, nodes)):
             continue
         text, place = (
             _not_shown(f"that {written(resource.name)} is {state}"),

@@ -370,7 +370,13 @@ def _check_assumptions(
         reading.condition(SURVIVAL, "Patroni is 3.2.0 or later, which adjusts invalid timers")
     usual = int(DYNAMIC.default_values("maximum_lag_on_failover")[0])
     most = running["maximum_lag_on_failover"].number(usual, _ANY)
-    if most < usual:
+    if most < 0:
+        reason = (
+            "with a negative maximum_lag_on_failover, even a replica without lag cannot take over; "
+            "use a positive number of bytes"
+        )
+        reading.unknown(SURVIVAL, running["maximum_lag_on_failover"].place, reason)
+    elif most < usual:
         reading.condition(
             SURVIVAL, f"replicas lag by at most {most} bytes (maximum_lag_on_failover)"
         )

@@ -10,6 +10,7 @@ from quorate.families.deployment.hosts import remote
 from quorate.families.deployment.reading import SURVIVAL, Reading
 from quorate.families.deployment.values import Value, commonest_first, port_of
 from quorate.families.etcd.readers.listeners import check_reachable, share_socket
+from quorate.families.kit.machines import is_mistyped_host
 from quorate.families.patroni.config import Dynamic
 from quorate.families.patroni.readers.hba import (
     LOOPBACK,
@@ -21,7 +22,7 @@ from quorate.families.patroni.readers.hba import (
 from quorate.families.patroni.readers.postgresql import Server
 from quorate.families.patroni.readers.setups import are_shown
 from quorate.families.patroni.settings import HIDDEN, LOCAL
-from quorate.families.patroni.value_types import ON, is_mistyped_host
+from quorate.families.patroni.value_types import ON
 
 _LOCAL = r"(?i:localhost)|127\.|\[?::1\b"
 
@@ -142,7 +143,9 @@ def _check_addresses(reading: Reading, server: Server, servers: Sequence[Server]
         else:
             lacks_port = connect.is_literal and not port_of(connect.text)
             address = f"{connect.text}:{default_port}" if lacks_port else connect.text
-            check_reachable(reading, server.name, f"{section}.listen", listen, [address])
+            taken = [other.own[section]["connect_address"].text for other in servers]
+            key = f"{section}.listen"
+            check_reachable(reading, server.name, key, listen, [address], taken=taken)
 
 
 def _check_ssl(reading: Reading, server: Server, *, has_run: bool) -> None:

@@ -5,8 +5,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from ipaddress import ip_network
 
-from quorate.families.kit.machines import host_of, same_machine
-from quorate.families.patroni.value_types import is_mistyped_host
+from quorate.families.kit.machines import host_of, is_mistyped_host, same_machine
 
 REPLICATION = "replication"
 LOOPBACK = ("127.0.0.1", "::1", "localhost")

@@ -31,6 +31,7 @@ from quorate.families.proxmox.readers.layout import (
     owner_of,
     pasted_text,
     root_of,
+    shows_state,
 )
 from quorate.families.proxmox.readers.pasted import Shown
 from quorate.families.proxmox.readers.syntax import File, Report
@@ -51,7 +52,7 @@ class _Paths:
     def add(self, path: Path) -> None:
         if is_guest_file(path):
             self.add_guest(path, absolute(path))
-        elif pasted_text(path) or (path.name not in FILES and is_status(head_of(path))):
+        elif _has_output(path):
             self.statuses[absolute(path)] = path
         else:
             name = path.name if path.name in FILES else "corosync.conf"
@@ -94,11 +95,7 @@ class _Paths:
 
     def _is_status(self, path: Path) -> bool:
         is_candidate = path.parent == self.root and path.suffix not in KEY_OR_SETTINGS
-        return (
-            is_candidate
-            and not self._is_private(path)
-            and bool(is_status(head_of(path)) or pasted_text(path))
-        )
+        return is_candidate and not self._is_private(path) and _has_output(path)
 
     def _is_private(self, path: Path) -> bool:
         real, root = Path(os.path.realpath(path)), Path(os.path.realpath(self.root))
@@ -111,6 +108,11 @@ class _Paths:
             )
             raise InputError(reason, shown(path))
         return path
+
+
+def _has_output(path: Path) -> bool:
+    is_quorum = path.name not in FILES and is_status(head_of(path))
+    return is_quorum or bool(pasted_text(path)) or shows_state(path)
 
 
 def _entries(folder: Path) -> list[Path]:

@@ -23,6 +23,10 @@ _PASTED = (
     rb"(?m)[#$>] ++(?:sudo )?(?:ha-manager |(?:qm|pct) config |pves[mr] |pveceph "
     rb"|cat /etc/pve/(?!corosync))|^[ \t]*+(?:lrm \S++ \(|==== general system info)"
 )
+_STATE = (
+    rb"(?m)[#$] ++(?:sudo )?(?:pvecm status|ceph (?:-s|status|health))\b|^ *+(?:health: )?HEALTH_"
+    rb"|\A(?:Name +Type +Status|JobID +Enabled) "
+)
 
 
 def pasted_text(path: Path) -> bytes:
@@ -32,6 +36,13 @@ def pasted_text(path: Path) -> bytes:
         return b""
     text = with_rest(path, head_of(path)).replace(b"\0", b"")
     return text if re.search(_PASTED, text) else b""
+
+
+def shows_state(path: Path) -> bool:
+    """Whether a text has a status that belongs to a cluster only because it is in its folder."""
+    is_text = path.suffix.lower() in {".txt", ".log", ".out"} and path.name not in FILES
+    head = head_of(path) if is_text else b""
+    return bool(re.search(_STATE, head)) and b"HEALTH_OK" not in head
 
 
 def holds_pastes(path: Path) -> bool:

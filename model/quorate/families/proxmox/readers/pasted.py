@@ -38,6 +38,12 @@ _FILE_OF = {
     "ceph osd crush rule dump": "ceph-rules.txt",
     "ceph mon dump": "ceph-monitors.txt",
 }
+_BARE = {
+    r"Name +Type +Status .*(?:\n\S++ ++\w++ ++\w++ ++[0-9].*)*+": "pvesm status",
+    r"JobID +Enabled .*(?:\n[0-9]++-[0-9]++ .*)*+": "pvesr status",
+    r"(?:cluster:\n.*\n +health: )?HEALTH_(?:WARN|ERR).*(?:\n(?:[ \[].*|\w+:)?)*+": "ceph status",
+}
+"""The form of each output that is recognised without a prompt, and its command."""
 _NUMBER = r"(?P<number>[1-9][0-9]{0,8})"
 _GUEST = re.compile(
     rf"(?P<tool>qm|pct) config {_NUMBER}(?: --current(?: [01])?)?|{SHOWS_FILE}(?:/etc/pve/|\./)?"
@@ -134,6 +140,8 @@ class Shown:
 
     def _add(self, output: Output, source: str) -> None:
         command = re.sub(r" 2> ?(?:/dev/null|&1)$", "", output.command)
+        bare = (own for form, own in _BARE.items() if re.fullmatch(form, output.text.strip()))
+        command = command or next(bare, "")
         text = "" if _NO_FILE.fullmatch(output.text.strip()) else output.text
         file = File(source, text, output.line, is_pasted=True)
         path = re.fullmatch(rf"{SHOWS_FILE}(\S+)", command)

@@ -11,7 +11,7 @@ from quorate.checker.notes import NoteKind
 from quorate.errors import Place
 from quorate.families.deployment.hosts import TOP, is_pod, remote
 from quorate.families.deployment.reading import ALL, SURVIVAL, Reading
-from quorate.families.kit.machines import host_of
+from quorate.families.kit.machines import host_of, is_mistyped_host
 from quorate.families.sentinel.readers.acl import (
     HIDDEN,
     TO_MONITOR,
@@ -109,7 +109,11 @@ class Access:
         if is_spread and setup in masters and masters[setup].text.startswith(_LOOPBACK):
             problem = "this sentinel gives its clients a loopback address for the master"
             self._broken(masters[setup].place, problem, remedy)
-        if re.fullmatch(r"[\w.-]+:[0-9]+|[\w.:-]*[/,][\w.:/,-]*", announced.text):
+        if any(map(is_mistyped_host, setup.bound)):
+            problem = "bind has an invalid address, so the process does not start"
+            self._broken(place, problem, "correct it")
+        has_more = re.fullmatch(r"[\w.-]+:[0-9]+|[\w.:-]*[/,][\w.:/,-]*", announced.text)
+        if has_more or is_mistyped_host(announced.text):
             problem = "the announced address is not a host, so the sentinels cannot resolve it"
             self._broken(announced.place, problem, "give one IP address or name, without a port")
         elif announced.text.startswith(_LOOPBACK):

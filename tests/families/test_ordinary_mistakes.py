@@ -1,0 +1,147 @@
+"""Mistyped or copied addresses and unhealthy statuses are reported, unlike their healthy twins."""
+
+import shutil
+from importlib import resources
+
+import pytest
+
+import quorate
+from tests.families.corosync.editing import conf, device
+from tests.families.pacemaker.test_claims import text
+
+ENDPOINTS = """+---+
+| ENDPOINT | ID | IS LEADER |
++---+
+| http://192.0.2.11:2379 | 3a57933972cb5131 | true |
+| http://192.0.2.12:2379 | 74af2672e596a262 | false |
+| http://192.0.2.13:2379 | af06b9ac5861f393 | false |
++---+
+"""
+CLONES = """Cluster Summary:
+  * Current DC: a (version 2.1.5) - partition with quorum
+Node List:
+  * Online: [ a b ]
+Full List of Resources:
+  * Clone Set: dbs [db] (promotable):
+    * Promoted: [ a ]
+    * %s
+  * Clone Set: webs [web]:
+    * Started: [ a ]
+"""
+CEPH = "  cluster:\n    id:     1f\n    health: HEALTH_OK\n\n  services:\n    mon: 3 daemons\n"
+STORAGES = "Name Type Status Total Used Available %\nceph rbd active 9 1 8 11%\n"
+
+
+def notes(folder):
+    return "\n".join(note.text for note in quorate.load(folder).notes)
+
+
+def example(folder, name):
+    family = resources.files(f"quorate.families.{name.partition('-')[0]}")
+    return shutil.copytree(str(family / "examples" / name), folder / name)
+
+
+def assert_reported(folder, name, good, bad, expected):
+    path = folder / name
+    assert expected not in notes(folder)
+    path.write_text(path.read_text(encoding="utf-8").replace(good, bad, 1), encoding="utf-8")
+    assert expected in notes(folder)
+
+
+@pytest.mark.parametrize(
+    ("good", "bad", "expected"),
+    [
+        ("192.0.2.2", "192.0.2.1", "an earlier node's"),
+        ("192.0.2.2", "239.255.1.1", "multicast"),
+        *(
+            ("192.0.2.2", bad, "invalid value")
+            for bad in ("192.0..2.2", "192.0.2.2.", "192.O.2.2", "192.0.2.2 192.0.3.2")
+        ),
+        ("nodeid: 2", "nodeid: 0", "no nodeid"),
+        ("cluster_name", "# cluster_name", "without a cluster name"),
+        ("192.0.2.9", "0.0.0.0", "loopback"),
+    ],
+)
+def test_a_slip_in_corosync_conf(tmp_path, good, bad, expected):
+    content = conf(2, "transport: knet", device(host="192.0.2.9")).replace("127.0.0.", "192.0.2.")
+    (tmp_path / "corosync.conf").write_text(content, encoding="utf-8")
+    assert_reported(tmp_path, "corosync.conf", good, bad, expected)
+
+
+@pytest.mark.parametrize(("address", "is_defect"), [("x.x.x.x", False), ("n1", True)])
+def test_only_a_mask_may_be_the_address_of_two_nodes(tmp_path, address, is_defect):
+    content = conf(2).replace("127.0.0.1", address).replace("127.0.0.2", address)
+    (tmp_path / "corosync.conf").write_text(content, encoding="utf-8")
+    assert bool(quorate.load(tmp_path).defects) is is_defect
+
+
+@pytest.mark.parametrize(
+    ("key", "bad", "expected"),
+    [
+        ("initial-advertise-peer-urls", "0.0.0.0", "first start fails"),
+        ("initial-advertise-peer-urls", "192.0.2.21", "first start fails"),
+        ("listen-client-urls", "192.0.2.11", "another member's address"),
+        ("advertise-client-urls", "192.0.2.312", "neither an IP address nor a name"),
+    ],
+)
+def test_a_wrong_address_of_an_etcd_member(tmp_path, key, bad, expected):
+    folder, start = example(tmp_path, "etcd-three-zones"), f"{key}: http://"
+    (folder / "member-list.txt").unlink()
+    assert_reported(folder, "cp2/etcd.yml", f"{start}192.0.2.12", f"{start}{bad}", expected)
+
+
+@pytest.mark.parametrize(
+    ("name", "file", "line", "good", "bad", "expected"),
+    [
+        ("etcd-three-zones", "status.txt", ENDPOINTS, "false", "true", "separate clusters"),
+        ("etcd-three-zones", "status.txt", ENDPOINTS, "74af", "8e9e", "separate clusters"),
+        ("patroni-synchronous", "db2/patroni.yml", "", "12:5432", "11:5432", "another member's"),
+        ("patroni-synchronous", "show-config.yml", "maximum_lag_on_failover: 0", ": 0", ": -1",
+         "negative"),
+        ("sentinel-three-hosts", "cache2/redis.conf", "bind 192.0.2.30", ".30", ".300",
+         "invalid address"),
+        ("sentinel-three-hosts", "cache2/sentinel.conf", "", "cache2", "192.0.2.300", "not a host"),
+        ("proxmox-ceph", "ceph-status.txt", CEPH, "OK", "ERR", "HEALTH_OK"),
+        ("proxmox-ceph", "log.txt", f"root@pve1:~# ceph -s\n{CEPH}", "OK", "WARN", "HEALTH_OK"),
+        ("proxmox-ceph", "storages.txt", STORAGES, "active", "inactive", "not active"),
+        ("proxmox-ceph", "pvecm-status.txt", "Initialize CMAP service", "I", "Cannot i",
+         "only an error message"),
+    ],
+    ids=lambda value: value[:20],
+)  # fmt: skip
+def test_a_slip_in_an_example(tmp_path, *, name, file, line, good, bad, expected):
+    folder = example(tmp_path, name)
+    with (folder / file).open("a", encoding="utf-8") as stream:
+        stream.write(line)
+    assert_reported(folder, file, good, bad, expected)
+
+
+@pytest.mark.parametrize("bad", ["192.0.2.1020", "https://192.0.2.102"])
+def test_a_fence_device_needs_a_valid_address(tmp_path, bad):
+    line = "primitive bmc stonith:fence_ipmilan params ip=192.0.2.102 pcmk_host_list=a"
+    (tmp_path / "lab.crm").write_text(text("ab", line), encoding="utf-8")
+    assert_reported(tmp_path, "lab.crm", "192.0.2.102", bad, "not a host name")
+
+
+@pytest.mark.parametrize(
+    ("state", "more", "expected"),
+    [
+        ("Unpromoted: [ b ]", "", ""),
+        ("Stopped: [ b ]", "", "dbs is running on b"),
+        ("Stopped: [ b ]", "clone-max=1", ""),
+        ("Stopped: [ b ]", "\nlocation l dbs -inf: b", ""),
+        ("Promoted: [ b ]", "", "dbs is promoted on at most 1 node"),
+    ],
+)
+def test_a_status_must_show_every_instance_of_a_clone(tmp_path, state, more, expected):
+    lines = (
+        "property stonith-enabled=false",
+        "primitive db ocf:pacemaker:Stateful",
+        f"clone dbs db meta promotable=true {more}",
+        "primitive web Dummy\nclone webs web\ncolocation c inf: webs dbs:Promoted",
+    )
+    (tmp_path / "lab.crm").write_text(text("ab", *lines), encoding="utf-8")
+    (tmp_path / "status.txt").write_text(CLONES % state, encoding="utf-8")
+    found = [n.text for n in quorate.load(tmp_path).notes if n.id == "resource-not-running"]
+    assert bool(found) == bool(expected)
+    assert expected in "".join(found)
