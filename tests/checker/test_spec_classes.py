@@ -82,3 +82,25 @@ def test_a_class_whose_file_has_changed_is_refused(module, tmp_path, edit):
 def test_other_objects_are_refused(wrong):
     with pytest.raises(q.InputError, match="spec"):
         q.check(wrong)
+
+
+def test_a_replaced_process_is_checked_again():
+    class Counter(q.Spec):
+        count: int = 0
+
+        @q.process
+        def run(self):
+            yield
+            self.count = 1
+
+        @q.always
+        def small(self) -> bool:
+            return self.count < 2
+
+    def run(self):
+        yield
+        self.count = 2
+
+    assert q.check(Counter).exit_code == 0
+    Counter.run = q.process(run)
+    assert q.check(Counter).exit_code == 1

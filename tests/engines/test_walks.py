@@ -109,9 +109,17 @@ def test_a_spec_that_the_cache_refuses_is_still_simulated():
     assert result.violation.name == "low"
 
 
-def test_large_ints_are_sampled():
-    result = simulated(action("self.x = amount // 9", parameters="amount: int"), LOW, runs=50)
-    assert result.violation.name == "low"
+def test_an_int_without_bounds_takes_values_from_the_state():
+    earn = action("q.require(self.x < 100)\nself.x += 20", "earn", "")
+    pay = action("q.require(amount == self.x > 3 * 25)\nself.x = -1", "pay", "amount: int")
+    solvent = action("return self.x >= 0", "solvent", "", "q.always")
+    assert simulated(earn, pay, solvent, runs=20).violation.name == "solvent"
+
+
+@pytest.mark.slow
+def test_a_huge_choice_is_sampled():
+    result = simulated(action("self.any = [q.choose(range(10)) for _ in range(9)]"), steps=1000)
+    assert "step has too many choices in each state" in summary(result)
 
 
 def test_the_cache_starts_afresh_and_only_the_last_run_is_kept(monkeypatch):

@@ -7,7 +7,8 @@ from collections import OrderedDict
 import pytest
 
 import quorate as q
-from quorate.spec.history_summaries import Summaries
+from quorate.spec.history import HISTORY
+from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 from quorate.spec.instance import SpecInstance
 from quorate.spec.linearizability import Abandon, Invoke, Respond, linearization
 from quorate.spec.order import watch
@@ -73,6 +74,12 @@ class Iterator:
         self.values = itertools.repeat(value)
 
 
+class TaggedDict:
+    def put(self, value):
+        self.keys = OrderedDict()
+        self.keys.tag = value
+
+
 class AnyItem:
     def put(self, value):
         self.value = next(iter({value, 5}))
@@ -84,7 +91,7 @@ def summariser(sequential):
 
     watch(instance := SpecInstance(Spec))
     summaries = Summaries.of(instance)
-    return lambda history: summaries.summarised({"history": history})["history"]
+    return lambda history: summaries.summarised({HISTORY: history})[HISTORY]
 
 
 def puts(*values):
@@ -97,10 +104,20 @@ def test_only_the_state_of_the_object_counts(sequential):
     assert summary(puts(0)) != summary(puts(1)) == summary(puts(0, 1))
 
 
-@pytest.mark.parametrize("sequential", [Closure, Iterator, AnyItem])
-def test_hidden_or_arbitrary_state_is_never_merged(sequential):
+@pytest.mark.parametrize("sequential", [Closure, Iterator, TaggedDict])
+def test_hidden_state_is_never_merged(sequential):
     summary = summariser(sequential)
     assert len({summary(puts(0)), summary(puts(1)), summary(puts(0, 1))}) == 3
+
+
+def test_arbitrary_state_ends_all_merging():
+    with pytest.raises(NeedsWholeHistories):
+        summariser(AnyItem)(puts(0))
+
+
+def test_equal_floats_may_be_different_arguments():
+    summary = summariser(Register)
+    assert summary(puts(0.0)) != summary(puts(-0.0))
 
 
 def test_the_first_history_with_a_summary_can_stand_for_all_others():
@@ -171,8 +188,41 @@ def test_clients_may_call_forever(tmp_path):
     assert (results["linearizable"].verdict, results["set"].verdict) == ("proved", "refuted")
 
 
-@pytest.mark.parametrize("history", ["self.history", "getattr(self, 'his' + 'tory')"])
+@pytest.mark.parametrize(
+    "history", ["self.history", "getattr(self, 'his' + 'tory')", "events(self)"]
+)
 def test_a_spec_that_reads_its_history_sees_all_of_it(tmp_path, history):
     bound = f"    @q.constraint\n    def few(self): return len({history}) < 8\n"
-    results = results_of(tmp_path, f"{bound}    @q.always\n    def short(self): return self.few()")
+    short = "    @q.always\n    def short(self): return self.few()\n"
+    getter = (
+        "import operator\nevents = operator.attrgetter('history')" if "events" in history else ""
+    )
+    results = results_of(tmp_path, bound + short + getter)
     assert len(results["short"].trace.steps) == 4
+
+
+def test_an_error_in_one_order_of_the_calls_is_found():
+    class Divisor(Register):
+        def invert(self):
+            return 2 // self.value
+
+    class Spec(q.History, sequential=Divisor):
+        phase: int = 0
+
+        @q.action
+        def put_both(self, first: bool):
+            q.require(self.phase == 0)
+            self.phase = 1
+            self.invoke("a", "put", int(first))
+            self.invoke("b", "put", int(not first))
+            self.respond("a")
+            self.respond("b")
+
+        @q.action
+        def invert(self):
+            q.require(self.phase == 1)
+            self.phase = 2
+            self.invoke("a", "invert")
+            self.respond("a", 2)
+
+    assert {r.title: r.verdict for r in q.check(Spec).results}["no-errors"] == "refuted"

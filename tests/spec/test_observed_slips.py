@@ -66,6 +66,20 @@ class ActionNeverReturns(Store):
         self.abandon("other")
 
 
+class OnlyTimesOut(Store):
+    has_put: bool = False
+
+    @q.action
+    def put(self):
+        q.require(not self.has_put)
+        self.invoke("other", "put", 1)  # unfinished-call
+        self.has_put = True
+
+    @q.action
+    def time_out(self):
+        self.abandon("other")
+
+
 class ReturnsEarly(Store):
     def getter(self):
         self.invoke("getter", "get")  # unfinished-call
@@ -298,7 +312,7 @@ def short_walks(monkeypatch):
 @pytest.mark.parametrize(
     "spec",
     [
-        *(PutNeverReturns, ActionNeverReturns, ReturnsEarly, NoGap),
+        *(PutNeverReturns, ActionNeverReturns, OnlyTimesOut, ReturnsEarly, NoGap),
         *(Receives, Sends, GuardsTheWrongNode, ClientReads, KeepsState, StaysDown),
     ],
 )

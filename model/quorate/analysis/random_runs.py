@@ -9,6 +9,7 @@ from random import Random
 from typing import TypeAlias
 
 from quorate.checker.specs.python_model import PythonModel
+from quorate.engines.spec_search.calls import TooManySteps
 from quorate.engines.spec_search.walks import Walk, Walks
 from quorate.errors import InputError, QuorateError
 from quorate.spec.debugger import NO_ERRORS, SAFETY, Debugger, Violation, states_of
@@ -18,7 +19,6 @@ from quorate.spec.language import Role
 from quorate.spec.reading import codes_of, functions_of
 from quorate.spec.sampling import MOST_LISTED, Sampler, is_listed
 from quorate.spec.types import UnsupportedType
-from quorate.spec.values import call
 from quorate.spec.weights import Weights
 
 _DEBUGGING = ("breakpoint", "set_trace", "print")
@@ -56,13 +56,11 @@ def cached_runs(model: PythonModel, most: int, length: int, random: Random) -> I
     wanted = {NO_ERRORS, *(method.name for method in safety)}
     next_start = _starts(model, random)
     try:
-        walks = Walks(instance, [*safety, *sometimes_of(instance)], is_compiled=model.is_compiled)
+        properties = [*safety, *sometimes_of(instance)]
+        walks = Walks(instance, properties, is_compiled=model.is_compiled, may_give_up=True)
         with walks.guarded():
             for _ in range(most):
                 walk = walks.take(next_start(), length, wanted, random)
-                if edge := walks.at_edge:
-                    step = call(edge.method.name, edge.arguments)
-                    raise NotCached(f"{step} has an int without bounds; use q.Range")
                 actions = [step.method.name for step in walk.steps]
                 if failure := min(wanted & walk.shown, default=""):
                     shortened = walks.shortened(walk, failure)
@@ -72,6 +70,8 @@ def cached_runs(model: PythonModel, most: int, length: int, random: Random) -> I
                 yield RandomRun(actions, walk.shown, outcome, bool(failure))
                 if failure:
                     break
+    except TooManySteps as action:
+        raise NotCached(f"{action} has too many choices in each state") from None
     except InputError as error:
         raise NotCached(f"{error.place.relative()}: {error.reason}") from None
     except (UnsupportedType, RecursionError) as error:
@@ -84,6 +84,8 @@ def _refuse_uncached(instance: SpecInstance) -> None:
         for name in filter(used.__contains__, _DEBUGGING):
             raise NotCached(f"{function.__name__} calls {name}")
     for method in (*instance.actions, *instance.with_role(*SAFETY), *sometimes_of(instance)):
+        for name in method.tried:
+            raise NotCached(f"{name} of {method.name} has an int without bounds; use q.Range")
         if not is_listed(method, instance.members):
             raise NotCached(f"{method.name} has more than {MOST_LISTED:,} choices of arguments")
 

@@ -17,6 +17,7 @@ from quorate.spec.compiler.source import refuse_changed
 from quorate.spec.instance import SpecInstance, place_of
 from quorate.spec.language import LATE, Spec
 from quorate.spec.order.watching import forget_watch
+from quorate.spec.processes.flow import forget_routines
 from quorate.spec.reading import written_code
 from quorate.spec.refinement import forget_starts
 from quorate.spec.sources import Sources
@@ -42,6 +43,7 @@ def load_class(spec: type, settings: Settings) -> Loaded[Any]:
         raise InputError(f"{spec.__name__} is not a spec; derive it from q.Spec")
     # A global variable or a method may have changed since this class was last checked.
     compiled.cache_clear()
+    forget_routines()
     forget_models()
     forget_starts()
     forget_watch(spec)

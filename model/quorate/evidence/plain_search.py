@@ -8,7 +8,7 @@ from functools import cached_property
 from quorate.errors import EvidenceError
 from quorate.evidence import spec_replay
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
-from quorate.spec.history_summaries import Summaries
+from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecState
 from quorate.spec.language import LIVENESS, Role
@@ -33,6 +33,13 @@ class PlainSearch:
 
     @cached_property
     def _graph(self) -> tuple[list[SpecState], list[list[Edge]]]:
+        try:
+            return self._explored()
+        except NeedsWholeHistories:
+            self._summaries = None
+            return self._explored()
+
+    def _explored(self) -> tuple[list[SpecState], list[list[Edge]]]:
         python, edges = self._python, list[list[Edge]]()
         first = {self._key(state): state for state in python.initial_states()}
         states, numbers = [*first.values()], {own: number for number, own in enumerate(first)}

@@ -4,14 +4,17 @@ A summary holds the open calls, and every configuration that the sequential obje
 is the state of Lowe's just-in-time algorithm ("Testing for linearizability", 2017).
 """
 
-from collections.abc import Hashable, Iterable, Iterator, Sequence
+import ast
+import re
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple, assert_never
 
+from quorate.errors import Place
 from quorate.spec.history import HISTORY, History, is_compared
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecError, SpecState
-from quorate.spec.language import Disabled
+from quorate.spec.language import Disabled, Spec
 from quorate.spec.linearizability import Abandon, Entry, Invoke, Respond, replayed
 from quorate.spec.order.runs import Run
 from quorate.spec.reading import codes_of
@@ -52,20 +55,57 @@ class _Table(list[Any]):
         return self._numbers[key]
 
 
+class NeedsWholeHistories(Exception):
+    """Raised if the sequential class fails in some order of the calls, or depends on a set's order.
+
+    The result then depends on which order is tried first, so no histories may be merged.
+    """
+
+
+class _TooManyConfigurations(Exception):
+    pass
+
+
 def reader_of_history(instance: SpecInstance) -> str:
-    """Name a function of the spec that may read `history` itself, or return an empty string."""
-    for function in Sources(instance).functions:
+    """Name a place at which the spec may read `history` itself, or return an empty string."""
+    sources = Sources(instance)
+    for function in sources.functions:
         names = {name for code in codes_of(function) for name in code.co_names}
         if names & {HISTORY, *_READING_ANY_ATTRIBUTE}:
             return function.__name__
+    # A pattern, a format string or a dispatched function can read it too.
+    for file, tree in sources.trees.items():
+        for statement in tree.body:
+            if not _is_unrelated(statement, sources.scopes[file], instance.spec):
+                for node in filter(_names_history, ast.walk(statement)):
+                    return str(Place(file, getattr(node, "lineno", None)).relative())
     return ""
+
+
+def _is_unrelated(statement: ast.stmt, scope: Mapping[str, Any], spec: type) -> bool:
+    """Whether the statement defines a test or another spec."""
+    name = getattr(statement, "name", "")
+    defined = scope.get(name)
+    is_spec = isinstance(defined, type) and issubclass(defined, Spec)
+    return name.startswith("test_") or (is_spec and defined not in spec.__mro__)
+
+
+def _names_history(node: ast.AST) -> bool:
+    match node:
+        case ast.Attribute(attr=name):
+            return name == HISTORY
+        case ast.MatchClass(kwd_attrs=names):
+            return HISTORY in names
+        case ast.Constant(value=str(text)):
+            return bool(re.search(rf"^{HISTORY}($|\.)|{{\w*\.{HISTORY}\b", text))
+    return False
 
 
 class Summaries:
     """Gives equal numbers to the histories of one spec that have the same summary.
 
-    A history has no number if the sequential class raises an error in some order, if it may depend
-    on the order of a set, or if there are too many configurations. Such a history stays whole.
+    A history with too many configurations has no number, and stays whole. Numbering a history may
+    raise `NeedsWholeHistories`.
     """
 
     def __init__(self, instance: SpecInstance, sequential: type) -> None:
@@ -104,8 +144,10 @@ class Summaries:
         try:
             with self._python._running(self._sequential.__name__):
                 summary = self._after(self._summaries[number] or self._initial(), entry)
-        except (SpecError, Disabled):
-            return None
+        except (SpecError, Disabled) as error:
+            if isinstance(error.__cause__, _TooManyConfigurations):
+                return None
+            raise NeedsWholeHistories from None
         return self._summaries.number(summary, summary)
 
     def _initial(self) -> _Summary:
@@ -144,7 +186,7 @@ class Summaries:
             found |= new
             queue += new
             if len(found) > _MOST_CONFIGURATIONS:
-                raise OverflowError("too many calls are open")
+                raise _TooManyConfigurations
         return found
 
     def _successors(

@@ -63,7 +63,7 @@ def _is_value(cls: Any) -> bool:
 def _parts(value: Any) -> list[Any]:
     """List an object's contents. Raises `TypeError` if they are hidden, as in a generator."""
     cls: Any = type(value)
-    if cls in (dict, defaultdict, Counter, OrderedDict):
+    if cls in (dict, defaultdict, Counter, OrderedDict) and not getattr(value, "__dict__", None):
         return [getattr(value, "default_factory", None), *chain(*value.items())]
     if cls in (set, frozenset):
         return sorted(value, key=sort_key)

@@ -424,6 +424,8 @@ def exact(value: Any, *, keeps_order: bool = False) -> Hashable:
     cls: Any = type(value)
     if cls in (bool, int, str) or isinstance(value, Sort):
         return cls, value
+    if cls is float:
+        return cls, repr(value)  # 0.0 equals -0.0, and nan differs from itself.
     inner = functools.partial(exact, keeps_order=keeps_order)
     if isinstance(value, dict):
         pairs = ((inner(key), inner(item)) for key, item in value.items())

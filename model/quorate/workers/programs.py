@@ -56,6 +56,7 @@ class Program:
         self._replies = SimpleQueue[bytes | ProgramError]()
         self._request_count = 0
         self._stderr = b""
+        self._descendants: list[Any] = []
 
     def __enter__(self) -> Self:
         try:
@@ -133,6 +134,8 @@ class Program:
 
     def finish(self) -> None:
         """Close the program's input and let it clean up. Raises `ProgramError` for more output."""
+        # Once the program has exited, its children can no longer be found through it.
+        self._descendants = tree_of(self._process.pid)
         self._requests.put(b"")
         with suppress(Empty):
             if self._replies.get(timeout=_GRACE):
@@ -179,7 +182,7 @@ class Program:
             if sys.platform != "win32":
                 with suppress(OSError):
                     os.killpg(self._process.pid, signal.SIGKILL)
-            for process in (*tree, *self._marked_processes()):
+            for process in (*tree, *self._descendants, *self._marked_processes()):
                 with suppress(psutil.Error):
                     process.kill()
             with suppress(subprocess.TimeoutExpired):

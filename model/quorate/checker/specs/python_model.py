@@ -1,6 +1,7 @@
 """A spec of one size that CPython runs, with its traces."""
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import islice
@@ -15,7 +16,7 @@ from quorate.errors import EvidenceError, InputError
 from quorate.evidence import spec_replay
 from quorate.spec.choices import parameters_in, picks_in, sort_key
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER, states_of
-from quorate.spec.history_summaries import Summaries
+from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 from quorate.spec.instance import MISSING, SpecInstance, place_of
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecStep
 from quorate.spec.language import LIVENESS, Role
@@ -168,7 +169,8 @@ class PythonModel:
         if run.loop_start is not None:
             first, last = states[run.loop_start], states[-1]
             if summaries := Summaries.of(python.instance):
-                first, last = summaries.summarised(first), summaries.summarised(last)
+                with suppress(NeedsWholeHistories):
+                    first, last = summaries.summarised(first), summaries.summarised(last)
             if first != last:
                 raise EvidenceError("its loop does not return to its beginning")
         if name == NO_ERRORS:

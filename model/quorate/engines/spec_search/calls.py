@@ -2,6 +2,7 @@
 
 import enum
 import inspect
+import math
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextvars import Context, copy_context
 from dataclasses import dataclass
@@ -57,6 +58,10 @@ Change: TypeAlias = tuple[int, int]
 Leaf: TypeAlias = Any
 """An `Outcome`; for an action, its `Change`; for a property, its truth, or that of its trigger and
 its goal."""
+
+
+class TooManySteps(Exception):
+    """Raised when the calls have computed more than their `most_steps`."""
 
 
 class _Receives(BaseException):
@@ -120,6 +125,8 @@ class Calls:
         """The number of runs for other orders of sets, and for candidate initial states."""
         self.count = 0
         """Of the calls that have begun and of those that have ended, so it is odd during one."""
+        self.most_steps = math.inf
+        """How many more enabled steps the calls may compute."""
         self.at_capacity: Call | None = None
         self._channel: int | None = None
         self._calls: dict[tuple[Any, ...], Call] = {}
@@ -408,6 +415,9 @@ class Calls:
             return None if self._channel else Outcome.RAISES
         if self._channel:
             return None  # This run receives nothing, so the call without a channel covers it.
+        self.most_steps -= 1
+        if self.most_steps < 0:
+            raise TooManySteps(call.method.name)
         self._alive.append(spec)
         for name in call.method.sources:
             number = call.numbers[name]

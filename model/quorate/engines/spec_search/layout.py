@@ -14,7 +14,7 @@ from typing import Any, TypeAlias
 from quorate.engines.spec_search.values import Maker, Unsupported, check_unshared, in_fixed_order
 from quorate.errors import InputError
 from quorate.spec.history import HISTORY
-from quorate.spec.history_summaries import Summaries
+from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 from quorate.spec.instance import Attribute, SpecInstance, place_of
 from quorate.spec.interpreter import SpecState
 from quorate.spec.language import Each
@@ -147,7 +147,11 @@ class Layout:
     def _equivalent_history(self, number: int) -> int:
         assert self._summaries
         entries = self._numbering.keys[number][2]
-        summary = self._summaries.number(zip(entries, map(self._maker.make, entries), strict=True))
+        history = zip(entries, map(self._maker.make, entries), strict=True)
+        try:
+            summary = self._summaries.number(history)
+        except NeedsWholeHistories:
+            raise CannotSplit(HISTORY) from None
         return number if summary is None else self._first_with_summary.setdefault(summary, number)
 
     def field_of(self, split: Split, key: Any) -> int:

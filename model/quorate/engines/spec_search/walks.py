@@ -1,5 +1,6 @@
 """Random walks over the cached steps of a spec, which reach states too deep for a full search."""
 
+import math
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from random import Random
@@ -21,6 +22,7 @@ MOST_CALLS, MOST_KEYS = 250_000, 2000
 
 Walks store no states, so they can afford more keys, and thus wider states, than a search.
 """
+_FIRST_STEPS, _STEPS_PER_STEP = 5000, 20
 _SHORTENING_WORK = 200_000
 _BETWEEN_REFRESHES = 1000
 
@@ -43,12 +45,19 @@ class Walks:
     """Takes walks on which the `properties` are evaluated, within the context `guarded()`.
 
     Each action has its own tree, and a step looks no further than the first call that is enabled.
-    This matters for the specs whose calls are seldom cached.
+    This matters for the specs whose calls are seldom cached. If the walks `may_give_up`, they raise
+    `TooManySteps` once they compute far more steps than they take, as for a large `q.choose`.
     """
 
     def __init__(
-        self, instance: SpecInstance, properties: Sequence[Method], *, is_compiled: bool
+        self,
+        instance: SpecInstance,
+        properties: Sequence[Method],
+        *,
+        is_compiled: bool,
+        may_give_up: bool = False,
     ) -> None:
+        self._may_give_up = may_give_up
         self._instance, self._properties = instance, properties
         self._setup = Setup(instance, is_compiled=is_compiled)
         self.guarded = self._setup.guarded
@@ -57,6 +66,7 @@ class Walks:
 
     def _begin(self) -> None:
         self._calls = self._setup.calls
+        self._calls.most_steps = _FIRST_STEPS if self._may_give_up else math.inf
         self._calls.layout.most_keys = 2 * MOST_KEYS
         self._rules = Rules(self._calls, self._properties, is_symmetric=False, deadlocks=True)
         self._trees = [self._rules.tree_of_actions([action]) for action in self._instance.actions]
@@ -77,11 +87,6 @@ class Walks:
     def _work(self) -> int:
         """The effort so far, which is the same on every machine."""
         return self._calls.count + self._followed
-
-    @property
-    def at_edge(self) -> Call | None:
-        """A step that was possible with the first or last of the ints that are tried."""
-        return self._rules.at_edge
 
     def take(self, start: SpecState, length: int, wanted: Collection[str], random: Random) -> Walk:
         """Take at most `length` random steps, and stop as soon as a `wanted` name is shown."""
@@ -104,6 +109,7 @@ class Walks:
                 break
             if step is None:
                 break
+            self._calls.most_steps += _STEPS_PER_STEP
             walk.steps.append(step[0])
             shown.update(self._shown_by(state, step))
             state = step[1]
@@ -145,6 +151,7 @@ class Walks:
         return replace(walk, steps=self._retrying(lambda: self._shortened(walk, name)))
 
     def _shortened(self, walk: Walk, name: str) -> list[Call]:
+        self._calls.most_steps = math.inf
         start, most_work = self._encoded(walk.start), self._work + _SHORTENING_WORK
         # The calls may be from before a restart, when values had other numbers.
         steps = [self._calls.renewed(call) for call in walk.steps]

@@ -275,7 +275,9 @@ def _process_routine(spec: type, name: str) -> Routine:
     return _routine(spec, function, frozenset(parameters), next(iter(parameters), None))
 
 
-routine_of: Callable[[type, str], Routine] = functools.cache(_process_routine)
+_cached_routine = functools.cache(_process_routine)
+routine_of: Callable[[type, str], Routine] = _cached_routine
+forget_routines = _cached_routine.cache_clear
 
 
 def names_reached(spec: type, names: Iterable[str]) -> set[str]:

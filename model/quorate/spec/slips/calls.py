@@ -70,13 +70,14 @@ class CallObserver(Observer):
             # A crashed process starts over, and is no longer responsible for its old call.
             if call.process and _position(step.after, call.process) == START:
                 call.process = None
-        returned: set[Hashable] = set()
+        invoked, returned = set[Hashable](), set[Hashable]()
         for event in (event for event in step.events if event.kind == "records"):
             client = frozen(event.subject.client)
             if isinstance(event.subject, Invoke):
                 site = _Site(event.place, event.subject.method)
                 self._pending[client] = _Call(site, process)
                 self._is_closed.setdefault(site, False)
+                invoked.add(client)
                 caller = client if client in self._last_return else process
                 if last := self._last_return.pop(caller, None):
                     pair = last, event.place
@@ -85,7 +86,7 @@ class CallObserver(Observer):
             elif client in self._pending:
                 call = self._pending.pop(client)
                 is_response = isinstance(event.subject, Respond)
-                self._close(call, process, is_response=is_response)
+                self._close(call, process, is_response=is_response, is_immediate=client in invoked)
                 if is_response:
                     self._returns.add(event.place)
                     self._answered.add(call.site)
@@ -97,9 +98,13 @@ class CallObserver(Observer):
                 call.is_left_behind = True
                 self._left_behind.setdefault(call.site, process.name)
 
-    def _close(self, call: _Call, process: _Process | None, *, is_response: bool) -> None:
-        # Giving up after a fault does not show that the call was never meant to return.
-        if is_response or not call.has_met_fault:
+    def _close(
+        self, call: _Call, process: _Process | None, *, is_response: bool, is_immediate: bool
+    ) -> None:
+        # Giving up after a fault, or in a separate action such as a timeout, does not show that the
+        # call was never meant to return.
+        is_deliberate = not call.has_met_fault and process is not None and process == call.process
+        if is_response or is_deliberate or is_immediate:
             self._is_closed[call.site] = True
             if call.is_left_behind:
                 self._closed_after_end.add(call.site)
@@ -127,8 +132,7 @@ class CallObserver(Observer):
             if not is_closed and has_seen_all_returns:
                 text = (
                     f"no {site.method} that is invoked here was seen to return, so it may never "
-                    "take effect and its result is not checked; call respond when it completes, "
-                    "or abandon if the client gives up"
+                    "take effect and its result is not checked; call respond when it completes"
                 )
                 yield Slip("unfinished-call", site.place, text)
             elif (

@@ -160,7 +160,10 @@ def _is_work(event: Event, step: Step, node: Any) -> bool:
         names = (name for name in step.after if name != "network" and not name.endswith(PC))
         effects = [step.after[name] for name in names if step.after[name] != step.before[name]]
         effects += step.subjects("sends")
-        is_handled = bool(step.method.fair) or node in step.subjects("reads")
+        # A step that asks whether another node is down has probably guarded the wrong end.
+        is_handled = bool(step.method.fair or step.subjects("asks")) or node in step.subjects(
+            "reads"
+        )
         # The network may drop the message, or move it elsewhere.
         return is_handled and bool(effects) and not _holds(effects, message)
     # A read by a step that need not happen only adds executions, so it cannot hide a bug.
