@@ -17,6 +17,7 @@ from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
 from tests.cli.running import in_a_process
 from tests.engines.test_python_search import STATEMENTS, action, instance
+from tests.spec.test_observed_slips import PutNeverReturns, Store
 from tests.spec_examples import FOLDER
 from tests.sweeping import examples
 
@@ -107,6 +108,25 @@ def test_a_step_that_changes_nothing_can_violate_a_property():
 def test_a_spec_that_the_cache_refuses_is_still_simulated():
     result = simulated(action("self.logs[n] = self.logs[m]\nself.x += 1"), LOW, steps=30)
     assert result.violation.name == "low"
+
+
+def test_a_spec_that_changes_a_global_is_simulated_with_plain_calls():
+    body = "SEEN.append(n)\nself.x = len(SEEN) // 10"
+    assert simulated(action(body), LOW, runs=300).violation.name == "low"
+
+
+def test_passing_runs_are_reported_before_the_simulation_ends():
+    def stop(run):
+        raise TimeoutError(run.heading.title)
+
+    with pytest.raises(TimeoutError, match="Run 1 with seed 0"):
+        simulated(CLIMB, runs=10**9, on_pass=stop)
+
+
+@pytest.mark.slow
+def test_a_long_simulation_warns_about_slips():
+    assert "Warning: " not in summary(q.simulate(Store, runs=200))
+    assert "no put that is invoked here was seen" in summary(q.simulate(PutNeverReturns, runs=200))
 
 
 def test_an_int_without_bounds_takes_values_from_the_state():

@@ -11,22 +11,24 @@ from typing import TypeAlias
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.calls import TooManySteps
 from quorate.engines.spec_search.walks import Walk, Walks
-from quorate.errors import InputError, QuorateError
+from quorate.errors import InputError
 from quorate.spec.debugger import NO_ERRORS, SAFETY, Debugger, Violation, states_of
 from quorate.spec.instance import Method, SpecInstance, place_of
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
 from quorate.spec.language import Role
+from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.reading import codes_of, functions_of
 from quorate.spec.sampling import MOST_LISTED, Sampler, is_listed
 from quorate.spec.types import UnsupportedType
 from quorate.spec.weights import Weights
 
 _DEBUGGING = ("breakpoint", "set_trace", "print")
+_BATCH_STEPS = 20_000
 
 _Outcome: TypeAlias = tuple[SpecRun, Violation | None]
 
 
-class NotCached(QuorateError):
+class _NotCached(Exception):
     """Raised if only plain calls can simulate a spec. The message gives the reason."""
 
 
@@ -48,46 +50,69 @@ def sometimes_of(instance: SpecInstance) -> list[Method]:
     return [method for method in instance.methods if method.role is Role.SOMETIMES]
 
 
-def cached_runs(model: PythonModel, most: int, length: int, random: Random) -> Iterator[RandomRun]:
-    """Yield runs up to the first failure. Raises `NotCached`, possibly after the last run."""
-    instance = model.instance
-    _refuse_uncached(instance)
-    safety = instance.with_role(*SAFETY)
-    wanted = {NO_ERRORS, *(method.name for method in safety)}
-    next_start = _starts(model, random)
-    try:
+class RandomRuns:
+    """Iterates over at most `count` runs, up to the first failure.
+
+    `why_slow` says why the runs had to go on with plain calls, if they did.
+    """
+
+    def __init__(self, model: PythonModel, count: int, length: int, random: Random) -> None:
+        self._model, self._left, self._length, self._random = model, count, length, random
+        self.why_slow = ""
+
+    def __iter__(self) -> Iterator[RandomRun]:
+        for run in self._endless():
+            yield run
+            self._left -= 1
+            if run.fails or not self._left:
+                return
+
+    def _endless(self) -> Iterator[RandomRun]:
+        try:
+            yield from self._cached()
+        except TooManySteps as action:
+            self.why_slow = f"{action} has too many choices in each state"
+        except InputError as error:
+            self.why_slow = f"{error.place.relative()}: {error.reason}"
+        except (_NotCached, UnsupportedType, RecursionError) as error:
+            self.why_slow = str(error)
+        sampler = Sampler(self._model.source, self._random)
+        while True:
+            yield _plain_run(sampler, self._length)
+
+    def _cached(self) -> Iterator[RandomRun]:
+        """Yield runs in batches, each of which is checked for changes outside the state."""
+        model, instance = self._model, self._model.instance
+        _refuse_uncached(instance)
+        safety, next_start = instance.with_role(*SAFETY), _starts(model, self._random)
+        wanted = {NO_ERRORS, *(method.name for method in safety)}
         properties = [*safety, *sometimes_of(instance)]
         walks = Walks(instance, properties, is_compiled=model.is_compiled, may_give_up=True)
-        with walks.guarded():
-            for _ in range(most):
-                walk = walks.take(next_start(), length, wanted, random)
-                actions = [step.method.name for step in walk.steps]
-                if failure := min(wanted & walk.shown, default=""):
-                    shortened = walks.shortened(walk, failure)
-                    outcome = partial(_replayed_failure, instance, shortened, failure)
-                else:
+        while True:
+            batch: list[RandomRun] = []
+            size = min(self._left, 1 + _BATCH_STEPS // (self._length + 1))
+            with walks.guarded():
+                while len(batch) < size and not (batch and batch[-1].fails):
+                    walk = walks.take(next_start(), self._length, wanted, self._random)
+                    actions = [step.method.name for step in walk.steps]
                     outcome = partial(_replayed, instance, walk)
-                yield RandomRun(actions, walk.shown, outcome, bool(failure))
-                if failure:
-                    break
-    except TooManySteps as action:
-        raise NotCached(f"{action} has too many choices in each state") from None
-    except InputError as error:
-        raise NotCached(f"{error.place.relative()}: {error.reason}") from None
-    except (UnsupportedType, RecursionError) as error:
-        raise NotCached(str(error)) from None
+                    if failure := min(wanted & walk.shown, default=""):
+                        shortened = walks.shortened(walk, failure)
+                        outcome = partial(_replayed_failure, instance, shortened, failure)
+                    batch.append(RandomRun(actions, walk.shown, outcome, bool(failure)))
+            yield from batch
 
 
 def _refuse_uncached(instance: SpecInstance) -> None:
     for function in functions_of(instance.spec):
         used = {name for code in codes_of(function) for name in code.co_names}
         for name in filter(used.__contains__, _DEBUGGING):
-            raise NotCached(f"{function.__name__} calls {name}")
+            raise _NotCached(f"{function.__name__} calls {name}")
     for method in (*instance.actions, *instance.with_role(*SAFETY), *sometimes_of(instance)):
         for name in method.tried:
-            raise NotCached(f"{name} of {method.name} has an int without bounds; use q.Range")
+            raise _NotCached(f"{name} of {method.name} has an int without bounds; use q.Range")
         if not is_listed(method, instance.members):
-            raise NotCached(f"{method.name} has more than {MOST_LISTED:,} choices of arguments")
+            raise _NotCached(f"{method.name} has more than {MOST_LISTED:,} choices of arguments")
 
 
 def _starts(model: PythonModel, random: Random) -> Callable[[], SpecState]:
@@ -135,17 +160,7 @@ def _not_replayed(instance: SpecInstance) -> InputError:
     return InputError(reason, place_of(instance.spec))
 
 
-def plain_runs(
-    instance: SpecInstance, most: int, length: int, random: Random
-) -> Iterator[RandomRun]:
-    """Yield runs up to the first failure, calling the spec's methods for every step."""
-    sampler = Sampler(instance, random)
-    for _ in range(most):
-        yield (run := _plain_run(sampler, length))
-        if run.fails:
-            break
-
-
+@stopping_at_breakpoints()
 def _plain_run(sampler: Sampler, length: int) -> RandomRun:
     state = initial = _sampled_start(sampler)
     weights, shown = Weights(sampler.instance.actions, sampler.random), set[str]()

@@ -1,16 +1,18 @@
 """Runs a spec without a solver: at random, or through all its states."""
 
 from collections import Counter, deque
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property, partial
+from functools import cached_property
 from itertools import islice, starmap
 from random import Random
 from typing import Any
 
-from quorate.analysis.random_runs import NotCached, RandomRun, cached_runs, plain_runs, sometimes_of
+from quorate.analysis.random_runs import RandomRun, RandomRuns, sometimes_of
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of, is_compiled
+from quorate.checker.notes import Note
 from quorate.checker.specs.explanation import SpecExplanation, explain_run, subject_of
+from quorate.checker.specs.observation import slips_in
 from quorate.checker.specs.python_model import PythonModel, why_unbounded
 from quorate.engines.spec_search.search import EVERY_STATE, Search
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, InputError
@@ -19,12 +21,11 @@ from quorate.spec.diagrams.state_graph import state_graph_picture
 from quorate.spec.instance import SpecInstance, place_of
 from quorate.spec.interpreter import SpecError, SpecState, SpecStep
 from quorate.spec.language import Role
-from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.text import escaped, number_of
 
 MOST_COUNTED, MOST_DRAWN = 100_000, 300
-_NOTICEABLY_SLOW = 1000
-"""With so many steps, the summary says why the steps were not cached."""
+_LONG = 1000
+"""With so many steps, a simulation is a search for bugs, and says what may hamper it."""
 
 
 class Simulation:
@@ -34,19 +35,21 @@ class Simulation:
         self,
         instance: SpecInstance,
         seed: int,
-        runs: Iterable[RandomRun],
+        runs: RandomRuns,
         *,
         keeps_runs: bool,
-        why_slow: str = "",
+        on_pass: Callable[[SpecExplanation], object] | None,
     ) -> None:
-        self.seed, self._instance, self._why_slow = seed, instance, why_slow
+        self.seed, self._instance = seed, instance
         self._kept = deque[tuple[int, RandomRun]](maxlen=None if keeps_runs else 1)
         self._steps, self._shown = Counter[str](), Counter[str]()
         for number, run in enumerate(runs, 1):
             self._kept.append((number, run))
             self._steps.update(run.actions)
             self._shown.update(run.shown)
-        self._count = self._kept[-1][0]
+            if on_pass and not run.fails:
+                on_pass(self._explained(number, run))
+        self._count, self._why_slow = self._kept[-1][0], escaped(runs.why_slow)
 
     def _explained(self, number: int, random_run: RandomRun) -> SpecExplanation:
         run, violation = random_run.outcome()
@@ -87,6 +90,13 @@ class Simulation:
         names = (method.name for method in sometimes_of(self._instance))
         return {name.replace("_", "-"): self._shown[name] for name in names}
 
+    @property
+    def warnings(self) -> Sequence[Note]:
+        """The likely mistakes that may be the reason why a long simulation has passed."""
+        return (
+            slips_in(self._instance) if self._steps.total() >= _LONG and not self.violation else ()
+        )
+
     def lines(self, *, quiet: bool = False) -> Iterator[str]:
         for run in () if quiet else self.each_run():
             if not run.violation:
@@ -96,6 +106,7 @@ class Simulation:
             yield from ("", self.last.text(), "")
             yield f"FAIL: {self.violation.name} fails in run {self._count} (seed {self.seed})."
         else:
+            yield from (f"Warning: {note.place}: {escaped(note.text)}" for note in self.warnings)
             runs, steps = number_of(self._count, "run"), number_of(self._steps.total(), "step")
             yield f"No safety property fails in {runs} with {steps}. This is not a proof."
 
@@ -110,7 +121,7 @@ class Simulation:
         ):
             if names:
                 yield f"{label}: {', '.join(names)}."
-        if self._why_slow and self._steps.total() >= _NOTICEABLY_SLOW:
+        if self._why_slow and self._steps.total() >= _LONG:
             yield f"The simulation was slow, because it could not cache steps: {self._why_slow}."
 
     def to_json(self) -> dict[str, Any]:
@@ -119,6 +130,7 @@ class Simulation:
             "violated": self.violation and self.violation.name,
             "actions": self.actions,
             "sometimes": self.sometimes,
+            "warnings": [f"{note.place}: {note.text}" for note in self.warnings],
             "runs": [run.data() for run in self.each_run()],
         }
 
@@ -131,7 +143,6 @@ def count_table(heading: str, counts: Mapping[str, int]) -> Iterator[str]:
         yield from (f"  {name:{left}}  {cell:>{right}}" for name, cell in cells.items())
 
 
-@stopping_at_breakpoints()
 def simulate(
     spec: SpecSource,
     *,
@@ -142,11 +153,12 @@ def simulate(
     runs: int = 1,
     steps: int = 20,
     keep_runs: bool = True,
+    on_pass: Callable[[SpecExplanation], object] | None = None,
 ) -> Simulation:
     """Simulate random executions of a spec, stopping at the first safety violation.
 
     Each execution has at most `steps` steps. Without `keep_runs`, the result has only the last one,
-    so that the memory does not grow with their number.
+    so that the memory does not grow with their number. `on_pass` gets each passing run as it ends.
     """
     if runs < 1 or steps < 0:
         raise InputError(
@@ -154,12 +166,8 @@ def simulate(
         )
     instance = instance_of(spec, name, sizes, constants)
     model = PythonModel(instance, is_compiled=is_compiled(instance))
-    result = partial(Simulation, instance, seed, keeps_runs=keep_runs)
-    try:
-        return result(cached_runs(model, runs, steps, Random(seed)))
-    except NotCached as obstacle:
-        why_slow = escaped(str(obstacle))
-    return result(plain_runs(instance, runs, steps, Random(seed)), why_slow=why_slow)
+    random_runs = RandomRuns(model, runs, steps, Random(seed))
+    return Simulation(instance, seed, random_runs, keeps_runs=keep_runs, on_pass=on_pass)
 
 
 @dataclass(frozen=True)

@@ -91,7 +91,7 @@ def first_bytes(path: pathlib.Path, count: int) -> bytes:
         if is_standard_input(path):
             return _piped(count)
         if path.is_dir():
-            raise InputError("this is a directory; name a cluster file in it", source)
+            raise InputError("this is a directory; name a file in it", source)
         with path.open("rb") as file:
             return file.read(count)
     except FileNotFoundError as error:

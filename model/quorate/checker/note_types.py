@@ -162,8 +162,8 @@ COMMON_NOTES = {
         "Add a `yield` after `respond`, or call `invoke` in another action.",
     ),
     "active-while-down": NoteType(
-        "In a `q.Crashes` spec, a step receives, sends or reads state for a node that is down, "
-        "without testing whether it is down.",
+        "In a `q.Crashes` spec, a step receives or sends for a node that is down, or a fair step "
+        "reads its state, without testing whether it is down.",
         NoEffect("the spec is checked as it is written"),
         "Guard the step with `q.require(node not in self.down)`.",
     ),

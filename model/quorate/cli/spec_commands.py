@@ -95,7 +95,7 @@ def _output_option(
     takes_folder=True,
 )
 @json_option
-@click.option("-q", "--quiet", is_flag=True, help="Omit the traces that violate no property.")
+@click.option("-q", "--quiet", is_flag=True, help="Omit the passing traces, except from JSON.")
 def simulate(
     *,
     driver: str | None,
@@ -119,7 +119,9 @@ def simulate(
     result: running.Simulation | driving.ProgramTest
     if driver is None:
         is_folder = output is not None and output.suffix not in _TRACE_SUFFIXES
-        result = running.simulate(**options, keep_runs=as_json or is_folder or not quiet)
+        on_pass = None if quiet or as_json else lambda run: click.echo(f"{run.text()}\n")
+        result = running.simulate(**options, keep_runs=as_json or is_folder, on_pass=on_pass)
+        quiet = True  # The passing runs have been printed as they ended.
     else:
         result = driving.drive(command=driver, seconds=driver_timeout, **options)
     for line in [json_text(result.to_json()).rstrip()] if as_json else result.lines(quiet=quiet):

@@ -15,6 +15,7 @@ from quorate.engines.spec_search.outside import watchdog
 from quorate.errors import InputError
 from quorate.spec.crashes import Crashes
 from quorate.spec.history import History
+from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecError
 from quorate.spec.types import UnsupportedType
 
@@ -42,6 +43,11 @@ def observed(results: Sequence[Result]) -> Observation:
         return Observation()
     scenario = min(states, key=_preference)
     return _observed(scenario, _FEWEST_CALLS + states[scenario] // _STATES_PER_CALL)
+
+
+def slips_in(instance: SpecInstance) -> Sequence[Note]:
+    scenario = SpecScenario(instance)
+    return _observed(scenario, _FEWEST_CALLS).notes if _is_observable(scenario) else ()
 
 
 def _is_observable(scenario: SpecScenario) -> bool:

@@ -9,16 +9,20 @@ import psutil
 
 from quorate.checker.specs.python_model import PythonModel, why_unbounded
 from quorate.checker.specs.walking import Walker
+from quorate.engines.spec_search.calls import NETWORK
 from quorate.engines.spec_search.search import ENGINE, Found, Search
 from quorate.errors import EvidenceError, InputError
 from quorate.spec.history import HISTORY, History
 from quorate.spec.history_summaries import reader_of_history
+from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import SpecError
 from quorate.spec.language import LIVENESS, OrderedSort
+from quorate.spec.network import Network
 from quorate.spec.order import order_doubt
+from quorate.spec.processes import LOCALS, PC
 from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
-from quorate.text import number_of
+from quorate.text import enumerated, number_of
 from quorate.workers.race import announce
 
 MOST_MEGABYTES = 4000
@@ -252,19 +256,28 @@ class PythonChecker:
             return f"{self._why_stopped} while looking for loops among its {states}"
         if refusal := self._walker and self._walker.refusal:
             return f"{refusal.place.relative()}: {refusal.reason}"
-        name, values = search.growing()
         depth = number_of(max(0, search.depth - 1), "step")
-        remedy = "bound it or use smaller sizes" if self.model.instance.sorts else "bound it"
-        if name == HISTORY and issubclass(self.model.instance.spec, History):
-            remedy = "use fewer clients, calls or values"
-            if reader := reader_of_history(self.model.instance):
-                remedy += f" (whole histories are kept, because {reader} may read them)"
         progress = f"{self._why_stopped}, having covered {states} and all traces of up to {depth}"
         if self._walker and self._walker.count:
             progress += f", plus {self._walker.count:,} random walks"
-            if not self._has_failure():
-                remedy += ". To look for deeper bugs, raise --timeout or run quorate simulate"
-        return (
-            f"{progress}; {name} varies most, with {values:,} values in the latest states, so "
-            f"{remedy}"
-        )
+        advice = _how_to_shrink(self.model.instance, *search.growing())
+        if self._walker and not self._has_failure():
+            advice += ". To look for deeper bugs, raise --timeout or run quorate simulate"
+        return f"{progress}; {advice}"
+
+
+def _how_to_shrink(instance: SpecInstance, name: str, values: int) -> str:
+    """Advise on the attribute that has the most values among the last states of a search."""
+    remedies = ["bound it"]
+    if name == HISTORY and issubclass(instance.spec, History):
+        remedies = ["use fewer clients, calls or values"]
+        if reader := reader_of_history(instance):
+            remedies[0] += f" (whole histories are kept, because {reader} may read them)"
+    elif name == NETWORK and issubclass(instance.spec, Network):
+        remedies = ["lower its capacity", "send fewer messages"]
+    elif name.endswith((PC, LOCALS)):
+        name = f"the state of the process {name.rpartition('.')[0]}"
+        remedies = ["give it fewer local variables and values"]
+    if instance.sorts:
+        remedies.append("use a smaller --size")
+    return f"{name} varies most, with at least {values:,} values, so {enumerated(remedies, 'or')}"

@@ -145,14 +145,14 @@ class CallObserver(Observer):
                     "pending, so its result is not checked; call respond or abandon on every path"
                 )
                 yield Slip("unfinished-call", site.place, text)
-        for (response, call), has_gap in self._has_gap.items():
-            if not has_gap:
-                text = (
-                    f"this response and the client's next call (line {call.line}) are in one step, "
-                    "so nothing can happen between the two calls and a stale result may pass; add "
-                    "a yield after respond, or invoke in another action"
-                )
-                yield Slip("no-step-between-calls", response, text)
+        without_gap = {pair[0]: pair[1] for pair, has_gap in self._has_gap.items() if not has_gap}
+        for response, call in without_gap.items():
+            text = (
+                f"this response and the client's next call (line {call.line}) are in one step, "
+                "so nothing can happen between the two calls and a stale result may pass; add "
+                "a yield after respond, or invoke in another action"
+            )
+            yield Slip("no-step-between-calls", response, text)
 
     def _ran_every_respond(self) -> bool:
         """If the walks missed a `respond`, a call may only seem never to return."""
