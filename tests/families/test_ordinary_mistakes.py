@@ -6,6 +6,7 @@ from importlib import resources
 import pytest
 
 import quorate
+from quorate.report.text.notes import as_sentence
 from tests.families.corosync.editing import conf, device
 from tests.families.pacemaker.test_claims import text
 
@@ -145,3 +146,76 @@ def test_a_status_must_show_every_instance_of_a_clone(tmp_path, state, more, exp
     found = [n.text for n in quorate.load(tmp_path).notes if n.id == "resource-not-running"]
     assert bool(found) == bool(expected)
     assert expected in "".join(found)
+
+
+HA_STATUS = """quorum OK
+master pve1 (active, Mon Jan  1 10:00:00 2024)
+lrm pve1 (active, Mon Jan  1 10:00:00 2024)
+lrm pve2 (active, Mon Jan  1 10:00:00 2024)
+lrm pve3 (idle, Mon Jan  1 10:00:00 2024)
+service vm:101 (pve1, started)
+service vm:102 (pve2, started)
+"""
+
+
+@pytest.mark.parametrize(
+    ("name", "file", "line", "good", "bad", "expected"),
+    [
+        ("proxmox-ceph", "ha.txt", HA_STATUS, "".join(HA_STATUS.splitlines(True)[2:5]), "",
+         "no working HA agent"),
+        ("proxmox-ceph", "ha.txt", HA_STATUS, "(pve1,", "(pve9,", "pve9, which is not"),
+        ("proxmox-ceph", "ceph.conf", "[mon.pve4]\npublic_addr = 192.0.2.4\n", "192.0.2.4",
+         "127.0.0.1", "loopback"),
+        ("patroni-synchronous", "db2/patroni.yml", "tags:\n  nofailover: true\n", "nofailover",
+         "nofailovr", "did you mean tags.nofailover?"),
+        ("patroni-synchronous", "patronictl-list.txt", "", "streaming |  1", "streaming |  2",
+         "db2"),
+        ("sentinel-three-hosts", "cache2/redis.conf", "", "appendonly", "apendonly",
+         "did you mean appendonly?"),
+        ("sentinel-three-hosts", "cache2/sentinel.conf",
+         "sentinel down-after-milliseconds sessions 7001", "7001", "5s", "write 5000"),
+    ],
+    ids=lambda value: value[:20],
+)  # fmt: skip
+def test_a_slip_names_its_cause(tmp_path, *, name, file, line, good, bad, expected):
+    folder = example(tmp_path, name)
+    with (folder / file).open("a", encoding="utf-8") as stream:
+        stream.write(line)
+    assert_reported(folder, file, good, bad, expected)
+
+
+@pytest.mark.parametrize("has_run", [False, True])
+@pytest.mark.parametrize(
+    ("good", "bad"), [("name: cp2", "name: pc2"), ("name:", "initial-cluster-token: x\nname:")]
+)
+def test_a_wrong_name_or_token_fails_only_a_new_etcd_cluster(tmp_path, good, bad, has_run):
+    folder = example(tmp_path, "etcd-three-zones")
+    if not has_run:
+        (folder / "member-list.txt").unlink()
+    assert_reported(folder, "cp2/etcd.yml", good, bad, "rebuilt" if has_run else ", so th")
+    loaded = quorate.load(folder)
+    assert [("cp2" in note.place.source) for note in loaded.defects] == [True] * (not has_run)
+    assert "first started" not in notes(folder)
+
+
+def test_a_fencing_level_needs_its_devices(tmp_path):
+    line = "primitive bmc stonith:fence_ipmilan params ip=192.0.2.102 pcmk_host_list=a"
+    (tmp_path / "lab.crm").write_text(text("ab", line, "fencing_topology a: bmc"), encoding="utf-8")
+    assert_reported(tmp_path, "lab.crm", "a: bmc", "a: bcm", "bcm is not a fence device")
+
+
+def test_a_mistyped_master_name_is_the_only_failure(tmp_path):
+    folder = example(tmp_path, "sentinel-three-hosts")
+    for host in folder.glob("cache*"):
+        lines = {"redis.conf": "requirepass pw\nmasterauth pw"}
+        lines["sentinel.conf"] = "sentinel auth-pass sessions pw"
+        for name, line in lines.items():
+            with (host / name).open("a", encoding="utf-8") as stream:
+                stream.write(f"{line}\n")
+    assert_reported(folder, "cache2/sentinel.conf", "pass sessions", "pass sesions", "not monitor")
+    assert [note.id for note in quorate.load(folder).defects] == ["redis-startup"]
+
+
+@pytest.mark.parametrize("clause", ["ttl is 5", "save has an invalid value", "initial-cluster is"])
+def test_a_setting_keeps_its_case_in_a_sentence(clause):
+    assert as_sentence(clause) == f"{clause}."

@@ -142,7 +142,8 @@ COMMON_NOTES = {
         "Put each cluster in its own folder, and check both.",
     ),
     "empty-file": NoteType(
-        "A status or configuration file is empty, as it is after a command has failed.",
+        "A status or configuration file is empty or has only an error message, as it does after a "
+        "command has failed.",
         Undecided(EVERY_PROPERTY, "the empty file does not belong to this cluster's export"),
         "Run the command again and check its errors, or remove the file.",
     ),

@@ -372,7 +372,7 @@ def _why(result: Result) -> str:
         return f"the file expects '{wanted}' for {result.title}, but it is {result.verdict_text}"
     chance = f"it is left to chance whether {result.sentence}"
     if result.claim.provided:
-        chance += f"; that holds only if {result.claim.provided.what}"
+        chance = f"{result.claim.violation}, unless {result.claim.provided.what}"
     return result.reason or result.refused or chance
 
 

@@ -7,6 +7,7 @@ from quorate.checker.note_types import (
     Conditional,
     Defect,
     InConfig,
+    NoEffect,
     NoteType,
     Undecided,
 )
@@ -28,6 +29,11 @@ NOTES = {
         "The settings split the members into separate clusters.",
         Defect(EVERY_PROPERTY),
         "Change the setting as the message says.",
+    ),
+    "first-start": NoteType(
+        "A running member's name or cluster token would not work at a first start.",
+        NoEffect("etcd ignores the initial-cluster options once it has a data directory"),
+        "Correct the setting before the cluster is rebuilt from these files.",
     ),
     "initial-cluster": NoteType(
         "No member list was given, so the members were taken from `initial-cluster`.",

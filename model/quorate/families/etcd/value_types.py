@@ -61,7 +61,7 @@ URLS = Addresses(
     bad=("127.0.0.1:2390", "http://127.0.0.1", "http://127.0.0.1:2390/", "tcp://127.0.0.1:2390"),
 )
 LISTEN_URLS = Addresses(
-    "comma-separated URLs of the form http(s)://IP:PORT, which end in a port of at most 65535",
+    "comma-separated URLs that start with http:// or https://, followed by a valid IP:PORT",
     _listen_urls,
     good=URLS.good,
     bad=(*URLS.bad, "http://db1:2390", "http://LOCALHOST:2390", "http://127.0.0.1:65536"),

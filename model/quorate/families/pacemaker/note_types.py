@@ -68,6 +68,11 @@ NOTES = {
         Conditional(_AFTER_CRASH, "fence devices without a host list know every node by its name"),
         "Set `pcmk_host_list` or `pcmk_host_map` on the device.",
     ),
+    "no-such-device": NoteType(
+        "A fencing level names a device that does not exist.",
+        NoEffect("the model treats the level as failing, as Pacemaker does"),
+        "Correct the device's name, or remove the level.",
+    ),
     "no-fence-password": NoteType(
         "A fence agent needs a password or key, and the input shows none.",
         Conditional(_AFTER_CRASH, "the real fence devices have the passwords that the input lacks"),

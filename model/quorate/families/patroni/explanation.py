@@ -143,7 +143,11 @@ def _without_dcs(config: PatroniCluster, rules: Patroni, left: set[Node]) -> Dia
             return writes_stop(reason, left, dict.fromkeys(contacts, "configured DCS host"))
     if left and config.has_external_dcs:
         return writes_stop(f"{listed(left)} cannot reach {config.dcs_in_words}", left)
-    return without_majority(config, rules, left)
+    diagnosis = without_majority(config, rules, left)
+    if len(config.voters) == 1 and config.dcs in {"Consul", "ZooKeeper"}:
+        remedy = f"{config.dcs} has only one server. Run three servers on separate hosts."
+        return replace(diagnosis, sentences=(*diagnosis.sentences, remedy))
+    return diagnosis
 
 
 def why_not_promoted(rules: Patroni, node: Node) -> tuple[str, str]:

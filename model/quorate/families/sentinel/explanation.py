@@ -80,6 +80,8 @@ def diagnosis(config: SentinelCluster, rules: Sentinel, method: str) -> Diagnosi
             )
             if len(config.servers) > 2 and config.has_room_for_two_masters:
                 sentence += f" Set it to {len(config.servers) // 2}."
+            elif not (config.has_room_for_two_masters or config.stops_first):
+                sentence += f" Set down-after-milliseconds to {(config.max_lag + MARGIN) * 1000}."
             old = rules.serving() & {rules.first} or rules.serving()
             return Diagnosis([sentence], rules.serving(), dict.fromkeys(old, cause))
         case "no_lost_write":
@@ -112,7 +114,9 @@ def _window(config: SentinelCluster) -> tuple[str, str]:
     """How long two masters write, and the setting that is to blame (R2)."""
     if config.has_room_for_two_masters:
         least = min(server.needed_replicas for server in config.servers)
-        return "until the network heals", f"min-replicas-to-write is {least}"
+        hosts = [server.host for server in config.servers if server.needed_replicas == least]
+        where = f" on {named(hosts)}" if len(hosts) < len(config.servers) else ""
+        return "until the network heals", f"min-replicas-to-write is {least}{where}"
     return (
         f"for up to {config.max_lag} s",
         f"min-replicas-max-lag is not at least {MARGIN} s below down-after",

@@ -6,6 +6,7 @@ from quorate.checker.note_types import (
     Conditional,
     Defect,
     InConfig,
+    NoEffect,
     NoteType,
     Undecided,
 )
@@ -17,6 +18,11 @@ NOTES = {
         InConfig("fail", AVAILABILITY),
         "Add the missing file. If the member is gone, run `SENTINEL RESET` on each sentinel in "
         "turn.",
+    ),
+    "one-sentinel": NoteType(
+        "The cluster has a single sentinel, without which no failover is possible.",
+        NoEffect("the checks already include the loss of the sentinel's host"),
+        "Run three sentinels on separate hosts, with a quorum of 2.",
     ),
     "not-ready": NoteType(
         "The saved status does not show a healthy master with all its replicas and sentinels.",

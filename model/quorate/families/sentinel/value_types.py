@@ -30,6 +30,12 @@ def as_sentinel_reads(name: str, text: str) -> str:
     )
 
 
+def meant_milliseconds(text: str) -> int:
+    """Convert a time with a unit, which Sentinel ignores. Return 0 for any other text."""
+    found = re.fullmatch("([0-9]{1,6})(s|sec|m|min)", text.lower())
+    return int(found[1]) * (1000 if found[2].startswith("s") else 60_000) if found else 0
+
+
 def number(least: int = 0, most: int = 2**31 - 1, *, example: int = 50) -> ValueType[int]:
     """Return the type of a server's numbers, which must not have leading zeros."""
     plain = integer(least, most, example=example)

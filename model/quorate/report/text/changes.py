@@ -10,7 +10,7 @@ from quorate.checker.family import ByHand, Command, Commands, Shell, Snippet
 from quorate.report.comparison import CompareReport
 from quorate.report.designs import DesignTable
 from quorate.report.text import summary
-from quorate.report.text.notes import warnings
+from quorate.report.text.notes import as_sentence, warnings
 from quorate.report.text.results import listed
 from quorate.report.text.table import flowing
 from quorate.text import capital, escaped, number_of
@@ -79,7 +79,7 @@ def _opening(advice: Advice) -> Iterator[str]:
             continue
         # A change for what fails may settle these as well.
         so = "Unknown" if advice.failing else "Unknown, so quorate did not search for a fix"
-        yield f"{so}: {listed(titles)}. {capital(escaped(reason))}."
+        yield f"{so}: {listed(titles)}. {as_sentence(escaped(reason))}"
     if (conditions := advice.conditions) and (advice.failing or not defects):
         yield f"This advice assumes that {escaped(', and that '.join(conditions))}."
     if advice.never_happen:

@@ -1,5 +1,6 @@
 """The notes about a cluster's files, as a terminal shows them."""
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
@@ -16,6 +17,11 @@ LABELS = {
     NoteKind.DOUBTFUL: "advice",
     NoteKind.DEFAULTED: "default",
 }
+_NAMES = re.compile(
+    "quorate|etcd|corosync|ttl|msgwait|nofailover|replicaof|requirepass|append(only|fsync)"
+    "|master(auth|user)|max(clients|memory)"
+)
+"""The programs and settings whose names look like ordinary words."""
 
 
 def label_of(note: Note) -> str:
@@ -31,8 +37,9 @@ def note_line(note: Note, *, is_defect: bool = False) -> str:
 
 def as_sentence(clause: str) -> str:
     """Return a clause as a sentence. A command or a setting at its start keeps its case."""
-    first = clause.partition(" ")[0]
-    is_word = first.isalpha() and first.islower() and first not in {"quorate", "etcd", "corosync"}
+    first, _, rest = clause.partition(" ")
+    is_name = _NAMES.fullmatch(first) or rest.startswith("has an invalid ")
+    is_word = first.isalpha() and first.islower() and not is_name
     return (capital(clause) if is_word else clause) + ("" if clause.endswith(("?", ".")) else ".")
 
 

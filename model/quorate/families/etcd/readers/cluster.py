@@ -9,13 +9,14 @@ from quorate.checker.notes import NoteKind
 from quorate.errors import InputError, Place
 from quorate.families.deployment.hosts import TOP, Process, remote
 from quorate.families.deployment.reading import ALL, SURVIVAL, Reading, Text
-from quorate.families.deployment.values import commonest_first, port_of
+from quorate.families.deployment.values import commonest_first, lines_of, port_of
 from quorate.families.etcd.config import EtcdCluster, EtcdMember
 from quorate.families.etcd.note_types import UNCHANGED_MEMBERS
 from quorate.families.etcd.readers.health import read_health
 from quorate.families.etcd.readers.listeners import (
     are_local,
     check_certificates,
+    check_founders,
     check_listeners,
     number,
 )
@@ -53,7 +54,18 @@ def _listed(reading: Reading) -> tuple[list[Listed], Place | None]:
             reading.condition(
                 SURVIVAL, "no etcd member is a learner (this member list has no learner column)"
             )
-    return (lists[0], Place(files[0].source, files[0].command_line or 1)) if lists else ([], None)
+    if not lists:
+        return [], None
+    # A member that never started is the likeliest cause of a failure.
+    unstarted = [row.id for row in lists[0] if row.id and not (row.name or row.is_learner)]
+    lines = lines_of(files[0].text, files[0].source)
+    places = (line.place for line in lines if any(own in line.text for own in unstarted))
+    return lists[0], next(places, Place(files[0].source, files[0].command_line or 1))
+
+
+def _in_effect(rows: Sequence[Listed], setups: Sequence[Setup]) -> list[Setup]:
+    """Return the combined files of each member that has any."""
+    return [merged(own) for row in rows if (own := _setups_of(row, setups))]
 
 
 def _guessed(
@@ -70,9 +82,13 @@ def _guessed(
             reading.missing(ALL, place, f"the files do not name the etcd members; {ADD_THE_LIST}")
         own = {setup.process.name or "default": setup.process.addresses for setup in setups}
         return [Listed("", name, own[name], is_learner=False) for name in own], is_single
-    tokens = {setup.values("initial-cluster-token")[0] for setup in having}
+    faulty = {
+        s.process for s in check_founders(reading, _in_effect(longest, setups), has_run=False)
+    }
+    sound = [setup for setup in setups if setup.process not in faulty]
+    tokens = {setup.values("initial-cluster-token")[0] for setup in sound if setup in having}
     differ = len(tokens) > 1 or any(setup.first_members != longest for setup in having)
-    others = {setup.process.name for setup in setups} - {"", *(member.name for member in longest)}
+    others = {setup.process.name for setup in sound} - {"", *(member.name for member in longest)}
     # kubeadm lists only the members so far, unless all were started together.
     are_founders = len({setup.process.name for setup in having}) == len(longest) > 1
     is_partial = not are_founders and any(setup.kind == "etcd manifest" for setup in having)
@@ -101,6 +117,8 @@ def read_members(reading: Reading) -> list[Found]:
     if setups and not listed:
         listed, is_known = _guessed(reading, setups, is_deployed=is_deployed)
         place = setups[0].options["initial-cluster"].place
+    else:
+        check_founders(reading, _in_effect(listed, setups), has_run=True)
     health = read_health(reading, listed)
     members: list[Found] = []
     used: list[Setup] = []

@@ -4,12 +4,13 @@ import re
 from collections.abc import Sequence
 from itertools import combinations
 
+from quorate.checker.notes import NoteKind
 from quorate.families.deployment.hosts import remote
-from quorate.families.deployment.reading import SURVIVAL, Reading
-from quorate.families.deployment.values import Value, port_of
+from quorate.families.deployment.reading import ALL, SURVIVAL, Reading
+from quorate.families.deployment.values import Value, commonest_first, port_of
 from quorate.families.etcd.readers.options import Setup
 from quorate.families.etcd.readers.outputs import Listed
-from quorate.families.kit.machines import host_of, is_mistyped_host
+from quorate.families.kit.machines import host_of, is_mistyped_host, same_machine
 from quorate.families.kit.runs import named
 from quorate.families.kit.timers import Duration, Inequality
 
@@ -41,6 +42,9 @@ def check_listeners(reading: Reading, setup: Setup, row: Listed, members: Sequen
         _check_peer_address(reading, setup, row)
     if not (setup.is_complete and members[1:] and remote(row.urls)):
         return
+    if "0.0.0.0" in {str(host_of(url)) for url in setup.urls("advertise-client-urls")}:
+        what = "no client uses the addresses that etcd advertises"
+        reading.condition(SURVIVAL, f"{what} (replace 0.0.0.0 in advertise-client-urls)")
     sides = (
         ("listen-peer-urls", "initial-advertise-peer-urls", row.urls[:1]),
         ("listen-client-urls", "advertise-client-urls", ()),
@@ -196,6 +200,48 @@ def _check_peer_address(reading: Reading, setup: Setup, row: Listed) -> None:
             id="cannot-start",
             is_certain=all(map(setup.is_certain, (key, "initial-cluster", state))),
         )
+    elif others := [a for a in remote(setup.urls(key)) if not _is_among(a, remote(row.urls))]:
+        what = f"{named(others)} ({key}) and {named(remote(row.urls))} (initial-cluster)"
+        reading.condition(SURVIVAL, f"{what} resolve to the same address")
+
+
+def _is_among(address: str, known: Sequence[str]) -> bool:
+    return not known or any(same_machine(address, other) for other in known)
+
+
+def check_founders(reading: Reading, setups: Sequence[Setup], *, has_run: bool) -> list[Setup]:
+    """Report and return the members whose name or token does not fit a new cluster (E18)."""
+    state, token, faulty = "initial-cluster-state", "initial-cluster-token", []
+
+    def report(setup: Setup, key: str, problem: str, remedy: str, id: str) -> None:
+        faulty.append(setup)
+        place = (setup.options[key] or setup.options).place
+        if has_run:
+            text = f"{problem} if the cluster is rebuilt from these files; {remedy}"
+            reading.note(NoteKind.WARNING, place, text, id="first-start")
+        else:
+            is_certain = all(map(setup.is_certain, (key, "initial-cluster", state)))
+            reading.obstacle(place, problem, remedy, id=id, is_certain=is_certain, claims=ALL)
+
+    founders = [
+        s for s in setups if s.is_complete and s.first_members and s.values(state) == ["new"]
+    ]
+    for setup in founders:
+        name, names = setup.options["name"], [member.name for member in setup.first_members]
+        if name.text and name.is_literal and name.text not in names:
+            problem = (
+                f"the name {named([name.text])} is not in initial-cluster, so this member "
+                "cannot start"
+            )
+            report(setup, "name", problem, "make them agree", "cannot-start")
+    known = [
+        s for s in founders if s.is_certain(token) and s.first_members == founders[0].first_members
+    ]
+    known = commonest_first(known, lambda setup: str(setup.values(token)))
+    for setup in (s for s in known if s.values(token) != known[0].values(token)):
+        problem = f"{token} differs from another member's, so the two reject each other"
+        report(setup, token, problem, "use one token for all members", "cannot-connect")
+    return faulty
 
 
 def share_socket(one: str, other: str) -> bool:

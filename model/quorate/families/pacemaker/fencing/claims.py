@@ -19,9 +19,10 @@ _ONCE = Topic(
 
 
 _FAULTS = {f"survives-{fault}(1)": fault for fault in ("crash", "isolation", "partition")}
+_FENCE_RACE = "the nodes can fence each other after a network partition"
 _FIXED_DELAY = (
-    "Give one node a fixed delay (pcmk_delay_base), or use priority-fencing-delay with one "
-    "resource whose priority exceeds the sum of the others."
+    "Give one node a fixed delay (pcmk_delay_base) and remove any pcmk_delay_max, or use "
+    "priority-fencing-delay with one resource whose priority exceeds the sum of the others."
 )
 
 
@@ -162,6 +163,7 @@ def _about_race(config: Config, claim: Claim, fault: str) -> Claim:
     return replace(
         own,
         assuming=in_time,
+        violation=_FENCE_RACE if chance else own.violation,
         remedy=_FIXED_DELAY if chance else "",
         provided=SideCondition(chance, is_chance=True) if chance else None,
         expectation=Expectation.HOLDS if len(config.nodes) == 2 else claim.expectation,

@@ -69,6 +69,8 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
             )
     _check_options(cib, options, members)
     levels = [level for level in constraints.levels() if level.node in corosync.names]
+    devices = reader.devices.located(corosync)
+    _check_levels(cib, {device.name for device in devices})
     locations = [*_exclusive(cib, constraints.locations, named, corosync.names)]
     lock = options.settings.get("shutdown-lock")
     may_lock = bool(lock and (lock.doubt or is_placeholder(lock.value)))
@@ -82,7 +84,7 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
             tuple(sorted(locations, key=lambda c: (c.id, c.resource, c.node, c.score, c.role))),
             tuple(sorted(constraints.colocations, key=lambda c: (c.id, c.resource, c.primary))),
             tuple(sorted(constraints.orders, key=lambda c: (c.id, c.first, c.then))),
-            reader.devices.located(corosync),
+            devices,
             tuple(sorted(levels, key=lambda level: (level.node, level.index))),
             stonith_enabled=options.flag("stonith-enabled"),
             stonith_timeout=options.value("stonith-timeout", 0),
@@ -117,6 +119,16 @@ def convert(cib: Cib, options: Options, nodes: list[CibNode], corosync: Cluster)
     unmodelled = {_scoped(setting, named): None for setting in cib.unmodelled}
     in_order = sorted(filter(None, unmodelled), key=lambda u: (u.reason, u.resources))
     return replace(config, unmodelled=tuple(in_order))
+
+
+def _check_levels(cib: Cib, devices: set[str]) -> None:
+    for level in cib.configuration.all("fencing-topology", "fencing-level"):
+        if missing := sorted({*level.get("devices").replace(",", " ").split()} - devices):
+            text = (
+                f"a fencing level always fails, because {written(missing[0])} is not a fence "
+                "device; correct the name, or remove the level"
+            )
+            cib.note(NoteKind.WARNING, level, text, id="no-such-device")
 
 
 def _quorum_policy(cib: Cib, options: Options) -> Policy:

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from difflib import get_close_matches
 from functools import reduce
 from pathlib import PurePosixPath
 
@@ -20,7 +21,7 @@ from quorate.families.deployment.values import (
 )
 from quorate.families.kit.origin import shortened
 from quorate.families.kit.runs import named
-from quorate.families.kit.settings import Harmless, SettingsTable
+from quorate.families.kit.settings import Harmless, Modelled, SettingsTable
 from quorate.families.patroni.settings import (
     DYNAMIC,
     HIDDEN,
@@ -221,7 +222,10 @@ def read_setups(reading: Reading) -> tuple[dict[str, Setup], list[Value]]:
     for setup in (*containers, *_of_files(reading, files)):
         settings, name = setup.settings, setup.process.name
         if name in setups:
-            reason = f"a second member is called {named([name])}; keep one file for each"
+            reason = (
+                f"a second member is called {named([name])}; give each member its own name, and "
+                "keep one file for each"
+            )
             raise InputError(reason, settings["name"].place)
         setups[name] = setup
         reading.assembly.stores(setup.process, settings["postgresql.data_dir"].text)
@@ -265,6 +269,16 @@ def look_up(reading: Reading, table: SettingsTable[Claims], settings: Value) -> 
     ignored = {key_name(path): value for path, value in leaves(settings) if is_ignored(table, path)}
     read = ((key_name(path), value) for path, value in leaves(settings))
     reading.look_up(table, (pair for pair in read if pair[0] not in ignored))
+    modelled = (name for name, entry in table.names() if isinstance(entry.effect, Modelled))
+    unset = [name for name in modelled if not settings[name] and name not in table.required]
+    # Patroni accepts any tag, so a misspelled tag is not among the ignored keys.
+    tags = {key_name(path): value for path, value in leaves(settings) if path.startswith("tags.")}
+    known = dict(table.names())
+    for key, value in (ignored | {key: tags[key] for key in tags if key not in known}).items():
+        for meant in get_close_matches(key[:80], unset, n=1, cutoff=0.9):
+            text = f"Patroni ignores {named([key])}; did you mean {meant}?"
+            reading.note(NoteKind.WARNING, value.place, text, id="ignored-key")
+            ignored.pop(key, None)
     if ignored:
         text = f"Patroni ignores {named([*ignored])}; check the spelling and the indentation"
         reading.note(NoteKind.DOUBTFUL, next(iter(ignored.values())).place, text, id="ignored-key")

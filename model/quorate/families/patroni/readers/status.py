@@ -55,6 +55,10 @@ def read_status(file: Text) -> Status:
         is_stuck = timelines - {row["TL"].text} or any(row[key].text == "unknown" for key in _LAGS)
         is_stuck = is_stuck or (tells_streaming and "Leader" not in row["Role"].text)
         runs = row["State"].text == "streaming" or (row["State"].text == "running" and not is_stuck)
+        # A replica that catches up may be on an earlier timeline, but never on a later one.
+        runs &= not any(
+            0 < Value(own, row.place).number(0) < row["TL"].number(0) for own in timelines
+        )
         name, address, role = (row[key].text for key in ("Member", "Host", "Role"))
         name = name.strip().removeprefix("+ ")  # As patronictl topology prints it.
         rows.append(

@@ -10,7 +10,7 @@ from typing import Any, TypeAlias
 from quorate.checker.notes import Note
 from quorate.errors import InputError, Place
 from quorate.families.corosync.readers.validation import PLACEHOLDER
-from quorate.families.kit.machines import same_machine
+from quorate.families.kit.machines import host_of, same_machine
 from quorate.families.proxmox import settings
 from quorate.families.proxmox.config import Ceph, Pool, Zone
 from quorate.families.proxmox.readers.machines import Machines
@@ -192,6 +192,10 @@ def read_ceph(files: Mapping[str, File], machines: Machines, report: Report) -> 
         raise InputError(reason, report.places["ceph"])
     if monitors:
         _place_monitors(monitors, result)
+    hosts = (host_of(name) for monitor in monitors for name in monitor.names)
+    if len({host.is_loopback for host in hosts if not isinstance(host, str)}) > 1:
+        reason = "other nodes cannot reach a Ceph monitor on a loopback address; use its node's"
+        result.doubt = NotModelled(f"{reason} address", report.places["ceph"])
     if result.ceph:
         serving = {
             machines.node_at(values["host"][0] if "host" in values else name.removeprefix("mds."))

@@ -100,14 +100,17 @@ class HaStatus:
             text = f"the status shows no working HA agent (LRM) on {names}; check pve-ha-lrm"
             report.note(NoteKind.NOW, self.place, text, id="agent-silent")
         for guest in managed:
-            self._report_guest(guest, report)
+            self._report_guest(guest, nodes, report)
 
-    def _report_guest(self, guest: Guest, report: Report) -> None:
+    def _report_guest(self, guest: Guest, nodes: Sequence[str], report: Report) -> None:
         node, state, place = self.services.get(guest.id, ("", "", self.place))
         remedy = "export again once that is resolved"
         if state in {"error", "freeze"}:
             reason = f"a guest is now in the state {state}, in which it is not recovered (rule R1)"
             report.unknown(place, f"{reason}; {remedy}", guest.id)
+        elif node and node not in nodes:
+            reason = f"the HA status shows a guest on {written(node)}, which is not a cluster node"
+            report.unknown(place, f"{reason}; {remedy}", guest.id, scope="start")
         elif state == "started" and node in self.idle:
             reason = f"the HA agent (LRM) on {written(node)} is idle despite a started guest"
             # An idle agent has no armed watchdog, so fencing is in doubt too.

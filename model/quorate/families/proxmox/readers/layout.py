@@ -22,6 +22,7 @@ SUBFOLDERS = (
 _PASTED = (
     rb"(?m)[#$>] ++(?:sudo )?(?:ha-manager |(?:qm|pct) config |pves[mr] |pveceph "
     rb"|cat /etc/pve/(?!corosync))|^[ \t]*+(?:lrm \S++ \(|==== general system info)"
+    rb"|^[ \t]*+(?:quorum (?:OK\s*$|No quorum on )|service (?:vm|ct):[0-9]++ \()"
 )
 _STATE = (
     rb"(?m)[#$] ++(?:sudo )?(?:pvecm status|ceph (?:-s|status|health))\b|^ *+(?:health: )?HEALTH_"

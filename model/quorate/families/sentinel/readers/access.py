@@ -219,6 +219,8 @@ class Access:
                 password = password if password.text else sentinel.value("requirepass")
                 refusal = "the sentinels have different passwords, so they cannot vote"
                 remedy = "give all sentinels the same credentials"
+            elif _has_stray_login(sentinel):
+                continue  # The wrong master name is already reported.
             else:
                 name = sentinel.value("sentinel.auth-user", self.group)
                 password = sentinel.value("sentinel.auth-pass", self.group)
@@ -244,12 +246,21 @@ class Access:
                 self._check_rights(user, target, TO_REPLICATE)
                 continue
             flaw = "does not match the password of every server" if password else "is missing"
+            problem = f"this server's masterauth {flaw}"
+            remedy = "set masterauth to the servers' password on every server, including the master"
+            if not name.text and any(
+                self._session(server, target, user, password.text) for user in self.users[target]
+            ):
+                problem = "this server has an ACL user's password as masterauth, but no masteruser"
+                remedy = "set masteruser to that user's name"
+            elif not name.text and any(other.value("masteruser").text for other in self.servers):
+                remedy = "set masteruser and masterauth on every server, including the master"
             is_linked = self.is_seen_working and server.source is not None
             report(
                 reading,
                 password.place if password else _password_place(server),
-                f"this server's masterauth {flaw}, so it cannot replicate from a new master",
-                "set masterauth to the servers' password on every server, including the master",
+                f"{problem}, so it cannot replicate from a new master",
+                remedy,
                 id="masterauth",
                 is_certain=_are_comparable(server, target) and not is_linked,
             )
@@ -284,6 +295,12 @@ class Access:
             self._broken(place, reason, remedy, is_certain=is_plain)
         elif not default:
             self.needs.below((7,), target, place, reason, remedy)
+
+
+def _has_stray_login(sentinel: Setup) -> bool:
+    """Whether auth-user or auth-pass names a master that the sentinel does not monitor."""
+    logins = (*sentinel.every("sentinel.auth-user"), *sentinel.every("sentinel.auth-pass"))
+    return not all(sentinel.every("sentinel.monitor", login[0].text) for login in logins)
 
 
 def _password_place(setup: Setup) -> Place:

@@ -262,7 +262,8 @@ class _Group:
                 SURVIVAL, f"a {kind} runs on each of {named(sorted(o.host for o in unseen))}"
             )
         if down := down - {*certain}:
-            hosts = named(sorted(own.host for own in down))
+            alive = {own.host for own in {*known, *given, *certain} - down}
+            hosts = named(sorted(f"{o.host}:{o.port}" if o.host in alive else o.host for o in down))
             text = (
                 f"known {kind}s that are down or whose files were not supplied are treated as "
                 f"permanently down: {hosts}"
@@ -445,6 +446,7 @@ class _Group:
             raise InputError(
                 "all sentinels are shown as down; save the output again", self.reading.place
             )
+        self._note_single_sentinel(servers, monitors)
         is_working = self._is_seen_working(len(servers) - 1, len(monitors))
         access = Access(
             self.reading, [*members.values()], self.sentinels, self.name, is_seen_working=is_working
@@ -469,6 +471,17 @@ class _Group:
         return replace(
             cluster, places=self._places(cluster, [*members.values()]) | self.setting_places
         )
+
+    def _note_single_sentinel(self, servers: Sequence[Server], monitors: Sequence[Monitor]) -> None:
+        """Warn about a sentinel whose loss no check notices, because no server is lost with it."""
+        is_apart = all(server.host != monitors[0].host for server in servers)
+        if is_apart and not (monitors[1:] or monitors[0].gone or self.reading.lacks_members):
+            text = (
+                "there is only one sentinel, so no failover is possible while it is down; run "
+                "three sentinels on separate hosts, with a quorum of 2"
+            )
+            place = self._known("monitor")[0].place
+            self.reading.note(NoteKind.WARNING, place, text, id="one-sentinel")
 
     def _record_places(
         self, host: str, setup: Setup, settings: Mapping[str, Sequence[str]], *group: str

@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from difflib import get_close_matches
 from functools import cached_property
 from pathlib import PurePosixPath, PureWindowsPath
 from typing import Any
@@ -26,7 +27,11 @@ from quorate.families.sentinel.settings import (
     SENTINEL_DEFAULTS,
     SETTINGS,
 )
-from quorate.families.sentinel.value_types import as_sentinel_reads
+from quorate.families.sentinel.value_types import (
+    MILLISECONDS,
+    as_sentinel_reads,
+    meant_milliseconds,
+)
 
 _MOST_INCLUDES = 3
 _PLAIN_NAME = re.compile(r"(?!.*(?:pass|auth))(?:sentinel\.)?[a-z]+(?:-[a-z]+)+")
@@ -43,6 +48,8 @@ class Directive:
     place: Place
     parsed: Any = None
     is_rejected: bool = False
+    meant: int = 0
+    """The milliseconds that were meant, if the value has a unit."""
 
     def __getitem__(self, index: int) -> Value:
         return Value(self.arguments[index] if index < len(self.arguments) else None, self.place)
@@ -210,6 +217,9 @@ def parsed(directive: Directive, reading: Reading) -> Directive:
         return directive
     with suppress(ValueError):
         value_type.parse(fallback := as_sentinel_reads(name, text))
+        if value_type is MILLISECONDS and (meant := meant_milliseconds(text)):
+            value_type = replace(value_type, accepted=f"{meant}, in milliseconds without a unit")
+            directive = replace(directive, meant=meant)
         value_type = value_type.or_else(fallback)
         arguments = (*directive.arguments[:start], *fallback.split(), *directive.arguments[end:])
         directive = replace(directive, arguments=arguments)
@@ -363,7 +373,13 @@ def read_setups(reading: Reading) -> list[Setup]:
         if SETTINGS.entry(directive.name) or _PLAIN_NAME.fullmatch(directive.name):
             reading.look_up(SETTINGS, [(directive.name, directive[0])])
         else:
-            reading.unknown(ALL, directive.place, "a line is mistyped or has an unknown directive")
+            known = [name for name, _ in SETTINGS.names() if "*" not in name]
+            near = get_close_matches(directive.name[:60], known, n=1, cutoff=0.8)
+            remedy = (
+                f"did you mean {near[0].replace('.', ' ')}?" if near else "correct or remove it"
+            )
+            reason = f"a line is mistyped or has an unknown directive; {remedy}"
+            reading.unknown(ALL, directive.place, reason)
     rewritten = Counter(filter(None, map(_shared_file, setups)))
     for place in (s.place for s in setups if (own := _shared_file(s)) and rewritten[own] > 1):
         reason = (

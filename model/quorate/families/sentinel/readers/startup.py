@@ -169,4 +169,9 @@ def check_limits(reading: Reading, setup: Setup, group: str, connections: int) -
         line = setup.last(name, group) if name in ABOUT_A_MASTER else setup.last(name)
         if line.parsed and line.parsed <= bound:
             reason = f"{name.replace('.', ' ')} is so low that writes or failovers may fail"
-            reading.unknown(SURVIVAL, line.place, f"{reason}; raise it well above {bound}")
+            remedy = f"raise it well above {bound}"
+            if line.meant:
+                remedy = f"write {line.meant}, because it is read as {line.parsed} ms"
+            elif name == "sentinel.down-after-milliseconds":
+                remedy = "set it to 2000 or more"
+            reading.unknown(SURVIVAL, line.place, f"{reason}; {remedy}")
