@@ -270,14 +270,14 @@ def look_up(reading: Reading, table: SettingsTable[Claims], settings: Value) -> 
     read = ((key_name(path), value) for path, value in leaves(settings))
     reading.look_up(table, (pair for pair in read if pair[0] not in ignored))
     modelled = (name for name, entry in table.names() if isinstance(entry.effect, Modelled))
-    unset = [name for name in modelled if not settings[name] and name not in table.required]
+    given = {key_name(path): value for path, value in leaves(settings)}
+    unset = [name for name in modelled if name not in given and name not in table.required]
     # Patroni accepts any tag, so a misspelled tag is not among the ignored keys.
-    tags = {key_name(path): value for path, value in leaves(settings) if path.startswith("tags.")}
-    known = dict(table.names())
-    for key, value in (ignored | {key: tags[key] for key in tags if key not in known}).items():
+    tags = sorted({key for key in given if key.startswith("tags.")} - dict(table.names()).keys())
+    for key in dict.fromkeys((*ignored, *tags)):
         for meant in get_close_matches(key[:80], unset, n=1, cutoff=0.9):
             text = f"Patroni ignores {named([key])}; did you mean {meant}?"
-            reading.note(NoteKind.WARNING, value.place, text, id="ignored-key")
+            reading.note(NoteKind.WARNING, given[key].place, text, id="ignored-key")
             ignored.pop(key, None)
     if ignored:
         text = f"Patroni ignores {named([*ignored])}; check the spelling and the indentation"

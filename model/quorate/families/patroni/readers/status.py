@@ -56,9 +56,7 @@ def read_status(file: Text) -> Status:
         is_stuck = is_stuck or (tells_streaming and "Leader" not in row["Role"].text)
         runs = row["State"].text == "streaming" or (row["State"].text == "running" and not is_stuck)
         # A replica that catches up may be on an earlier timeline, but never on a later one.
-        runs &= not any(
-            0 < Value(own, row.place).number(0) < row["TL"].number(0) for own in timelines
-        )
+        runs &= not any(_is_later(row["TL"].text, own) for own in timelines)
         name, address, role = (row[key].text for key in ("Member", "Host", "Role"))
         name = name.strip().removeprefix("+ ")  # As patronictl topology prints it.
         rows.append(
@@ -71,6 +69,11 @@ def read_status(file: Text) -> Status:
         )
     is_paused = "Maintenance mode: on" in file.text
     return Status(min(scopes, default=""), tuple(rows), is_paused, Place(file.source))
+
+
+def _is_later(timeline: str, other: str) -> bool:
+    are_numbers = all(re.fullmatch("[0-9]{1,12}", text) for text in (timeline, other))
+    return are_numbers and int(timeline) > int(other)
 
 
 def _tags(cell: Value) -> Value:

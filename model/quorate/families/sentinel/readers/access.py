@@ -248,9 +248,8 @@ class Access:
             flaw = "does not match the password of every server" if password else "is missing"
             problem = f"this server's masterauth {flaw}"
             remedy = "set masterauth to the servers' password on every server, including the master"
-            if not name.text and any(
-                self._session(server, target, user, password.text) for user in self.users[target]
-            ):
+            named = (user for user in self.users[target] if user != "default" and not name.text)
+            if password and any(self._session(server, target, u, password.text) for u in named):
                 problem = "this server has an ACL user's password as masterauth, but no masteruser"
                 remedy = "set masteruser to that user's name"
             elif not name.text and any(other.value("masteruser").text for other in self.servers):
