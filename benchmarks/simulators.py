@@ -30,8 +30,8 @@ def in_tlc(bench: Bench, protocol: Protocol) -> tuple[int, Run]:
     runs = RUNS // (os.cpu_count() or 1)
     options = ("-simulate", f"num={runs}", "-depth", str(STEPS + 1), "-seed", "0")
     run = bench.tlc(protocol.for_tlc(), *options)
-    runs_taken, mean_length = _numbers(r"(\d+) traces generated \(trace length: mean=(\d+)", run)
-    return round(runs_taken * mean_length), run
+    states, traces = _numbers(r"(\d+) states checked, (\d+) traces generated.*\nThe number", run)
+    return round(states - traces), run
 
 
 def in_quint(bench: Bench, protocol: Protocol) -> tuple[int, Run]:

@@ -134,7 +134,7 @@ class CallObserver(Observer):
                     f"no {site.method} that is invoked here was seen to return, so it may never "
                     "take effect and its result is not checked; call respond when it completes"
                 )
-                yield Slip("unfinished-call", site.place, text)
+                yield Slip(site.place, text, id="unfinished-call")
             elif (
                 site in self._left_behind
                 and site not in self._closed_after_end
@@ -144,7 +144,7 @@ class CallObserver(Observer):
                     f"the process {self._left_behind[site]} can end while this {site.method} is "
                     "pending, so its result is not checked; call respond or abandon on every path"
                 )
-                yield Slip("unfinished-call", site.place, text)
+                yield Slip(site.place, text, id="unfinished-call")
         without_gap = {pair[0]: pair[1] for pair, has_gap in self._has_gap.items() if not has_gap}
         for response, call in without_gap.items():
             text = (
@@ -152,7 +152,7 @@ class CallObserver(Observer):
                 "so nothing can happen between the two calls and a stale result may pass; add "
                 "a yield after respond, or invoke in another action"
             )
-            yield Slip("no-step-between-calls", response, text)
+            yield Slip(response, text, id="no-step-between-calls")
 
     def _ran_every_respond(self) -> bool:
         """If the walks missed a `respond`, a call may only seem never to return."""

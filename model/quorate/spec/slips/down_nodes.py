@@ -136,7 +136,7 @@ class DownNodeObserver(Observer):
             )
             if kind == "reads":
                 text += f", or list {what} in shared if it belongs to no node"
-            yield Slip("active-while-down", place, text)
+            yield Slip(place, text, id="active-while-down")
 
 
 def _node_of(event: Event) -> Any:

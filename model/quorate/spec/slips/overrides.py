@@ -76,7 +76,7 @@ class OverrideObserver(Observer):
             text = f"this crash {problem}; call super().crash(node)"
             if self._survivors & self._unchanged & {*self._spec._volatile}:
                 text += ", or list the dicts that should survive in durable"
-            yield Slip("incomplete-override", place_of(self._spec.crash), text)
+            yield Slip(place_of(self._spec.crash), text, id="incomplete-override")
         if self._can_restart and not self._comes_back:
             text = "no node comes back up after this restart; call super().restart(node) first"
-            yield Slip("incomplete-override", place_of(self._spec.restart), text)
+            yield Slip(place_of(self._spec.restart), text, id="incomplete-override")

@@ -36,9 +36,9 @@ _MOST_TRIES = 12
 class Slip(NamedTuple):
     """A likely mistake. The `text` gives the problem and its remedy."""
 
-    id: str
     place: Place
     text: str
+    id: str
 
 
 class Event(NamedTuple):
