@@ -1,14 +1,14 @@
 """Decides the claims of a spec of one size, by an explicit search and by random walks."""
 
 import time
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 
 import psutil
 
 from quorate.checker.specs.python_model import PythonModel, why_unbounded
-from quorate.checker.specs.walking import Walker
+from quorate.checker.specs.walking import TOO_DEEP, Walker
 from quorate.engines.spec_search.calls import NETWORK
 from quorate.engines.spec_search.search import ENGINE, Found, Search
 from quorate.errors import EvidenceError, InputError
@@ -73,7 +73,7 @@ class PythonChecker:
             return
         self._limit_with_walks = remaining_seconds() if walks else 0.0
         self._until_walks = countdown(self._limit_with_walks / _TURNS)
-        with self._noting_refusal():
+        try:
             if self._search is None:
                 self.model.refuse_unlisted()
                 self._search = Search(
@@ -86,6 +86,12 @@ class PythonChecker:
                 self._run(self._search, remaining_seconds, _BEFORE_GUESSING)
                 self._guess_symmetry(self._search, remaining_seconds)
             self._run(self._search, remaining_seconds, most_calls)
+        except InputError as error:
+            self._refusal = f"{error.place.relative()}: {error.reason}"
+        except SpecError as error:
+            self._refusal = str(error)
+        except RecursionError:
+            self._refusal = TOO_DEEP
         if walks:
             self.walk(remaining_seconds)
 
@@ -93,12 +99,9 @@ class PythonChecker:
         """Take random walks if the search has neither finished nor found a failure."""
         if wanted := self._left_for_walks():
             model = self.model
-            with self._noting_refusal():
-                if self._walker is None:
-                    self._walker = Walker(model.instance, wanted, is_compiled=model.is_compiled)
-                self._walker.walk(
-                    wanted, lambda: remaining_seconds() > 0 and not self._has_failure()
-                )
+            if self._walker is None:
+                self._walker = Walker(model.instance, wanted, is_compiled=model.is_compiled)
+            self._walker.walk(wanted, lambda: remaining_seconds() > 0 and not self._has_failure())
 
     def _left_for_walks(self) -> list[str]:
         """Return the undecided names that a finite trace can show."""
@@ -125,17 +128,6 @@ class PythonChecker:
 
     def _has_failure(self) -> bool:
         return any(map(self._found, self._decisive))
-
-    @contextmanager
-    def _noting_refusal(self) -> Iterator[None]:
-        try:
-            yield
-        except InputError as error:
-            self._refusal = f"{error.place.relative()}: {error.reason}"
-        except SpecError as error:
-            self._refusal = str(error)
-        except RecursionError:
-            self._refusal = "a value in the state is nested too deeply; bound its depth"
 
     def finished(self, name: str) -> Search | None:
         """Return the search if it has covered every state without refuting this property."""
@@ -254,8 +246,8 @@ class PythonChecker:
         states = f"{search.count:,} states"
         if search.is_complete:
             return f"{self._why_stopped} while looking for loops among its {states}"
-        if refusal := self._walker and self._walker.refusal:
-            return f"{refusal.place.relative()}: {refusal.reason}"
+        if self._walker and self._walker.refusal:
+            return self._walker.refusal
         depth = number_of(max(0, search.depth - 1), "step")
         progress = f"{self._why_stopped}, having covered {states} and all traces of up to {depth}"
         if self._walker and self._walker.count:

@@ -12,6 +12,7 @@ from quorate.spec.interpreter import Interpreter
 from quorate.spec.sampling import MOST_LISTED
 from quorate.workers.race import announce
 
+TOO_DEEP = "a value in the state is nested too deeply; bound its depth"
 _LENGTHS = (32, 64, 64, 128, 512)
 """Each walk has one of these limits, because the depth of a bug is not known."""
 _BETWEEN_ANNOUNCEMENTS = 200
@@ -31,7 +32,7 @@ class Walker:
         self._random = Random(0)
         self.found: dict[str, Found] = {}
         self.count = 0
-        self.refusal: InputError | None = None
+        self.refusal = ""
 
     def walk(self, wanted: Collection[str], may_go_on: Callable[[], bool]) -> None:
         """Take further walks, and keep a shortened trace for each wanted name that they show."""
@@ -41,7 +42,9 @@ class Walker:
                 while open_names and self._starts and not self.refusal and may_go_on():
                     open_names -= self._walk_once(open_names)
         except InputError as error:
-            self.refusal = error
+            self.refusal = f"{error.place.relative()}: {error.reason}"
+        except RecursionError:
+            self.refusal = TOO_DEEP
 
     def _walk_once(self, wanted: set[str]) -> set[str]:
         start, length = self._random.randrange(len(self._starts)), self._random.choice(_LENGTHS)

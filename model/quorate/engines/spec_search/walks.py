@@ -23,6 +23,7 @@ MOST_CALLS, MOST_KEYS = 250_000, 2000
 Walks store no states, so they can afford more keys, and thus wider states, than a search.
 """
 _FIRST_STEPS, _STEPS_PER_STEP = 5000, 20
+"""How many steps may be computed at first, and for each step that is taken."""
 _SHORTENING_WORK = 200_000
 _BETWEEN_REFRESHES = 1000
 
