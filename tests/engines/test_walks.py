@@ -106,7 +106,7 @@ def test_a_step_that_changes_nothing_can_violate_a_property():
 
 
 def test_a_spec_that_the_cache_refuses_is_still_simulated():
-    result = simulated(action("self.logs[n] = self.logs[m]\nself.x += 1"), LOW, steps=30)
+    result = simulated(action("self.logs[n] = self.logs[m]\nself.x += 1"), LOW, runs=2, steps=30)
     assert result.violation.name == "low"
 
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from itertools import islice
 from random import Random
@@ -23,9 +23,11 @@ from quorate.spec.types import UnsupportedType
 from quorate.spec.weights import Weights
 
 _DEBUGGING = ("breakpoint", "set_trace", "print")
-_BATCH_STEPS = 20_000
+_LONG_RUN, _BATCH_STEPS = 200, 20_000
 
 _Outcome: TypeAlias = tuple[SpecRun, Violation | None]
+_Order: TypeAlias = Callable[[], Sequence[int]]
+"""Returns the positions of the actions, in the order in which a step tries them."""
 
 
 class _NotCached(Exception):
@@ -68,6 +70,13 @@ class RandomRuns:
                 return
 
     def _endless(self) -> Iterator[RandomRun]:
+        sampler = Sampler(self._model.source, self._random)
+        actions = sampler.instance.actions
+        if self._left == 1 and self._length < _LONG_RUN:
+            # One short run gains nothing from a cache or from weights, and without them its seed
+            # means what it did in earlier releases.
+            uniform = partial(self._random.sample, range(len(actions)), len(actions))
+            yield _plain_run(sampler, self._length, uniform)
         try:
             yield from self._cached()
         except TooManySteps as action:
@@ -76,9 +85,8 @@ class RandomRuns:
             self.why_slow = f"{error.place.relative()}: {error.reason}"
         except (_NotCached, UnsupportedType, RecursionError) as error:
             self.why_slow = str(error)
-        sampler = Sampler(self._model.source, self._random)
         while True:
-            yield _plain_run(sampler, self._length)
+            yield _plain_run(sampler, self._length, Weights(actions, self._random).order)
 
     def _cached(self) -> Iterator[RandomRun]:
         """Yield runs in batches, each of which is checked for changes outside the state."""
@@ -161,29 +169,31 @@ def _not_replayed(instance: SpecInstance) -> InputError:
 
 
 @stopping_at_breakpoints()
-def _plain_run(sampler: Sampler, length: int) -> RandomRun:
+def _plain_run(sampler: Sampler, length: int, order: _Order) -> RandomRun:
     state = initial = _sampled_start(sampler)
-    weights, shown = Weights(sampler.instance.actions, sampler.random), set[str]()
+    shown = set[str]()
+    # Counting must not use up the random numbers of the run.
+    counter = replace(sampler, random=Random(0))
     steps: list[SpecStep] = []
-    violation = sampler.unsafe([state]) or _note_sometimes(sampler, state, shown)
+    violation = sampler.unsafe([state]) or _note_sometimes(counter, state, shown)
     while not violation and len(steps) < length and sampler.is_within_constraints(state):
-        step, violation = _plain_step(sampler, state, weights, shown)
+        step, violation = _plain_step(sampler, state, order, shown)
         if step is None:
             break
         steps.append(step)
         state = step.state
-        violation = violation or _note_sometimes(sampler, state, shown)
+        violation = violation or _note_sometimes(counter, state, shown)
     outcome = SpecRun(initial, tuple(steps)), violation
     return RandomRun([step.action for step in steps], shown, lambda: outcome, bool(violation))
 
 
 def _plain_step(
-    sampler: Sampler, state: SpecState, weights: Weights, shown: set[str]
+    sampler: Sampler, state: SpecState, order: _Order, shown: set[str]
 ) -> tuple[SpecStep | None, Violation | None]:
     """A step that changes nothing is taken only if a property fails for it."""
     sampler.look_at(state)
     actions = sampler.instance.actions
-    for action in map(actions.__getitem__, weights.order()):
+    for action in map(actions.__getitem__, order()):
         for arguments, after in sampler.outcomes(action, state):
             if isinstance(after, SpecError):
                 return None, Violation(action, arguments, after)

@@ -107,8 +107,8 @@ def simulate(
 ) -> None:
     """Print random traces of SPEC, and check its safety properties on them.
 
-    The command stops at the first violation or error, and shrinks that trace. It also prints how
-    often each action ran and each sometimes property held. A successful simulation is not a proof.
+    The command stops at the first violation or error. It also prints how often
+    each action ran and each sometimes property held. A successful simulation is not a proof.
 
     A breakpoint() in an action stops in the debugger.
 
