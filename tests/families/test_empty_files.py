@@ -15,6 +15,7 @@ from tests.families.note_cases import CEPH, DRBD, REDIS, TRIO
         (CEPH, "ha-status.txt", True),
         (CEPH, "ha/groups.cfg", False),
         (REDIS, "host/status.txt", True),
+        (REDIS, "host/etcd.conf", True),
     ],
 )
 def test_only_files_that_need_content_are_reported(tmp_path, cluster, name, is_reported):

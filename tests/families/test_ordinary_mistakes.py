@@ -7,6 +7,7 @@ import pytest
 
 import quorate
 from quorate.report.text.notes import as_sentence
+from tests.families import note_cases
 from tests.families.corosync.editing import conf, device
 from tests.families.pacemaker.test_claims import text
 
@@ -219,3 +220,20 @@ def test_a_mistyped_master_name_is_the_only_failure(tmp_path):
 @pytest.mark.parametrize("clause", ["ttl is 5", "save has an invalid value", "initial-cluster is"])
 def test_a_setting_keeps_its_case_in_a_sentence(clause):
     assert as_sentence(clause) == f"{clause}."
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("newline", ["\n", "\r\n", "\r"])
+@pytest.mark.parametrize(
+    ("lines", "is_doubted"),
+    [
+        (["  cluster:", "    id:     abc", "    health: HEALTH_OK"], False),
+        (["  cluster:", "    id:     abc", "    health: HEALTH_ERR"], True),
+        (["HEALTH_ERR 1 full osd(s)"], True),
+        (["# ceph health", "HEALTH_OK", "# ceph health", "HEALTH_ERR 1 full osd(s)"], True),
+    ],
+)
+def test_a_ceph_status_counts_however_it_is_saved(tmp_path, lines, is_doubted, newline, encoding):
+    folder = note_cases.CEPH.save(tmp_path)
+    (folder / "ceph-status.txt").write_bytes(newline.join([*lines, ""]).encode(encoding))
+    assert ("not-modelled" in {note.id for note in quorate.load(folder).notes}) == is_doubted

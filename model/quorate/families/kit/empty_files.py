@@ -16,7 +16,8 @@ from quorate.text import written
 _NEVER_EMPTY = re.compile(
     r"(?:.*[-_])?(?:status|health|members|member-list|nodes|cib|crm_mon|quorumtool)\.(?:txt|json|xml)"
     r"|(?:ceph|crm|etcd|etcdctl|ha-manager|patronictl|pcs|pvecm|sbd|status)(?:[-_].*)?\.txt"
-    r"|.+\.(?:cib|crm|pcs)|(?:corosync|sentinel)\.conf|(?:patroni|show-config|kubernetes)\.ya?ml"
+    r"|.+\.(?:cib|crm|pcs)|(?:corosync|etcd|sentinel)\.conf"
+    r"|(?:etcd(?:\.conf)?|patroni|show-config|kubernetes)\.ya?ml"
 )
 _ERRORS = re.compile(
     rb"(?i)(?!(?s:.*)(?:crm_mon|cluster is not|the CIB|connect to \w+ at ))"

@@ -25,9 +25,10 @@ _PASTED = (
     rb"|^[ \t]*+(?:quorum (?:OK\s*$|No quorum on )|service (?:vm|ct):[0-9]++ \()"
 )
 _STATE = (
-    rb"(?m)[#$] ++(?:sudo )?(?:pvecm status|ceph (?:-s|status|health))\b|^ *+(?:health: )?HEALTH_"
-    rb"|\A(?:Name +Type +Status|JobID +Enabled) "
+    rb"(?m)[#$] ++(?:sudo )?pvecm status\b|^ *+(?:health: )?HEALTH_(?!OK)"
+    rb"|^(?:Name +Type +Status|JobID +Enabled) "
 )
+_CEPH_COMMAND = rb"[#$] ++(?:sudo )?ceph (?:-s|status|health)\b"
 
 
 def pasted_text(path: Path) -> bytes:
@@ -35,15 +36,22 @@ def pasted_text(path: Path) -> bytes:
     is_text = path.suffix.lower() in {"", ".txt", ".log", ".out"} and path.name not in FILES
     if not is_text or "priv" in Path(os.path.realpath(path)).parts[-3:]:
         return b""
-    text = with_rest(path, head_of(path)).replace(b"\0", b"")
+    text = _plain(with_rest(path, head_of(path)))
     return text if re.search(_PASTED, text) else b""
 
 
 def shows_state(path: Path) -> bool:
     """Whether a text has a status that belongs to a cluster only because it is in its folder."""
     is_text = path.suffix.lower() in {".txt", ".log", ".out"} and path.name not in FILES
-    head = head_of(path) if is_text else b""
-    return bool(re.search(_STATE, head)) and b"HEALTH_OK" not in head
+    head = _plain(head_of(path)) if is_text else b""
+    lacks_health = re.search(_CEPH_COMMAND, head) and b"HEALTH_OK" not in head
+    return bool(lacks_health or re.search(_STATE, head))
+
+
+def _plain(text: bytes) -> bytes:
+    """Make the starts of lines searchable, whatever the encoding and the line ends."""
+    text = text.replace(b"\0", b"").lstrip(b"\xef\xbb\xbf\xfe\xff")
+    return re.sub(rb"\r\n?", b"\n", text)
 
 
 def holds_pastes(path: Path) -> bool:
