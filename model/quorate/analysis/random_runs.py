@@ -86,7 +86,8 @@ class RandomRuns:
         except (_NotCached, UnsupportedType, RecursionError) as error:
             self.why_slow = str(error)
         while True:
-            yield _plain_run(sampler, self._length, Weights(actions, self._random).order)
+            weighted = partial(Weights(actions, self._random).order, range(len(actions)))
+            yield _plain_run(sampler, self._length, weighted)
 
     def _cached(self) -> Iterator[RandomRun]:
         """Yield runs in batches, each of which is checked for changes outside the state."""

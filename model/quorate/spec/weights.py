@@ -1,6 +1,6 @@
 """Chooses which action a random run tries next."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from random import Random
 
 from quorate.spec.instance import Method
@@ -18,13 +18,12 @@ class Weights:
 
     def __init__(self, actions: Sequence[Method], random: Random) -> None:
         self.fraction = random.random
-        self._weights = [
-            random.choice(_FAULT_WEIGHTS if action.role is Role.FAULT else _ACTION_WEIGHTS)
+        self._exponents = [
+            1 / random.choice(_FAULT_WEIGHTS if action.role is Role.FAULT else _ACTION_WEIGHTS)
             for action in actions
         ]
 
-    def order(self) -> list[int]:
-        """Shuffle the positions of the actions, so that heavier ones tend to come first."""
-        fraction = self.fraction
-        keys = [-(fraction() ** (1 / weight)) for weight in self._weights]
-        return sorted(range(len(keys)), key=keys.__getitem__)
+    def order(self, positions: Iterable[int]) -> list[int]:
+        """Shuffle these positions of actions, so that heavier actions tend to come first."""
+        fraction, exponents = self.fraction, self._exponents
+        return sorted(positions, key=lambda number: fraction() ** exponents[number], reverse=True)

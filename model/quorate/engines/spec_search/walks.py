@@ -1,12 +1,13 @@
 """Random walks over the cached steps of a spec, which reach states too deep for a full search."""
 
 import math
-from collections.abc import Callable, Collection, Iterator, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import lru_cache
 from random import Random
 from typing import TypeVar
 
-from quorate.engines.spec_search.calls import Call, Outcome
+from quorate.engines.spec_search.calls import Call, Leaf, Outcome
 from quorate.engines.spec_search.layout import CannotSplit, State
 from quorate.engines.spec_search.rules import Rules, Step
 from quorate.engines.spec_search.setup import Setup
@@ -20,12 +21,14 @@ from quorate.spec.weights import Weights
 MOST_CALLS, MOST_KEYS = 250_000, 2000
 """Past these limits, the next walk starts with an empty cache, which bounds the memory.
 
-Walks store no states, so they can afford more keys, and thus wider states, than a search.
+Walks store few states, so they can afford more keys, and thus wider states, than a search.
 """
+_REMEMBERED_STATES = 65_536
 _FIRST_STEPS, _STEPS_PER_STEP = 5000, 20
 """How many steps may be computed at first, and for each step that is taken."""
 _SHORTENING_WORK = 200_000
 _BETWEEN_REFRESHES = 1000
+_RAISES = Outcome.RAISES
 
 _Result = TypeVar("_Result")
 
@@ -38,8 +41,20 @@ class Walk:
     """
 
     start: SpecState
-    steps: list[Call] = field(default_factory=list)
-    shown: set[str] = field(default_factory=set)
+    steps: list[Call]
+    shown: set[str]
+
+
+@dataclass(slots=True)
+class _Visited:
+    """What the walks have learned about a state. Most steps start from a state visited before."""
+
+    state: State
+    shown: Sequence[str]
+    is_within: bool
+    actions: dict[int, Sequence[tuple[Call, Leaf]] | None]
+    """The position of each action that may be enabled, with its calls once they are listed."""
+    is_new: bool = True
 
 
 class Walks:
@@ -71,6 +86,7 @@ class Walks:
         self._calls.layout.most_keys = 2 * MOST_KEYS
         self._rules = Rules(self._calls, self._properties, is_symmetric=False, deadlocks=True)
         self._trees = [self._rules.tree_of_actions([action]) for action in self._instance.actions]
+        self._visit = lru_cache(_REMEMBERED_STATES)(self._first_visit)
         self._start: tuple[SpecState, State] | None = None
 
     def _restart(self, obstacle: CannotSplit | OrderMatters | None = None) -> None:
@@ -95,35 +111,49 @@ class Walks:
             self._restart()
         return self._retrying(lambda: self._take(start, length, frozenset(wanted), random))
 
+    def _first_visit(self, state: State) -> _Visited:
+        rules, actions = self._rules, dict.fromkeys(range(len(self._trees)))
+        return _Visited(state, rules.of_states.results(state), rules.is_within(state), actions)
+
     def _take(self, start: SpecState, length: int, wanted: frozenset[str], random: Random) -> Walk:
-        rules, state, walk = self._rules, self._encoded(start), Walk(start)
-        weights, shown = Weights(self._instance.actions, random), walk.shown
-        shown.update(rules.of_states.results(state))
-        while len(walk.steps) < length and wanted.isdisjoint(shown) and rules.is_within(state):
-            if len(walk.steps) % _BETWEEN_REFRESHES == 0:
+        here = self._visit(self._encoded(start))
+        shown = set(here.shown)
+        weights = Weights(self._instance.actions, random)
+        steps: list[Call] = []
+        while len(steps) < length and wanted.isdisjoint(shown) and here.is_within:
+            if len(steps) % _BETWEEN_REFRESHES == 0:
                 for tree in self._trees:
                     tree.refresh()
-            step = self._random_step(state, weights, wanted, shown)
-            may_be_stuck = step is None or step[0].method.role is Role.FAULT
-            if NO_DEADLOCK in wanted and may_be_stuck and self._shows(state, NO_DEADLOCK):
+            step = self._random_step(here, weights, wanted, shown)
+            here.is_new = False
+            if NO_DEADLOCK in wanted and self._is_deadlock(here.state, step):
                 shown.add(NO_DEADLOCK)
                 break
             if step is None:
                 break
             self._calls.most_steps += _STEPS_PER_STEP
-            walk.steps.append(step[0])
-            shown.update(self._shown_by(state, step))
-            state = step[1]
-        return walk
+            call, after = step
+            steps.append(call)
+            shown.add(call.method.name)
+            of_step = self._rules.of_steps.results(here.state, after)
+            here = self._visit(after)
+            shown.update(of_step, here.shown)
+        return Walk(start, steps, shown)
+
+    def _is_deadlock(self, state: State, chosen: Step | None) -> bool:
+        may_be_stuck = chosen is None or chosen[0].method.role is Role.FAULT
+        return may_be_stuck and self._shows(state, NO_DEADLOCK)
 
     def _random_step(
-        self, state: State, weights: Weights, wanted: frozenset[str], shown: set[str]
+        self, here: _Visited, weights: Weights, wanted: frozenset[str], shown: set[str]
     ) -> Step | None:
         """Choose a step that changes the state, or one that shows a `wanted` name."""
-        masks = self._calls.layout.masks
-        for number in weights.order():
-            for call, change in self._trees[number].shuffled(state, weights.fraction):
-                if change is Outcome.RAISES:
+        state, masks = here.state, self._calls.layout.masks
+        for number in weights.order(here.actions):
+            is_enabled = False
+            for call, change in self._shuffled_calls(here, number, weights.fraction):
+                is_enabled = True
+                if change is _RAISES:
                     shown.add(NO_ERRORS)
                     if NO_ERRORS in wanted:
                         return None
@@ -132,7 +162,21 @@ class Walks:
                 if step[1] != state or not wanted.isdisjoint(self._shown_by(state, step)):
                     return step
                 shown.add(call.method.name)
+            if not is_enabled:
+                del here.actions[number]
         return None
+
+    def _shuffled_calls(
+        self, here: _Visited, action: int, fraction: Callable[[], float]
+    ) -> Iterable[tuple[Call, Leaf]]:
+        """Return the enabled calls of an action. Listing them pays only if the state recurs."""
+        if (calls := here.actions[action]) is not None:
+            return calls if len(calls) == 1 else sorted(calls, key=lambda _: fraction())
+        lazy_calls = self._trees[action].shuffled(here.state, fraction)
+        if here.is_new:
+            return lazy_calls
+        calls = here.actions[action] = tuple(lazy_calls)
+        return calls
 
     def _encoded(self, start: SpecState) -> State:
         if self._start is None or self._start[0] is not start:
@@ -176,8 +220,8 @@ class Walks:
         taken: list[Call] = []
         for call in calls:
             self._followed += 1
-            change = dict(trees[call.method.name].results(state)).get(call, Outcome.RAISES)
-            if change is not Outcome.RAISES and self._rules.is_within(state):
+            change = dict(trees[call.method.name].results(state)).get(call, _RAISES)
+            if change is not _RAISES and self._rules.is_within(state):
                 after = self._calls.successor(state, change)
                 if name == NO_ERRORS and name in self._rules.of_steps.results(state, after):
                     return taken  # As in a search, the trace ends before the step with the error.
