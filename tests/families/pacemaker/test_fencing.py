@@ -220,7 +220,7 @@ def test_a_device_that_failed_on_every_other_node_is_not_assumed_to_work(failed_
         ([pdu("pcmk_delay_base=a:90 pcmk_reboot_timeout=120")], ""),
         ([pdu("pcmk_delay_base=a:30 pcmk_reboot_timeout=20")], "a"),
         ([pdu("pcmk_delay_base=a:90"), "property stonith-timeout=2min"], ""),
-        ([pdu("pcmk_delay_base=90 pcmk_delay_max=100")], ""),
+        ([pdu("pcmk_delay_base=90 pcmk_delay_max=100")], "abc"),
         ([pdu("delay=60")], "abc"),
         ([pdu("delay=50")], ""),
         ([pdu("power_wait=60")], "abc"),
@@ -233,6 +233,20 @@ def test_a_device_that_failed_on_every_other_node_is_not_assumed_to_work(failed_
 def test_a_node_is_not_fenced_if_its_level_fails_or_times_out(lines, nodes):
     config = cluster("abc", APP, version("2.1.5"), *lines)
     assert unfenced(config) == nodes
+
+
+@pytest.mark.parametrize(
+    ("number", "is_doubtful"),
+    [
+        *((number, False) for number in ("1.1.22", "2.0.3", "2.1.6", "3.0.0")),
+        *((number, True) for number in ("1.1.23", "2.0.4", "2.1.5", "")),
+    ],
+)
+def test_a_long_random_delay_needs_a_version_that_extends_the_timeout(number, is_doubtful):
+    lines = [APP, version(number)] if number else [APP]
+    doubt = claim_of(cluster("abc", *lines, pdu("pcmk_delay_max=90")), BACK).doubt
+    assert ("delays may prevent" in doubt) == is_doubtful
+    assert not claim_of(cluster("abc", *lines, pdu("pcmk_delay_max=30")), BACK).doubt
 
 
 def test_a_heuristic_alone_stops_no_node():

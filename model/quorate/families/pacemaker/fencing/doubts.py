@@ -146,7 +146,7 @@ def needed_timeout(fencing: Fencing, device: FenceDevice, target: str) -> int:
     # A reboot sleeps after switching off, and after switching on.
     work = 2 * fencing.power_wait(device) + fencing.msgwait(device)
     with_work = (delay + work) * 10 // 12 // 1000 * 1000
-    return max(device.own_delay + work, max(delay, with_work) - device.max_delay) + 1000
+    return max(device.own_delay + work, max(delay, with_work) - fencing.extra_time(device)) + 1000
 
 
 def _of_plugs(fencing: Fencing) -> Iterator[Doubt]:

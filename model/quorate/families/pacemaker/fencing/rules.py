@@ -13,6 +13,7 @@ from quorate.families.pacemaker.fencing.config import FenceDevice
 from quorate.families.pacemaker.fencing.parameters import DEFAULTS
 from quorate.families.pacemaker.fencing.settings import (
     DELAYS_LENGTHEN_TIMEOUT_SINCE,
+    TIMEOUT_OMITS_MAX_DELAY,
     WAIT_LENGTHENS_TIMEOUT_SINCE,
     Kind,
     agent_of,
@@ -198,11 +199,19 @@ class Fencing:
         sbd = self.config.sbd
         return (sbd.msgwait or 0) if sbd and self.kind(device) is Kind.DISK else 0
 
+    def extra_time(self, device: FenceDevice) -> int:
+        """Return what the fencer is known to add to the timeout for pcmk_delay_max (F10)."""
+        version = self.config.version
+        has_bug = any(first <= version < fixed for first, fixed in TIMEOUT_OMITS_MAX_DELAY)
+        return device.max_delay if version and not has_bug else 0
+
     @cached_property
     def _total_timeout(self) -> Mapping[str, int]:
         """The time after which the fencer gives up on each node, even if a device is busy (F10)."""
         return {
-            target: with_margin(sum(self.timeout(d, target) + d.max_delay for d in own.values()))
+            target: with_margin(
+                sum(self.timeout(d, target) + self.extra_time(d) for d in own.values())
+            )
             for target, own in self.tried.items()
         }
 

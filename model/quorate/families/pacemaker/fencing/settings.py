@@ -126,6 +126,8 @@ WAIT_LENGTHENS_TIMEOUT_SINCE = (2, 1, 8)
 TIMEOUT_UNITS_SINCE = (2, 1, 8)
 AUTOMATIC_WAIT_SINCE = (2,)
 """These are from Pacemaker's ChangeLog."""
+TIMEOUT_OMITS_MAX_DELAY = (((1, 1, 23), (2,)), ((2, 0, 4), DELAYS_LENGTHEN_TIMEOUT_SINCE))
+"""The ranges of versions in which a bug keeps pcmk_delay_max out of the fencer's timeout (F10)."""
 
 _HOST_CHECK = choice("static-list dynamic-list status none", any_case=True)
 _NUMBER = replace(integer(example=5), bad=("5s", "five"))
