@@ -97,6 +97,14 @@ class GivesUp(Store):
         self.invoke("putter", "put", 1)
         yield
         self.value = 1
+        self.respond("putter")
+
+
+class AlwaysGivesUp(Store):
+    def putter(self):
+        self.invoke("putter", "put", 1)  # unfinished-call
+        yield
+        self.value = 1
         self.abandon("putter")
 
 
@@ -132,6 +140,61 @@ class OptionalGap(Store):
             self.respond("getter", self.value)
             if q.choose([True, False]):
                 yield
+
+
+class SharedProcedure(Store):
+    def get(self, client):
+        self.invoke(client, "get")
+        yield
+        self.respond(client, self.value)  # no-step-between-calls
+
+    def getter(self):
+        yield from self.get("getter")
+        yield
+        yield from self.get("getter")
+        yield from self.get("getter")
+
+
+class LoneClient(q.History, sequential=Cell):
+    @q.process
+    def getter(self):
+        for _ in range(2):
+            self.invoke("getter", "get")
+            yield
+            self.respond("getter", 0)
+
+
+class InvokedAtStart(Store):
+    @q.init  # unfinished-call
+    def begin(self):
+        self.invoke("other", "put", 1)
+
+
+class Retries(Store):
+    phase: dict[str, str] = {"other": "idle"}
+
+    @q.action
+    def ask(self):
+        q.require(self.phase["other"] == "idle")
+        self.invoke("other", "get")  # unfinished-call
+        self.phase["other"] = "waiting"
+
+    @q.action
+    def answer(self):
+        q.require(self.phase["other"] in ("waiting", "retrying"))
+        self.respond("other", self.value)
+        self.phase["other"] = "done"
+
+    @q.action
+    def give_way(self):
+        q.require(self.phase["other"] == "waiting")
+        self.phase["other"] = q.choose(["retrying", "blocked"])
+
+
+class ActionSkipsResponse(Retries):
+    def give_way(self):
+        q.require(self.phase["other"] == "waiting")
+        self.phase["other"] = "done"
 
 
 class Server(q.Sort):
@@ -214,6 +277,73 @@ class ClientReads(Service):
             yield
 
 
+class AnswersClients(Service, q.History, sequential=Cell):
+    @q.action
+    def get(self, server: Server):
+        self.invoke("getter", "get")
+        self.respond("getter", self.disk[server])  # active-while-down
+
+
+class CountsLiveNodes(Service):
+    @q.action(fair="weak")
+    def poll(self, server: Server):
+        q.require([other for other in Server if other not in self.down])
+        q.require(self.disk[server])  # active-while-down
+        self.noted.add(server)
+
+
+class ChoosesAnEntry(Service):
+    @q.action(fair="weak")
+    def poll(self):
+        saved = [server for server, has in self.disk.items() if has]  # active-while-down
+        self.noted.add(q.choose(saved))
+
+
+@dataclass(frozen=True)
+class Notice:
+    frm: Server
+    to: Server
+
+
+class Broadcasts(Service, messages=Ping | Pong | Notice):
+    @q.action
+    def announce(self, server: Server):
+        for other in Server:
+            if other not in self.down:
+                self.send(Notice(server, other))  # active-while-down
+
+
+class BroadcastsWhileUp(Broadcasts):
+    def announce(self, server: Server):
+        q.require(server in [other for other in Server if other not in self.down])
+        super().announce(server)
+
+
+class OwnNetwork(Service, shared=["noted", "notices"]):
+    notices: set[Notice] = set()
+
+    @q.action
+    def post(self, notice: Notice):
+        q.require(notice.frm not in self.down)
+        self.notices.add(notice)
+
+    @q.action(fair="weak")
+    def discard(self):
+        self.notices.remove(q.choose(self.notices))
+
+    @q.action(fair="weak")
+    def give_up(self):
+        notice = q.choose(self.notices)
+        q.require(notice.frm not in self.down)
+        self.session[notice.frm] = False
+
+
+class OwnNetworkDelivers(OwnNetwork):
+    @q.action(fair="weak")  # active-while-down
+    def deliver(self):
+        self.noted.add(q.choose(self.notices).to)
+
+
 class Monitors(Service):
     @q.action(fair="weak")
     def salvage(self, server: Server):
@@ -273,6 +403,26 @@ class ResetsAtRestart(KeepsState):
         self.session[node] = False
 
 
+class ReloadsAtRestart(KeepsState):
+    def restart(self, node: Server):
+        super().restart(node)
+        self.session[node] = self.disk[node]
+
+
+class BuildsOnOldState(KeepsState):
+    def restart(self, node: Server):
+        super().restart(node)
+        self.session[node] = not self.session[node]
+
+
+class CrashesTheLeader(Service):
+    leader: q.Const[Server]
+
+    def crash(self):  # incomplete-override
+        q.require(not self.down)
+        self.down.add(self.leader)
+
+
 class StaysDown(Service):
     def restart(self, node: Server):  # incomplete-override
         self.session[node] = False
@@ -312,8 +462,10 @@ def short_walks(monkeypatch):
 @pytest.mark.parametrize(
     "spec",
     [
-        *(PutNeverReturns, ActionNeverReturns, OnlyTimesOut, ReturnsEarly, NoGap),
+        *(PutNeverReturns, ActionNeverReturns, OnlyTimesOut, AlwaysGivesUp, ReturnsEarly, NoGap),
         *(Receives, Sends, GuardsTheWrongNode, ClientReads, KeepsState, StaysDown),
+        *(SharedProcedure, InvokedAtStart, ActionSkipsResponse, BuildsOnOldState, CrashesTheLeader),
+        *(CountsLiveNodes, ChoosesAnEntry, Broadcasts, OwnNetworkDelivers, AnswersClients),
     ],
 )
 def test_a_slip_is_reported_at_its_line(spec):
@@ -324,9 +476,9 @@ def test_a_slip_is_reported_at_its_line(spec):
 @pytest.mark.parametrize(
     "spec",
     [
-        *(Store, GivesUp, ServerResponds, OptionalGap),
-        *(Service, Monitors, Unreliable, Mailboxes),
-        *(ResetsAtRestart, RecoversLater, CrashStop, Grows),
+        *(Store, GivesUp, ServerResponds, OptionalGap, LoneClient, Retries),
+        *(Service, Monitors, Unreliable, Mailboxes, BroadcastsWhileUp, OwnNetwork),
+        *(ResetsAtRestart, ReloadsAtRestart, RecoversLater, CrashStop, Grows),
     ],
 )
 def test_a_healthy_twin_is_quiet(spec):
@@ -337,6 +489,7 @@ def test_a_healthy_twin_is_quiet(spec):
 def test_only_what_a_crash_really_resets_is_listed():
     assert observation(Service).reset == ["session"]
     assert observation(KeepsState).reset == []
+    assert observation(BuildsOnOldState).reset == []
 
 
 COMPILED = """\

@@ -153,7 +153,7 @@ COMMON_NOTES = {
         "Change the spec as the message suggests.",
     ),
     "unfinished-call": NoteType(
-        "In a `q.History` spec, a call never returns, or a process ends while its call is pending.",
+        "In a `q.History` spec, a call never returns, or a client finishes with a pending call.",
         NoEffect("the spec is checked as it is written"),
         "Call `respond` when the operation completes, or `abandon` if the client gives up.",
     ),

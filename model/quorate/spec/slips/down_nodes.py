@@ -1,17 +1,22 @@
 """Finds the steps of a `q.Crashes` spec in which a node keeps working while it is down."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
 from quorate.errors import Place
 from quorate.spec.crashes import Crashes
+from quorate.spec.instance import place_of
 from quorate.spec.language import Role
+from quorate.spec.linearizability import Respond
 from quorate.spec.network import RECEIVERS, SENDERS
 from quorate.spec.processes import PC
 from quorate.spec.slips.walks import Event, ObservedWalks, Observer, Slip, Step
 from quorate.spec.types import within
 
+_SENDERS = (*SENDERS, "from_", "frm", "from_node", "msource")
+_RECEIVERS = (*RECEIVERS, "to", "to_node", "dest", "destination", "recipient", "mdest")
+"""A warning may rely on more field names than a refusal, which must not reject an older spec."""
 _MOST_PROBES = 4
 """How often a node is crashed just before each activity, which a random walk would rarely do."""
 _MOST_VALUES = 6
@@ -38,6 +43,8 @@ class DownNodeObserver(Observer):
     def __init__(self, walks: ObservedWalks, spec: type[Crashes]) -> None:
         self._walks = walks
         self._nodes = walks.instance.members[spec._crash_options["nodes"]]
+        self._shared = spec._crash_options.get("shared", ())
+        self._places = {a.name: place_of(a.function) for a in walks.instance.actions if a.fair}
         self._values: dict[str, list[Any]] = {name: [] for name in spec._node_dicts}
         """Some of the entries that nodes have had in each dict."""
         self._wiped = {*spec._volatile}
@@ -58,6 +65,7 @@ class DownNodeObserver(Observer):
                     values.append(value)
         if step.method.role is Role.FAULT or step.method.name == "restart":
             return
+        step = self._with_own_network(step)
         activities, first_nodes = self._activities(step), dict[_Activity, Any]()
         for activity, node in activities:
             if first_nodes.setdefault(activity, node) != node:
@@ -69,6 +77,20 @@ class DownNodeObserver(Observer):
             elif any(map(self._needs_probe, own)):
                 self._probe(step, node, own)
 
+    def _with_own_network(self, step: Step) -> Step:
+        """Treat a fair step as receiving the messages that it takes from a shared attribute."""
+        if not step.method.fair or step.subjects("receives"):
+            return step
+        shared = [step.before[name] for name in self._shared]
+        received = [
+            Event("receives", message, self._places[step.method.name])
+            for message in step.arguments.values()
+            if _end_of(message, _RECEIVERS) is not None and _holds(shared, message)
+            # The sender may look at its own message, to repeat it or to give up.
+            if _end_of(message, _SENDERS) not in step.subjects("asks")
+        ]
+        return step._replace(events=[*received, *step.events])
+
     def _needs_probe(self, activity: _Activity) -> bool:
         is_open = activity in self._suspects or self._probes[activity] < _MOST_PROBES
         return is_open and activity not in self._excused
@@ -78,7 +100,7 @@ class DownNodeObserver(Observer):
         if crash and self._walks.python.is_within_constraints(crash.after):
             self._probes.update(activities)
             if again := self._walks.repeated(step, crash.after):
-                self._judge(again, node)
+                self._judge(self._with_own_network(again), node)
 
     def _activities(self, step: Step) -> list[tuple[_Activity, Any]]:
         found: dict[tuple[_Activity, Any], None] = {}
@@ -96,21 +118,31 @@ class DownNodeObserver(Observer):
         activities = {a: None for a, _ in self._activities(step._replace(events=events))}
         if activities.keys() <= self._excused:
             return
-        if self._depends_on_down(step, node):
-            self._excused |= activities.keys()
-            return
+        self._excused.update(self._depending_on_down(step, node, activities))
         is_named = node in within([step.arguments, step.subjects("receives")])
-        for activity in activities:
+        for activity in (activity for activity in activities if activity not in self._excused):
             if activity.kind == "reads" and self._waits_for_reset(step, node, activity.what):
                 self._excused.add(activity)
             self._suspects[activity] = is_named or self._suspects.get(activity, False)
 
-    def _depends_on_down(self, step: Step, node: Any) -> bool:
-        if node in step.subjects("asks"):
-            return True
-        # Set operations on `down` leave no event.
-        again = self._walks.repeated(step, {**step.before, "down": step.before["down"] - {node}})
-        return again is None or {**again.after, "down": step.after["down"]} != step.after
+    def _depending_on_down(
+        self, step: Step, node: Any, activities: Iterable[_Activity]
+    ) -> Iterable[_Activity]:
+        """Return the activities for which the step takes into account that the node is down."""
+        tests = [event for event in step.events if event.kind == "asks"]
+        about_others = {event.place for event in tests if event.subject != node}
+        if any(event.place not in about_others for event in tests):
+            return activities
+        # A test of every node, or a set operation on `down`, counts only if its result matters.
+        if_up = self._walks.repeated(step, {**step.before, "down": step.before["down"] - {node}})
+        if if_up is None:
+            return activities
+        if {**if_up.after, "down": step.after["down"]} == step.after:
+            return ()
+        # A broadcast that skips the receivers that are down still needs its sender to be up.
+        sent = (event for event in step.events if event.kind == "sends" and _node_of(event) == node)
+        regardless = {event.place for event in sent if event in if_up.events}
+        return [own for own in activities if own.kind != "sends" or own.place not in regardless]
 
     def _waits_for_reset(self, step: Step, node: Any, name: str) -> bool:
         """A failure detector may just see that the crash has reset an entry, such as a lease."""
@@ -142,7 +174,7 @@ class DownNodeObserver(Observer):
 def _node_of(event: Event) -> Any:
     """The node on whose behalf an event happens, if there is one."""
     if event.kind in ("sends", "receives"):
-        return _end_of(event.subject, SENDERS if event.kind == "sends" else RECEIVERS)
+        return _end_of(event.subject, _SENDERS if event.kind == "sends" else _RECEIVERS)
     return event.subject
 
 
@@ -154,11 +186,14 @@ def _is_work(event: Event, step: Step, node: Any) -> bool:
     """Whether the node acts in this event, as opposed to the network or an observer."""
     message = event.subject
     if event.kind == "sends":
-        is_relayed = any(_end_of(m, SENDERS) == node for m in step.subjects("receives"))
+        is_relayed = any(_end_of(m, _SENDERS) == node for m in step.subjects("receives"))
         return not (is_relayed or _holds(step.before, message))
     if event.kind == "receives":
-        names = (name for name in step.after if name != "network" and not name.endswith(PC))
-        effects = [step.after[name] for name in names if step.after[name] != step.before[name]]
+        effects = [
+            step.after[name]
+            for name, old in step.before.items()
+            if step.after[name] != old and not (name.endswith(PC) or _holds(old, message))
+        ]
         effects += step.subjects("sends")
         # A step that asks whether another node is down has probably guarded the wrong end.
         is_handled = bool(step.method.fair or step.subjects("asks")) or node in step.subjects(
@@ -166,11 +201,13 @@ def _is_work(event: Event, step: Step, node: Any) -> bool:
         )
         # The network may drop the message, or move it elsewhere.
         return is_handled and bool(effects) and not _holds(effects, message)
-    # A read by a step that need not happen only adds executions, so it cannot hide a bug.
-    if event.kind != "reads" or not step.method.fair:
+    # A step that is not fair may be an observer, unless it answers a client for this node.
+    responds = any(isinstance(entry, Respond) for entry in step.subjects("records"))
+    is_serving = responds and node in step.arguments.values()
+    if event.kind != "reads" or not (step.method.fair or is_serving):
         return False
     # The entry may hold the messages that the node sent before it crashed.
-    mail = (m for m in step.arguments.values() if _end_of(m, SENDERS + RECEIVERS) is not None)
+    mail = (m for m in step.arguments.values() if _end_of(m, _SENDERS + _RECEIVERS) is not None)
     return not any(_holds(step.before[event.attribute].get(node), m) for m in mail)
 
 

@@ -24,9 +24,11 @@ class OverrideObserver(Observer):
         self._volatile = {name: name for name in spec._volatile}
         self._volatile |= {name + PC: f"the process {name}" for name in spec._node_processes}
         self._unchanged = {*self._volatile} if is_users(spec.crash) else set[str]()
-        """The volatile attributes that neither a crash nor a restart was seen to change."""
+        """The volatile attributes that no crash was seen to change."""
         self._survivors: set[str] = set()
         """The volatile attributes that the inherited crash would have changed."""
+        self._outlasts_restart: dict[str, bool] = {}
+        """For each survivor, whether its old value was seen to matter after a restart."""
         self._can_restart, self._comes_back = False, not is_users(spec.restart)
 
     def observe(self, step: Step) -> None:
@@ -34,36 +36,54 @@ class OverrideObserver(Observer):
         self._comes_back |= bool(step.before["down"] - state["down"])
         if self._comes_back and not self._unchanged:
             return
-        if crash := next(walks.steps(walks.action("crash"), state), None):
-            state = crash.after
-            self._note_changes(crash)
-            for node in crash.arguments.values():
-                if isinstance(node, self._spec._crash_options["nodes"]):
-                    self._survivors |= self._resettable(state, node)
-        for restart in walks.steps(walks.action("restart"), state) if state["down"] else ():
-            self._can_restart = True
-            self._comes_back |= bool(state["down"] - restart.after["down"])
-            self._note_changes(restart)
+        crash = next(walks.steps(walks.action("crash"), state), None)
+        state = crash.after if crash else state
+        restarts = [*walks.steps(walks.action("restart"), state)] if state["down"] else []
+        self._can_restart |= bool(restarts)
+        self._comes_back |= any(state["down"] - restart.after["down"] for restart in restarts)
+        if crash and crash.subjects("forgets"):
+            self._unchanged.clear()
+        elif crash:
+            self._unchanged -= self._differences(crash.before, state)
+            for node in self._nodes_of(crash):
+                own_restarts = [step for step in restarts if node in self._nodes_of(step)]
+                self._compare_with_reset(state, node, own_restarts)
 
-    def _note_changes(self, step: Step) -> None:
-        self._unchanged = {
-            name
-            for name in self._unchanged
-            if step.before[name] == step.after[name] and not step.subjects("forgets")
-        }
+    def _nodes_of(self, step: Step) -> set[Any]:
+        """Return the nodes that a step takes down or brings up, or else those that it names."""
+        sort = self._spec._crash_options["nodes"]
+        named = {value for value in step.arguments.values() if isinstance(value, sort)}
+        return step.before["down"] ^ step.after["down"] or named
 
-    def _resettable(self, state: SpecState, node: Any) -> set[str]:
+    def _compare_with_reset(self, crashed: SpecState, node: Any, restarts: list[Step]) -> None:
+        """Note what the inherited crash would have done differently, before and after a restart."""
         python = self._walks.python
-        spec = python._object(state)
+        spec = python._object(crashed)
         with python._running("crash"):
             spec._forget(node)
-        return {name for name in self._volatile if vars(spec)[name] != state[name]}
+        survivors = self._differences(crashed, vars(spec))
+        self._survivors |= survivors
+        for restart in restarts if survivors else ():
+            if from_reset := self._walks.repeated(restart, vars(spec)):
+                remaining = self._differences(restart.after, from_reset.after)
+                for name in survivors:
+                    self._outlasts_restart.setdefault(name, False)
+                    self._outlasts_restart[name] |= name in remaining
+
+    def _differences(self, first: SpecState, second: SpecState) -> set[str]:
+        return {name for name in self._volatile if first[name] != second[name]}
+
+    @property
+    def _kept(self) -> set[str]:
+        untouched = self._survivors & self._unchanged
+        return {name for name in untouched if self._outlasts_restart.get(name, True)}
 
     @property
     def reset(self) -> list[str]:
         """What a crash resets, in words."""
-        kept = self._survivors & self._unchanged
-        if kept and self._unchanged == self._volatile.keys():
+        kept = self._kept
+        resets_nothing = self._unchanged == self._volatile.keys()
+        if kept and resets_nothing and all(self._outlasts_restart.values()):
             return []
         return [words for name, words in self._volatile.items() if name not in kept]
 
@@ -74,7 +94,7 @@ class OverrideObserver(Observer):
             if reset:
                 problem = f"does not reset {enumerated(kept, 'or')}"
             text = f"this crash {problem}; call super().crash(node)"
-            if self._survivors & self._unchanged & {*self._spec._volatile}:
+            if self._kept & {*self._spec._volatile}:
                 text += ", or list the dicts that should survive in durable"
             yield Slip(place_of(self._spec.crash), text, id="incomplete-override")
         if self._can_restart and not self._comes_back:

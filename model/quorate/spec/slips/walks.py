@@ -75,7 +75,7 @@ class Observer(ABC):
     calls_to_confirm: ClassVar[int] = 3000
     """A later step may refute a suspicion, so the walks go on for this long before a warning."""
 
-    def start_walk(self) -> None:  # noqa: B027
+    def start_walk(self, start: SpecState) -> None:  # noqa: B027
         """Forget the previous execution."""
 
     @abstractmethod
@@ -99,6 +99,11 @@ class _Entries(dict[Any, Any]):
     def get(self, node: Any, default: Any = None, /) -> Any:
         self.report(node)
         return super().get(node, default)
+
+    def items(self) -> Any:
+        for node in self:
+            self.report(node)
+        return super().items()
 
     def __deepcopy__(self, memo: object) -> Any:
         return copied(dict(self))
@@ -152,7 +157,7 @@ class ObservedWalks:
         """Walk for about so many calls, or longer while an observer needs more."""
         for start in cycle(self._starts()):
             for observer in observers:
-                observer.start_walk()
+                observer.start_walk(start)
             self.calls += 1
             for step in self._walk(start):
                 for observer in observers:
