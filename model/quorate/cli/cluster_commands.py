@@ -82,6 +82,7 @@ def compare(
 
     The exit code is 1 if a single fault that was survived now causes an outage, even an accepted
     one, or if a property that passed now fails or is unknown, even if it is no longer required.
+    A new defect or a removed safeguard also gives 1, and a change with an unknown effect gives 3.
 
     Two to six clusters get a table of faults against designs. Three or more have no BEFORE, so
     the exit code is 0.
