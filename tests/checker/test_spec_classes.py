@@ -56,7 +56,28 @@ def test_a_local_class_is_checked_as_it_is_now():
     assert q.check(Group, sizes={"Node": 3}).exit_code == 1
     assert q.check(Group, sizes={"Node": 3}, constants={"spare": 1}).exit_code == 0
     limit = 1
-    assert q.check(Group).exit_code == 1
+    report = q.check(Group)
+    assert report.exit_code == 1
+    with pytest.warns(UserWarning, match="test its exit_code"):
+        assert report
+
+
+def test_a_leads_to_that_raises_an_error_is_not_blamed_on_quorate():
+    class Shares(q.Spec):
+        holders: int = 2
+
+        @q.action
+        def leave(self) -> None:
+            q.require(self.holders > 0)
+            self.holders -= 1
+
+        @q.leads_to
+        def is_paid(self) -> tuple[bool, bool]:
+            return 6 // self.holders > 0, self.holders >= 0
+
+    results = {result.title: result for result in q.check(Shares).results}
+    assert results["no-errors"].verdict == "refuted"
+    assert "ZeroDivisionError" in results["is-paid"].reason
 
 
 def test_each_version_of_a_notebook_cell_is_checked(module, monkeypatch):

@@ -112,6 +112,30 @@ def test_a_departure_is_shrunk_and_repeats(wrong):
     assert not data["driver"]["flaky"]
 
 
+@pytest.mark.parametrize(
+    ("declaration", "item"), [("set[bool] = {True}", True), ("dict[int, int] = {0: 1}", [0, 1])]
+)
+def test_a_repeated_member_or_key_is_a_difference(spec, declaration, item):
+    spec.write_text(SPEC.replace("    is_broken:", f"    seen: {declaration}\n    is_broken:"))
+    assert drive(f"state['seen'] = [{item}]").returncode == 0
+    assert drive(f"state['seen'] = [{item}] * (count + 1)").returncode == 1
+
+
+def test_an_echo_of_the_initial_state_does_not_count_as_compared():
+    assert "Not compared: is_broken." in drive("state = request.get('state', state)").stdout
+
+
+def test_an_attribute_that_some_replies_omit_is_named():
+    run = drive("if count < 2: state['is_broken'] = False")
+    assert "Missing from some replies: is_broken." in run.stdout
+
+
+def test_a_failure_at_the_end_of_the_input_is_reported_unless_a_run_failed():
+    fails_last = "import atexit; atexit.register(os._exit, 5)"
+    assert "exited with status 5 at the end" in refused(drive(fails_last))
+    assert drive(f"{fails_last}; state['count'] = 0").returncode == 1
+
+
 def test_a_flaky_program_fails():
     run = drive("if number == 12: state['is_broken'] = True")
     assert (run.returncode, run.stderr) == (1, "")
@@ -143,6 +167,7 @@ def test_a_fault_of_the_spec_is_not_blamed_on_the_program(spec, old, new, name):
         ("while True: os.write(1, bytes(1 << 20))", "without a newline"),
         ("os.write(1, b'\\xff')", "not UTF-8"),
         ("if count == 2: sys.exit('x' * 99999 + 'disk full')", "xdisk full)"),
+        ("if count == 2: sys.exit(1)", "(the earlier steps were add() [picks "),
     ],
 )
 def test_a_broken_driver_gets_one_sentence(change, expected):
@@ -194,6 +219,24 @@ def test_a_folder_gets_only_the_latest_traces_and_keeps_other_files(tmp_path):
     second.write_text(second.read_text().replace("add", "edited"))
     assert "has been edited" in refused(quorate("simulate", "spec.py", "-o", folder))
     assert quorate("simulate", "spec.py", "-o", "run.jsnol").returncode == 2
+
+
+def test_replay_compares_the_picks_of_an_itf_trace(tmp_path):
+    trace = tmp_path / "run.json"
+    quorate("simulate", "spec.py", "-o", trace)
+    data = json.loads(trace.read_text())
+    data["states"][1]["mbt::nondetPicks"]["pick 1"]["value"] = {"#bigint": "0"}
+    trace.write_text(json.dumps(data))
+    assert quorate("replay", "spec.py", trace).returncode == 1
+
+
+@pytest.mark.parametrize(("stock", "code"), [(7, 0), (-7, 3)])
+def test_replay_starts_from_a_complete_state_that_init_accepts(spec, tmp_path, stock, code):
+    init = "    stock: int\n    @q.init\n    def begin(self):\n        q.require(self.stock > 0)\n"
+    spec.write_text(SPEC + init)
+    start = {"state": {"count": 0, "is_broken": False, "stock": stock}}
+    (tmp_path / "run.jsonl").write_text(json.dumps(start))
+    assert quorate("replay", "spec.py", "run.jsonl").returncode == code
 
 
 @pytest.mark.parametrize("call", ["breakpoint()", "pdb.set_trace()"])

@@ -99,6 +99,37 @@ def test_an_error_is_found_and_replayed(method):
     )
 
 
+@pytest.mark.parametrize("runs", [1, 5], ids=["plain", "cached"])
+@pytest.mark.parametrize(("goal", "violated"), [(None, None), (3, None), (5, "no-deadlock")])
+def test_a_deadlock_fails_a_simulation_outside_the_declared_ends(runs, goal, violated):
+    climb = action("q.require(self.x < 3)\nself.x += 1", "climb", "")
+    ends = [action(f"return self.x == {goal}", "done", "", "q.end")] if goal else []
+    result = simulated(climb, *ends, runs=runs)
+    assert (result.to_json()["violated"], len(result.last.run.steps)) == (violated, 3)
+    assert ("No action other than a fault is possible" in summary(result)) == bool(violated)
+
+
+def test_a_simulation_names_what_it_does_not_check():
+    result = simulated(
+        action("q.require(amount == 10**6 + self.x)\nself.x += 1", "pay", "amount: int"),
+        action("return self.x > 0", "done", "", "q.end"),
+        action("return self.x < 1", "low", "", "q.lemma"),
+        action("return True, self.x > 0", "is_paid", "", "q.leads_to"),
+    )
+    assert result.exit_code == 0
+    assert "Checked only by quorate check: low, is-paid, no-deadlock." in summary(result)
+
+
+@pytest.mark.parametrize("remembered", [1, 100])
+def test_revisited_states_offer_every_step(remembered, monkeypatch):
+    monkeypatch.setattr(walks, "_REMEMBERED_STATES", remembered)
+    jump = action("q.require(self.x == 0)\nself.x = q.choose([1, 2, 3])", "jump", "")
+    fall = action("q.require(self.x > 0)\nself.x = 0", "fall", "")
+    states = states_of(simulated(jump, fall, runs=3, steps=100).last.run)
+    moves = {(before["x"], after["x"]) for before, after in pairwise(states)}
+    assert moves == {(0, 1), (0, 2), (0, 3), (1, 0), (2, 0), (3, 0)}
+
+
 def test_a_step_that_changes_nothing_can_violate_a_property():
     grows = action("return after.x > self.x or self.x < 3", "grows", "after", "q.each_step")
     result = simulated(CLIMB, action("q.require(self.x > 2)", "rest", ""), grows, runs=20)

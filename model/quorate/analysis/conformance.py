@@ -189,7 +189,8 @@ def machine_of(
     try:
         from hypothesis import stateful, strategies  # noqa: PLC0415 - it is optional
     except ImportError:
-        raise InputError("testing a driver needs Hypothesis; run pip install hypothesis") from None
+        remedy = "run pip install hypothesis, or pipx inject quorate hypothesis"
+        raise InputError(f"testing a driver needs Hypothesis; {remedy}") from None
     if not instance.actions:
         raise InputError(
             "the spec has no actions; mark one with @q.action", place_of(instance.spec)

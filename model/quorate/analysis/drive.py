@@ -22,6 +22,7 @@ from quorate.spec.interpreter import Arguments, SpecError, SpecRun, SpecState, S
 from quorate.spec.types import BoolType
 from quorate.spec.values import call, mismatches, natural, place
 from quorate.text import enumerated, escaped, number_of, written
+from quorate.workers.processes import exit_in_words
 from quorate.workers.programs import Program, ProgramError
 
 RUNS, STEPS, SECONDS = 100, 50, 10.0
@@ -33,7 +34,7 @@ _UNBIASED_EVERY = 4
 _MOST_IDLE_STEPS = 10
 """How many steps a run takes once the spec's state can no longer change."""
 _MOST_SHRINKS = 100
-_STDERR_CHARACTERS = 400
+_STDERR_CHARACTERS, _MOST_NAMED_STEPS = 400, 20
 
 
 @dataclass
@@ -41,6 +42,8 @@ class Coverage:
     """What the program's replies have tested."""
 
     compared: set[tuple[Any, ...]] = field(default_factory=set)
+    omitted: set[str] = field(default_factory=set)
+    """The attributes that the reply to some step left out."""
     ignored: set[str] = field(default_factory=set)
     has_change: bool = False
     """Whether some step changed a value that the program reported."""
@@ -81,6 +84,10 @@ class ProgramTest:
         return sorted({place(p[:1] if p[:1] in paths else p) for p in paths}, key=natural)
 
     @property
+    def _partly_compared(self) -> list[str]:
+        return sorted(self.coverage.omitted & {path[0] for path in self.coverage.compared})
+
+    @property
     def _not_compared(self) -> list[str]:
         names = {path[0] for path in self.coverage.compared}
         return [a.name for a in self.instance.attributes if not (a.is_constant or a.name in names)]
@@ -96,6 +103,7 @@ class ProgramTest:
             for label, names in (
                 ("Never ran", [name for name, count in counts.items() if not count]),
                 ("Compared", self._compared),
+                ("Missing from some replies", self._partly_compared),
                 ("Not compared", self._not_compared),
                 ("Ignored keys", sorted(map(written, self.coverage.ignored))),
             ):
@@ -134,6 +142,7 @@ class ProgramTest:
                 "flaky": self.is_flaky,
                 "actions": self._counts,
                 "compared": self._compared,
+                "partly_compared": self._partly_compared,
                 "not_compared": self._not_compared,
                 "ignored": sorted(self.coverage.ignored),
             },
@@ -228,7 +237,12 @@ class _ProgramPair(Pair):
 
     def _step_implementation(self, step: SpecStep) -> None:
         request = f"step {len(self.steps)}, {call(step.action, step.arguments)}"
-        self._exchange(json_line(step), request)
+        try:
+            self._exchange(json_line(step), request)
+        except ProgramError as error:
+            raise ProgramError(f"{error}{_earlier_steps(self.steps[:-1])}") from None
+        self._coverage.compared.update(self._reply)
+        self._coverage.omitted |= step.state.keys() - {path[0] for path in self._reply}
 
     def _observe(self) -> Observed:
         return self._reply
@@ -243,8 +257,15 @@ class _ProgramPair(Pair):
             raise ProgramError(
                 f"was sent {request}, and replied `{written(text)}`: {error}"
             ) from None
-        self._coverage.compared.update(self._reply)
         self._coverage.ignored.update(ignored)
+
+
+def _earlier_steps(steps: Sequence[SpecStep]) -> str:
+    """List the steps before a driver broke down, which may be a bug in the program under test."""
+    calls = [call(step.action, step.arguments) for step in steps[-_MOST_NAMED_STEPS:]]
+    if len(steps) > _MOST_NAMED_STEPS:
+        calls.insert(0, "...")
+    return f" (the earlier steps were {', '.join(calls)})" if calls else ""
 
 
 class _Stop(BaseException):
@@ -363,12 +384,11 @@ def _run_machine(machine: Callable[[], Any], seed: int, runs: int, steps: int) -
 
 
 @contextmanager
-def _session(instance: SpecInstance, command: str, seconds: float) -> Iterator[_Session]:
+def _running(command: str, seconds: float) -> Iterator[Program]:
     program = Program(command, seconds)
     try:
         with program:
-            yield _Session(instance, program)
-            program.finish()
+            yield program
     except ProgramError as error:
         # Stack frames in Node, Java and .NET follow the message, and would crowd it out.
         lines = (
@@ -398,8 +418,13 @@ def drive(
     if not 1 <= steps <= MOST_STEPS:
         raise InputError(f"a run with a driver has 1 to {MOST_STEPS} steps; correct --steps")
     instance = instance_of(spec, name, sizes, constants)
-    with _session(instance, command, seconds) as session:
+    with _running(command, seconds) as program:
+        session = _Session(instance, program)
         failure = session.search(seed, runs, steps)
+        if (status := program.finish()) and not failure:
+            raise ProgramError(
+                f"{exit_in_words(status)} at the end of its input; it must exit with 0"
+            )
     explained = [
         explain_run(instance, run, f"Run {number} with seed {seed}")
         for number, run in enumerate(session.passed, 1)
@@ -413,7 +438,9 @@ def drive(
     differences, is_flaky = failure.differences, False
     if differences:
         last = replace(last, ending=f"{enumerated(differences)}.", fails=True)
-        with _session(instance, command, seconds) as fresh:
+        with _running(command, seconds) as program:
+            fresh = _Session(instance, program)
             repeated = (fresh.repeat(failure.start, failure.steps) for _ in range(3))
             is_flaky = any(pair.differences != differences for pair in repeated)
+            program.finish()
     return ProgramTest(instance, seed, [*explained, last], session.coverage, differences, is_flaky)

@@ -12,10 +12,11 @@ from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.calls import TooManySteps
 from quorate.engines.spec_search.walks import Walk, Walks
 from quorate.errors import InputError
-from quorate.spec.debugger import NO_ERRORS, SAFETY, Debugger, Violation, states_of
+from quorate.evidence.spec_replay import is_deadlock
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, SAFETY, Debugger, Violation, states_of
 from quorate.spec.instance import Method, SpecInstance, place_of
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
-from quorate.spec.language import Role
+from quorate.spec.language import LIVENESS, Role
 from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.reading import codes_of, functions_of
 from quorate.spec.sampling import MOST_LISTED, Sampler, is_listed
@@ -52,6 +53,27 @@ def sometimes_of(instance: SpecInstance) -> list[Method]:
     return [method for method in instance.methods if method.role is Role.SOMETIMES]
 
 
+def unchecked_properties(instance: SpecInstance) -> list[str]:
+    """Name the properties that `check` decides and a random run does not."""
+    names = [method.name.replace("_", "-") for method in instance.with_role(*LIVENESS, Role.LEMMA)]
+    if instance.with_role(Role.END) and not _checks_deadlocks(instance):
+        names.append(NO_DEADLOCK)
+    return names
+
+
+def _checks_deadlocks(instance: SpecInstance) -> bool:
+    """Whether a deadlock is a failure, and every call can be tried to be sure of one."""
+    methods = instance.with_role(Role.ACTION, Role.END)
+    is_exact = all(not method.tried and is_listed(method, instance.members) for method in methods)
+    return is_exact and bool(instance.with_role(Role.END))
+
+
+def _deadlock(instance: SpecInstance, state: SpecState) -> Violation | None:
+    if _checks_deadlocks(instance) and is_deadlock(Interpreter(instance), state):
+        return Violation(instance.ends[0], {})
+    return None
+
+
 class RandomRuns:
     """Iterates over at most `count` runs, up to the first failure.
 
@@ -76,7 +98,7 @@ class RandomRuns:
             # One short run gains nothing from a cache or from weights, and without them its seed
             # means what it did in earlier releases.
             uniform = partial(self._random.sample, range(len(actions)), len(actions))
-            yield _plain_run(sampler, self._length, uniform)
+            yield _plain_run(self._model, sampler, self._length, uniform)
         try:
             yield from self._cached()
         except TooManySteps as action:
@@ -87,7 +109,7 @@ class RandomRuns:
             self.why_slow = str(error)
         while True:
             weighted = partial(Weights(actions, self._random).order, range(len(actions)))
-            yield _plain_run(sampler, self._length, weighted)
+            yield _plain_run(self._model, sampler, self._length, weighted)
 
     def _cached(self) -> Iterator[RandomRun]:
         """Yield runs in batches, each of which is checked for changes outside the state."""
@@ -95,6 +117,8 @@ class RandomRuns:
         _refuse_uncached(instance)
         safety, next_start = instance.with_role(*SAFETY), _starts(model, self._random)
         wanted = {NO_ERRORS, *(method.name for method in safety)}
+        if _checks_deadlocks(instance):
+            wanted.add(NO_DEADLOCK)
         properties = [*safety, *sometimes_of(instance)]
         walks = Walks(instance, properties, is_compiled=model.is_compiled, may_give_up=True)
         while True:
@@ -159,6 +183,7 @@ def _replayed_failure(instance: SpecInstance, walk: Walk, name: str) -> _Outcome
     run, _ = _replayed(instance, walk)
     debugger, states = Debugger(instance), states_of(run)
     violation = debugger.unsafe(states) or (debugger.error(states) if name == NO_ERRORS else None)
+    violation = violation or _deadlock(instance, states[-1])
     if violation is None:
         raise _not_replayed(instance)
     return run, violation
@@ -170,7 +195,7 @@ def _not_replayed(instance: SpecInstance) -> InputError:
 
 
 @stopping_at_breakpoints()
-def _plain_run(sampler: Sampler, length: int, order: _Order) -> RandomRun:
+def _plain_run(model: PythonModel, sampler: Sampler, length: int, order: _Order) -> RandomRun:
     state = initial = _sampled_start(sampler)
     shown = set[str]()
     # Counting must not use up the random numbers of the run.
@@ -180,6 +205,7 @@ def _plain_run(sampler: Sampler, length: int, order: _Order) -> RandomRun:
     while not violation and len(steps) < length and sampler.is_within_constraints(state):
         step, violation = _plain_step(sampler, state, order, shown)
         if step is None:
+            violation = violation or _deadlock(model.instance, state)
             break
         steps.append(step)
         state = step.state

@@ -14,10 +14,11 @@ from quorate.checker.specs.explanation import explain_run, subject_of
 from quorate.checker.specs.logs import Entry, read_log
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED, InputError, Place
 from quorate.spec.debugger import SAFETY, Debugger, Violation, assignments
-from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
+from quorate.spec.instance import MISSING, Attribute, Method, SpecInstance, place_of
 from quorate.spec.interpreter import Arguments, SpecError, SpecRun, SpecState, SpecStep, key
 from quorate.spec.language import Role
 from quorate.spec.order.runs import stopping_at_breakpoints
+from quorate.spec.processes import LOCALS
 from quorate.spec.sampling import count
 from quorate.spec.types import values_of
 from quorate.spec.values import call, has_picks, mismatches
@@ -193,13 +194,21 @@ class _Search:
 
     def _starts(self, entry: Entry) -> Iterator[SpecState]:
         """What the log gives is not searched for, unless `@q.init` might have assigned it."""
+        attributes, inits = self.instance.attributes, self.instance.with_role(Role.INIT)
+        logged = [a for a in attributes if (a.name,) in entry.state]
+        if inits and all(a in logged or a.name.endswith(LOCALS) for a in attributes):
+            # A complete state needs no search if `@q.init` accepts it as it is.
+            for state in self._starts_with(entry, logged):
+                if not _differences(entry, state):
+                    yield state
+                    return
+        yield from self._starts_with(entry, [a for a in logged if a.is_constant or not inits])
+
+    def _starts_with(self, entry: Entry, fixed: Sequence[Attribute]) -> Iterator[SpecState]:
+        """Yield the initial states, taking the values of the `fixed` attributes from the log."""
         instance, inits = self.instance, self.instance.with_role(Role.INIT)
         free = [a for a in instance.attributes if a.start is MISSING]
-        given = {
-            a.name: entry.state[a.name,]
-            for a in free
-            if (a.name,) in entry.state and (a.is_constant or not inits)
-        }
+        given = {a.name: entry.state[a.name,] for a in free if a in fixed}
         types = [a.type for a in free if a.name not in given]
         types += [type_ for method in inits for _, type_ in method.parameters]
         if count(types, instance.members) > MOST_TRIES:

@@ -8,7 +8,7 @@ from itertools import islice, starmap
 from random import Random
 from typing import Any
 
-from quorate.analysis.random_runs import RandomRun, RandomRuns, sometimes_of
+from quorate.analysis.random_runs import RandomRun, RandomRuns, sometimes_of, unchecked_properties
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of, is_compiled
 from quorate.checker.notes import Note
 from quorate.checker.specs.explanation import SpecExplanation, explain_run, subject_of
@@ -71,9 +71,10 @@ class Simulation:
     def last(self) -> SpecExplanation:
         return self._explained(*self._kept[-1])
 
-    @property
+    @cached_property
     def violation(self) -> Violation | None:
-        return self.last.violation if self._kept[-1][1].fails else None
+        _, run = self._kept[-1]
+        return run.outcome()[1] if run.fails else None
 
     @property
     def exit_code(self) -> int:
@@ -99,7 +100,7 @@ class Simulation:
 
     def lines(self, *, quiet: bool = False) -> Iterator[str]:
         for run in () if quiet else self.each_run():
-            if not run.violation:
+            if not run.fails:
                 yield from (run.text(), "")
         yield from self._coverage()
         if self.violation:
@@ -118,6 +119,7 @@ class Simulation:
             ("Never ran", [name for name in unused if not self._shown[name]]),
             ("Never changed the state", [name for name in unused if self._shown[name]]),
             ("Never held", [name for name, runs in self.sometimes.items() if not runs]),
+            ("Checked only by quorate check", unchecked_properties(self._instance)),
         ):
             if names:
                 yield f"{label}: {', '.join(names)}."
@@ -130,6 +132,7 @@ class Simulation:
             "violated": self.violation and self.violation.name,
             "actions": self.actions,
             "sometimes": self.sometimes,
+            "not_checked": unchecked_properties(self._instance),
             "warnings": [f"{note.place}: {note.text}" for note in self.warnings],
             "runs": [run.data() for run in self.each_run()],
         }

@@ -15,15 +15,21 @@ _MOST_STARTS = 2000
 """A run does not say how `init` was called. If there are more ways, its start is not checked."""
 
 
+class UndefinedProperty(EvidenceError):
+    """Raised if a `leads_to` raises an error in a trace, where its compiled value is arbitrary."""
+
+
 def confirm(python: Interpreter, run: SpecRun, claim: Method) -> None:
     """Raises `EvidenceError` unless `run` refutes the property, or reaches a `sometimes`."""
     _check_steps(python, run)
     states = [run.initial, *(step.state for step in run.steps)]
+    errors: list[SpecError] = []
 
     def value(arguments: Arguments, *states: SpecState) -> object:
         try:
             return python.evaluate(claim, arguments, *states)
-        except SpecError:
+        except SpecError as error:
+            errors.append(error)
             return None
 
     def waits_for_ever(arguments: Arguments) -> bool:
@@ -55,6 +61,8 @@ def confirm(python: Interpreter, run: SpecRun, claim: Method) -> None:
     with contextlib.suppress(UnsupportedType):
         choices = [{}] if claim in python.instance.actions else python.choices(claim)
         if not any(map(is_shown, choices)):
+            if errors and claim.role is Role.LEADS_TO:
+                raise UndefinedProperty(f"{errors[0]}; correct that error first")
             raise EvidenceError(f"{claim.name} has another value at its end")
         if claim.role in LIVENESS:
             if not python.is_within_constraints(states[-1]):

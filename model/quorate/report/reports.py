@@ -1,5 +1,6 @@
 """The reports that `check` and `verify` return."""
 
+import warnings
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -203,6 +204,13 @@ class CheckReport:
     clusters: Sequence[Checked]
     unreadable: Mapping[Place, InputError] = field(default_factory=dict, kw_only=True)
     diagram: Diagram | None = field(default=None, kw_only=True)
+
+    def __bool__(self) -> bool:
+        # `assert quorate.check(Spec)` is an easy mistake, but programs may rely on `if report:`.
+        if self.exit_code:
+            message = "the check did not pass, but a report is always true; test its exit_code"
+            warnings.warn(message, stacklevel=2)
+        return True
 
     @property
     def results(self) -> list[Result]:

@@ -27,7 +27,7 @@ SAFETY = (Role.ALWAYS, Role.EACH_STEP)
 class Violation:
     """A property that fails for these `arguments`, or a method that raises `error`. For `leads_to`,
     `since` is the number of the state with the trigger; for `eventually_always`, of a state in the
-    loop in which the property is false."""
+    loop in which the property is false. The `method` of a deadlock is an end condition."""
 
     method: Method
     arguments: Arguments
@@ -37,7 +37,9 @@ class Violation:
     @property
     def name(self) -> str:
         """The name of the violated claim."""
-        return NO_ERRORS if self.error else self.method.name.replace("_", "-")
+        if self.error:
+            return NO_ERRORS
+        return NO_DEADLOCK if self.method.role is Role.END else self.method.name.replace("_", "-")
 
 
 class Debugger(Interpreter):

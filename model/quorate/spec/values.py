@@ -8,6 +8,7 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from fractions import Fraction
+from functools import partial
 from typing import Any, TypeAlias, assert_never
 
 from quorate.spec.choices import parameters_in, picks_in
@@ -80,9 +81,11 @@ def call(name: str, arguments: Arguments) -> str:
 
 
 def has_picks(arguments: Arguments, logged: Mapping[str, Any]) -> bool:
-    """Whether a step has made the picks that a log gives as JSON. The log may leave some out."""
-    made = named_json(picks_in(arguments))
-    return all(name in made and made[name] == data for name, data in picks_in(logged).items())
+    """Whether a step has made the picks that a log gives as JSON or ITF. It may omit some."""
+    return all(
+        name in arguments and data in (to_json(arguments[name]), _untyped_itf(arguments[name]))
+        for name, data in picks_in(logged).items()
+    )
 
 
 @dataclass(frozen=True)
@@ -218,6 +221,10 @@ def _itf(instance: SpecInstance, value: Any, type_: Type) -> Any:
         case DictType(key, item):
             pairs = ((k, value[k]) for k in ordered(value))
             return {"#map": [[_itf(instance, k, key), _itf(instance, v, item)] for k, v in pairs]}
+    return _untyped_itf(value)
+
+
+def _untyped_itf(value: Any) -> Any:
     if value is None:
         return {"#tup": []}
     return {"#bigint": str(value)} if type(value) is int else to_json(value)
@@ -237,16 +244,24 @@ def _tag(option: Type, options: tuple[Type, ...]) -> str:
 MemberNamed: TypeAlias = Callable[[type[Sort], str], Any]
 
 
-def from_json(data: Any, type_: Type, member: MemberNamed) -> Any:
+def from_json(data: Any, type_: Type, member: MemberNamed, *, strict: bool = False) -> Any:
     """Reads what `to_json` and `to_itf` write. A record may leave out its name if its fields tell
-    it. Raises `ValueError`, whose text says what was expected."""
+    it. Raises `ValueError`, whose text says what was expected. If `strict`, the list for a set or
+    dict must not repeat a key."""
     try:
-        return _read(data, type_, member)
+        return _read(data, type_, member, strict=strict)
     except (KeyError, TypeError):
         raise ValueError(f"expected {described(type_)}") from None
 
 
-def _read(data: Any, type_: Type, member: MemberNamed) -> Any:
+def _read(data: Any, type_: Type, member: MemberNamed, *, strict: bool) -> Any:
+    read = partial(from_json, member=member, strict=strict)
+
+    def distinct(collection: Any) -> Any:
+        if strict and len(collection) < len(data):
+            raise ValueError("expected no repeated members or keys")
+        return collection
+
     match data, type_:
         case ({"#set": inner}, SetType()) | ({"#tup": inner}, TupleType()):
             data = inner
@@ -273,38 +288,38 @@ def _read(data: Any, type_: Type, member: MemberNamed) -> Any:
         case OtherType(cls, fields=()), str() | int() | float() if cls in (type(data), None):
             return data
         case OtherType(cls, arguments=(item,)), list() if cls is tuple:
-            return tuple(from_json(value, item, member) for value in data)
+            return tuple(read(value, item) for value in data)
         case ListType(cls, item, longest), list() if longest is None or len(data) <= longest:
-            return cls(from_json(value, item, member) for value in data)
+            return cls(read(value, item) for value in data)
         case RecordType(record, types) | OtherType(record, fields=(_, *_) as types), dict():
             if data.keys() == {record.__name__} != dict(types).keys():
                 data = data[record.__name__]
             if isinstance(data, dict) and data.keys() == dict(types).keys():
-                return record(**{n: from_json(data[n], field, member) for n, field in types})
+                return record(**{n: read(data[n], field) for n, field in types})
         case TupleType(items), list() if len(data) == len(items):
-            return tuple(from_json(*pair, member) for pair in zip(data, items, strict=True))
+            return tuple(read(*pair) for pair in zip(data, items, strict=True))
         case SetType(item, frozen), list():
-            return (frozenset if frozen else set)(from_json(v, item, member) for v in data)
+            return distinct((frozenset if frozen else set)(read(v, item) for v in data))
         case DictType(key, item), dict():
-            return {key_of(k, key, member): from_json(v, item, member) for k, v in data.items()}
+            return {key_of(k, key, member): read(v, item) for k, v in data.items()}
         case DictType(key, item), list():
-            return dict(from_json(pair, TupleType((key, item)), member) for pair in data)
+            return distinct(dict(read(pair, TupleType((key, item))) for pair in data))
         case UnionType(options), _:
-            return _read_union(data, options, member)
+            return _read_union(data, options, read)
     raise TypeError
 
 
-def _read_union(data: Any, options: tuple[Type, ...], member: MemberNamed) -> Any:
+def _read_union(data: Any, options: tuple[Type, ...], read: Callable[[Any, Type], Any]) -> Any:
     if isinstance(data, dict) and data.keys() == {"tag", "value"}:
         for option in options:
             if _tag(option, options) == data["tag"]:
-                return from_json(data["value"], option, member)
+                return read(data["value"], option)
     readings: list[Any] = []
     # Any name can be a member, so sorts are tried only if nothing else fits.
     for option in sorted(options, key=lambda option: isinstance(option, SortType)):
         if not (readings and isinstance(option, SortType)):
             with contextlib.suppress(ValueError):
-                readings.append(from_json(data, option, member))
+                readings.append(read(data, option))
     if not readings:
         raise TypeError
     if len(readings) > 1 and is_record(readings[0]):

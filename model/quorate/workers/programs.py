@@ -132,14 +132,19 @@ class Program:
             "reply with a newline and flush its output, or raise --driver-timeout"
         )
 
-    def finish(self) -> None:
-        """Close the program's input and let it clean up. Raises `ProgramError` for more output."""
+    def finish(self) -> int | None:
+        """Close the program's input, and return its exit code if it ends soon.
+
+        Raises `ProgramError` if the program prints more.
+        """
         # Once the program has exited, its children can no longer be found through it.
         self._descendants = tree_of(self._process.pid)
         self._requests.put(b"")
-        with suppress(Empty):
+        with suppress(Empty, subprocess.TimeoutExpired):
             if self._replies.get(timeout=_GRACE):
                 raise ProgramError(_UNASKED)
+            self._process.wait(_GRACE)
+        return self._process.poll()
 
     def _exit_error(self) -> ProgramError:
         with suppress(subprocess.TimeoutExpired):

@@ -83,6 +83,9 @@ def explain_run(
     """Explains a run that no claim was asked about."""
     ending = f"No property fails in {number_of(len(run.steps), 'step')}."
     top = Heading(title, subject_of(instance), kind="spec")
+    if violation and violation.method.role is Role.END and not violation.error:
+        ending = "No action other than a fault is possible."
+        return SpecExplanation(instance, run, top, None, ending, is_deadlock=True)
     return SpecExplanation(instance, run, top, violation, ending, fails=bool(violation))
 
 

@@ -5,13 +5,14 @@ import json
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from quorate.checker.files import plain, read_text
 from quorate.checker.specs.files import MOST_MEMBERS
 from quorate.errors import InputError, Place
-from quorate.spec.choices import parameters_in, picks_in
+from quorate.spec.choices import is_pick, parameters_in, picks_in
 from quorate.spec.history import HISTORY_TYPE
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments, SpecRun, SpecState, SpecStep
@@ -84,7 +85,7 @@ def read_reply(line: str, instance: SpecInstance) -> tuple[Mapping[tuple[Any, ..
     place, line = Place(""), plain(line).strip()
     record = _parsed(line, place) if line.startswith("{") else {}
     if isinstance(record.get("state"), dict) and record["state"]:
-        entry = _entry(instance, instance.member, place, record, first=True, keeps_misfits=True)
+        entry = _entry(instance, instance.member, place, record, first=True, is_reply=True)
         if entry.state:
             return entry.state, record.keys() - set(KEYS)
     raise InputError(
@@ -182,7 +183,8 @@ def _itf_records(data: Any, file: Place, instance: SpecInstance) -> Iterator[tup
         arguments = {
             name: pick.get("value")
             for name, pick in picks.items()
-            if name in parameters.get(str(action), ()) and _object(pick, place).get("tag") == "Some"
+            if is_pick(name) or name in parameters.get(str(action), ())
+            if _object(pick, place).get("tag") == "Some"
         }
         step = {"action": action, "arguments": arguments} if number else {}
         yield place, {**step, "state": state}
@@ -201,7 +203,7 @@ def _entry(
     record: Any,
     *,
     first: bool,
-    keeps_misfits: bool = False,
+    is_reply: bool = False,
 ) -> Entry:
     def at(key: str) -> Place:
         return replace(place, key=".".join(filter(None, (place.key, written(key)))))
@@ -212,11 +214,13 @@ def _entry(
             raise InputError(f"{written(repr(name))} is not a known {what}; {remedy}", at(key))
         return options[name]
 
-    def value(data: Any, type_: Type, key: str, read: Any = from_json) -> Any:
+    read_value = partial(from_json, strict=is_reply)
+
+    def value(data: Any, type_: Type, key: str, read: Any = read_value) -> Any:
         try:
             return read(data, type_, member)
         except ValueError as error:
-            if keeps_misfits and read is from_json:
+            if is_reply and read is read_value:
                 return _Misfit(f"{written(json.dumps(data))} ({error})")
             reason = f"{written(json.dumps(data))} does not fit the spec; {error}"
             raise InputError(reason, at(key)) from None

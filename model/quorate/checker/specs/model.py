@@ -216,6 +216,8 @@ class SpecModel:
                 )
             elif claim.name in methods and not self.without:
                 spec_replay.confirm(python, self.run(trace), methods[claim.name])
+        except spec_replay.UndefinedProperty:
+            raise
         except EvidenceError as error:
             raise EvidenceError(
                 f"PYTHON DISAGREES with the trace that was found: {error}. This is a bug in "

@@ -125,13 +125,13 @@ class Walks:
                 for tree in self._trees:
                     tree.refresh()
             step = self._random_step(here, weights, wanted, shown)
-            here.is_new = False
-            if NO_DEADLOCK in wanted and self._is_deadlock(here.state, step):
+            if NO_DEADLOCK in wanted and self._is_deadlock(here, step):
                 shown.add(NO_DEADLOCK)
                 break
             if step is None:
                 break
             self._calls.most_steps += _STEPS_PER_STEP
+            here.is_new = False
             call, after = step
             steps.append(call)
             shown.add(call.method.name)
@@ -140,9 +140,13 @@ class Walks:
             shown.update(of_step, here.shown)
         return Walk(start, steps, shown)
 
-    def _is_deadlock(self, state: State, chosen: Step | None) -> bool:
-        may_be_stuck = chosen is None or chosen[0].method.role is Role.FAULT
-        return may_be_stuck and self._shows(state, NO_DEADLOCK)
+    def _is_deadlock(self, here: _Visited, chosen: Step | None) -> bool:
+        if chosen and chosen[0].method.role is Role.ACTION:
+            return False
+        # Finding one enabled call is much cheaper than examining the whole state.
+        actions = (n for n in here.actions if self._instance.actions[n].role is Role.ACTION)
+        can_move = any(any(self._shuffled_calls(here, n, lambda: 0)) for n in actions)
+        return not can_move and self._shows(here.state, NO_DEADLOCK)
 
     def _random_step(
         self, here: _Visited, weights: Weights, wanted: frozenset[str], shown: set[str]

@@ -24,7 +24,7 @@ from quorate.spec.language import LIVENESS, Role, Spec
 from quorate.spec.network import CAPACITY
 from quorate.spec.types import IntType
 from quorate.spec.values import call
-from quorate.system import Refuted
+from quorate.system import HoldsTo, Refuted
 from quorate.text import enumerated, escaped, number_of
 
 _Key = TypeVar("_Key")
@@ -379,6 +379,9 @@ def _unknowns(results: Sequence[Result]) -> Iterator[Finding]:
             hint = (
                 "This does not mean that the property is false. A @q.lemma may complete the proof."
             )
+            finding = replace(finding, remedies=[hint])
+        elif any(isinstance(result.answer, HoldsTo) for result in same):
+            hint = "Use a smaller model, add a @q.lemma, raise --timeout, or run quorate simulate."
             finding = replace(finding, remedies=[hint])
         yield finding
 
