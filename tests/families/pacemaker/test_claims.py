@@ -344,6 +344,12 @@ def test_isolation_beside_an_sbd_disk_names_its_assumption(golden):
     assert not claim_of(cluster("abc", DISK, APP), isolation).assuming
 
 
+def test_a_second_device_without_the_delay_does_not_count_as_a_random_delay():
+    delayed = f"{PDU} pcmk_delay_base=a:9s"
+    assert not cause(cluster("ab", delayed, APP), SPLIT)
+    assert "no delay decides the race" in cause(cluster("ab", delayed, DISK, APP), SPLIT)
+
+
 @pytest.mark.parametrize(("delay", "is_decided"), [(30, True), (15, False)])
 def test_a_priority_decides_a_race_only_if_its_delay_is_the_longest(delay, is_decided):
     lines = (f"{PDU} pcmk_delay_max=15", f"{APP} meta priority=1")

@@ -272,7 +272,7 @@ def _delay(config: Config) -> Iterator[Edit[Config]]:
     delay = fencing.delay(other)[1] + _DELAY
     decision = f"delay the fencing of {written(first)}, so that it wins a fence race"
     has_levels = bool(fencing.levels(first))
-    for device, *_ in fencing.ways[first][:1] if has_levels else fencing.ways[first]:
+    for device, *_ in fencing.first_ways(first):
         own = max(delay, device.own_delay)
         change = _with_delay(config, device.name, first, own)
         if change is None and fencing.lists(device, other) and not (has_levels or device.unfences):

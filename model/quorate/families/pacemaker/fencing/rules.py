@@ -87,7 +87,7 @@ class Fencing:
 
     def relies_on_watchdog(self, target: str) -> bool:
         """Whether fencing may leave it to the target to reset itself, even if devices work (G1)."""
-        ways = self.ways[target][:1] if self.levels(target) else self.ways[target]
+        ways = self.first_ways(target)
         if not ways:
             return self.by_watchdog(target)
         return any({*map(self.kind, way)} & STOPPING == {Kind.DISK} for way in ways)
@@ -457,9 +457,13 @@ class Fencing:
         }
         return next((reason for reason, applies in reasons.items() if applies), "")
 
+    def first_ways(self, target: str) -> Sequence[Sequence[FenceDevice]]:
+        """Return the ways that the fencer may try first. Only levels fix their order."""
+        return self.ways[target][:1] if self.levels(target) else self.ways[target]
+
     def delay(self, target: str) -> tuple[int, int]:
         """Return the shortest and longest delay before the target is fenced (F8)."""
-        ways = self.ways[target][:1] if self.levels(target) else self.ways[target]
+        ways = self.first_ways(target)
         least = [sum(dict(device.delays).get(target, 0) for device in way) for way in ways]
         more = [sum(device.random_delay for device in way) for way in ways]
         return min(least, default=0), max(map(int.__add__, least, more), default=0)
@@ -487,7 +491,8 @@ class Fencing:
                 )
             return BY_PRIORITY
         is_fixed = len(config.nodes) == 2 and any(map(self.sooner, config.names))
-        if not is_fixed and any(least < most for least, most in map(self.delay, config.names)):
+        ways = (way for node in config.names for way in self.first_ways(node))
+        if not is_fixed and any(device.random_delay for way in ways for device in way):
             return BY_CHANCE
         return ""
 
