@@ -245,7 +245,10 @@ def test_a_negative_rule_keeps_a_guest_down_unless_it_is_dropped(tmp_path, rules
     setup, steps = Setup(NODES[:3], DATABASES, rules), [("crash", ["oak"])]
     config = setup.load(tmp_path / "pve").config
     assert [*broken_claims(config, steps, simulate(setup, steps, tmp_path / "run"))] == [broken]
-    assert [verdict(tmp_path / "pve", claim) for claim in (broken, proved)] == ["refuted", "proved"]
+    assert verdict(tmp_path / "pve", broken) == "refuted"
+    # A proof states the condition that the dropped rules are not needed.
+    expected = "proved on condition" if dropped_by_quorate(config) else "proved"
+    assert verdict(tmp_path / "pve", proved) == expected
 
 
 @pytest.mark.parametrize(
