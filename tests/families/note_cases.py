@@ -115,6 +115,7 @@ PACEMAKER = {
     (CONDITION, "comes-back-after-crash of nfs"): {
         "ipmi-only": DRBD.sub(r"(?<=nfs\d) pdu"),
         "no-host-list": DRBD.sub(r'pcmk_host_map="\S+'),
+        "long-random-delay": DRBD.sub("pcmk_delay_base=15s", "pcmk_delay_max=900s"),
         "no-fence-password": DRBD.sub(r"fence_apc_snmp( \\\s+params)", r"fence_apc\1 username=a"),
         "ping-score-unknown": PING_RULE.sub(
             "(?=rsc_defaults)", "primitive p ocf:pacemaker:ping host_list=removed\nclone pings p\n"

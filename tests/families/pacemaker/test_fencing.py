@@ -239,11 +239,11 @@ def test_a_node_is_not_fenced_if_its_level_fails_or_times_out(lines, nodes):
     ("number", "is_doubtful"),
     [
         *((number, False) for number in ("1.1.22", "2.0.3", "2.1.6", "3.0.0")),
-        *((number, True) for number in ("1.1.23", "2.0.4", "2.1.5", "")),
+        *((number, True) for number in ("1.1.23", "2.0.4", "2.1.5")),
     ],
 )
 def test_a_long_random_delay_needs_a_version_that_extends_the_timeout(number, is_doubtful):
-    lines = [APP, version(number)] if number else [APP]
+    lines = [APP, version(number)]
     doubt = claim_of(cluster("abc", *lines, pdu("pcmk_delay_max=90")), BACK).doubt
     assert ("delays may prevent" in doubt) == is_doubtful
     assert not claim_of(cluster("abc", *lines, pdu("pcmk_delay_max=30")), BACK).doubt

@@ -67,7 +67,7 @@ SETUPS = {
     "Clusters from Scratch": {"lines": FROM_SCRATCH},
     "Red Hat, with a delay": {"lines": f"{RED_HAT} pcmk_delay_base=n1:5s"},
     "SUSE, fixed delay": {"lines": SUSE_FIXED, "sbd": disk(5)},
-    "SUSE, random delay": {"lines": SUSE_RANDOM, "sbd": disk(15)},
+    "SUSE, random delay": {"lines": f"{SUSE_RANDOM}\nproperty dc-version=2.1.7", "sbd": disk(15)},
     "SUSE, diskless": {"lines": SUSE_DISKLESS, "sbd": "SBD_WATCHDOG_TIMEOUT=5", "nodes": 3},
     "Azure, SBD": {"lines": AZURE_SBD, "sbd": disk(60), "totem": AZURE_TOTEM},
     "Azure, fence agent": {"lines": AZURE_AGENT, "totem": AZURE_TOTEM},
@@ -99,6 +99,13 @@ def test_a_reference_setup_passes_quietly(tmp_path, name):
 def test_a_fixed_delay_and_msgwait_must_fit_into_the_timeout_together(tmp_path):
     (finding,) = report_on(tmp_path, SUSE_FIXED, disk(15)).marked(Mark.UNKNOWN)
     assert "within its timeout of 40 s" in finding.text
+
+
+def test_a_random_delay_beyond_the_timeout_depends_on_the_version(tmp_path):
+    report = report_on(tmp_path, SUSE_RANDOM, disk(15))
+    assert report.exit_code == 0
+    assert "Pacemaker is 2.1.6 or newer" in report.conditions
+    assert report_on(tmp_path, f"{SUSE_RANDOM}\nproperty dc-version=2.1.5", disk(15)).exit_code == 3
 
 
 def test_a_pair_without_a_fencing_delay_fails(tmp_path):

@@ -68,6 +68,12 @@ NOTES = {
         Conditional(_AFTER_CRASH, "fence devices without a host list know every node by its name"),
         "Set `pcmk_host_list` or `pcmk_host_map` on the device.",
     ),
+    "long-random-delay": NoteType(
+        "`pcmk_delay_max` can outlast the fencing timeout in some versions before 2.1.6, and the "
+        "input does not name its version.",
+        Conditional((*_RECOVERY, "survives-partition"), "Pacemaker is 2.1.6 or newer"),
+        "Check the live CIB, which has `dc-version`, or add `pcmk_delay_max` to `stonith-timeout`.",
+    ),
     "no-such-device": NoteType(
         "A fencing level names a device that does not exist.",
         NoEffect("the model treats the level as failing, as Pacemaker does"),

@@ -105,7 +105,7 @@ def with_fencing(config: Config, claim: Claim) -> Claim:
     if both_act and differs and len(config.nodes) > 1:
         claim = _about_race(config, claim, fault)
     by_disk = any(map(fencing.by_disk, config.names)) or any(
-        map(fencing.msgwait, _timing_out(fencing))
+        map(fencing.msgwait, timing_out(fencing))
     )
     if fault == "isolation" and both_act and by_disk:
         lost = (
@@ -116,7 +116,7 @@ def with_fencing(config: Config, claim: Claim) -> Claim:
     return claim
 
 
-def _timing_out(fencing: Fencing) -> list[FenceDevice]:
+def timing_out(fencing: Fencing) -> list[FenceDevice]:
     """Return the devices that may time out.
 
     Claims keep their conditions, because `advise` rejects a longer timeout if it adds a condition.
@@ -157,7 +157,7 @@ def _about_race(config: Config, claim: Claim, fault: str) -> Claim:
         own = own.with_mutants(skips)
     # Random delays may be equal, and so may priorities. Such a proof stays a warning.
     chance = condition_for_winner(config)
-    if not any(fencing.ways.values()) and any(d.random_delay for d in _timing_out(fencing)):
+    if not any(fencing.ways.values()) and any(d.random_delay for d in timing_out(fencing)):
         chance = chance or BY_CHANCE
     in_time = "any configured fencing delay is longer than the time needed to fence a node"
     return replace(

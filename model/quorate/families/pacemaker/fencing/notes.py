@@ -1,15 +1,16 @@
 """What proofs about fencing rest on, and settings that vendors' guides advise against."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import NamedTuple
 
 from quorate.checker.notes import NoteKind
 from quorate.errors import Place
 from quorate.families.pacemaker.config import Config
-from quorate.families.pacemaker.fencing.claims import has_quorate_halves
+from quorate.families.pacemaker.fencing.claims import has_quorate_halves, timing_out
 from quorate.families.pacemaker.fencing.doubts import find_doubts
 from quorate.families.pacemaker.fencing.rules import Fencing
-from quorate.families.pacemaker.fencing.settings import Kind
+from quorate.families.pacemaker.fencing.settings import TIMEOUT_OMITS_MAX_DELAY, Kind
 from quorate.text import abridged, enumerated, written
 
 _MOST_DOUBTS = 100
@@ -92,6 +93,14 @@ def on_fencing(config: Config) -> Iterator[Remark]:
             "IP addresses and processes stay active until it is rebooted"
         )
         yield Remark(NoteKind.ASSUMED, fabric[0].place, text, id="fabric-fencing")
+    if not config.version and not timing_out(fencing):
+        affected_version, _ = TIMEOUT_OMITS_MAX_DELAY[-1]
+        if slow := timing_out(Fencing(replace(config, version=affected_version))):
+            text = (
+                "Pacemaker is 2.1.6 or newer; in older versions, pcmk_delay_max can make "
+                f"{written(slow[0].name)} time out"
+            )
+            yield Remark(NoteKind.ASSUMED, slow[0].place, text, id="long-random-delay")
 
 
 def on_sbd(config: Config) -> Iterator[Remark]:

@@ -200,10 +200,10 @@ class Fencing:
         return (sbd.msgwait or 0) if sbd and self.kind(device) is Kind.DISK else 0
 
     def extra_time(self, device: FenceDevice) -> int:
-        """Return what the fencer is known to add to the timeout for pcmk_delay_max (F10)."""
+        """Return what the fencer adds to the timeout for pcmk_delay_max (F10)."""
         version = self.config.version
         has_bug = any(first <= version < fixed for first, fixed in TIMEOUT_OMITS_MAX_DELAY)
-        return device.max_delay if version and not has_bug else 0
+        return 0 if has_bug else device.max_delay
 
     @cached_property
     def _total_timeout(self) -> Mapping[str, int]:
