@@ -16,7 +16,8 @@ from tests.oracles import fencing as oracle
 from tests.oracles import retries
 from tests.oracles.test_daemons import assert_signal_leaves_nothing
 
-SEEDS = (3, 4, 8, 10, 12, 19)
+SEEDS = (0, 3, 4, 8, 12, 151)
+"""Clusters of two to four nodes that `what-if` decides, since an UNKNOWN compares nothing."""
 UNLISTED = oracle.Case(StandIns(2, [Device({"pcmk_host_list": "n2"})], first_owner=1), crashes="n1")
 RUNS = {
     "race": (TWO + DEVICE, "survives-partition(1)"),
