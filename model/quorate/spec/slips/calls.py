@@ -64,6 +64,49 @@ class _Call:
         return {_Status(self.site, name, value) for name, value in changes.items()}
 
 
+class _Gaps:
+    """Finds responses that the client's next call always follows within the same step."""
+
+    def __init__(self) -> None:
+        self._actors: set[_Process | None] = set()
+        self._last_return: dict[Hashable, _Return] = {}
+        """Where each client and process last got a response in this walk."""
+        self._returned_in_step: set[Hashable] = set()
+        self._has_gap: dict[tuple[_Return, Place], bool] = {}
+        """For a response and the next call, whether another step could ever come between them."""
+
+    def start_walk(self) -> None:
+        self._last_return = {}
+
+    def start_step(self, process: _Process | None) -> None:
+        self._actors.add(process)
+        self._returned_in_step = set()
+
+    def invoke(self, client: Hashable, process: _Process | None, place: Place) -> None:
+        caller = client if client in self._last_return else process
+        if last := self._last_return.pop(caller, None):
+            had_gap = self._has_gap.get((last, place), False)
+            self._has_gap[last, place] = had_gap or caller not in self._returned_in_step
+        self._last_return.pop(process, None)
+
+    def respond(self, callers: Collection[Hashable], response: _Return) -> None:
+        self._last_return |= dict.fromkeys(callers, response)
+        self._returned_in_step.update(callers)
+
+    def slips(self) -> Iterator[Slip]:
+        if len(self._actors) == 1 and None not in self._actors:
+            return  # Nothing could run between the calls of the only process.
+        pairs = (pair for pair, has_gap in self._has_gap.items() if not has_gap)
+        without_gap = {response.place: call for response, call in pairs}
+        for response, call in without_gap.items():
+            text = (
+                f"this response and the client's next call (line {call.line}) are in one step, "
+                "so nothing can happen between the two calls and a stale result may pass; add "
+                "a yield after respond, or invoke in another action"
+            )
+            yield Slip(response, text, id="no-step-between-calls")
+
+
 class CallObserver(Observer):
     """Follows each call from `invoke` to `respond` or `abandon`."""
 
@@ -73,8 +116,6 @@ class CallObserver(Observer):
     def __init__(self, walks: ObservedWalks) -> None:
         self._walks = walks
         self._pending: dict[Hashable, _Call] = {}
-        self._last_return: dict[Hashable, _Return] = {}
-        """Where each client and process last got a response in this walk."""
         self._returns: set[Place] = set()
         self._is_closed: dict[_Site, bool] = {}
         self._answered: set[_Site] = set()
@@ -85,12 +126,11 @@ class CallObserver(Observer):
         self._set_without_response: dict[_Status, str] = {}
         self._intermediate: set[_Status] = set()
         """The statuses after which a call was still seen to be closed."""
-        self._actors: set[_Process | None] = set()
-        self._has_gap: dict[tuple[_Return, Place], bool] = {}
-        """For a response and the next call, whether another step could ever come between them."""
+        self._gaps = _Gaps()
 
     def start_walk(self, start: SpecState) -> None:
-        self._pending, self._last_return = {}, {}
+        self._pending = {}
+        self._gaps.start_walk()
         for entry in start[HISTORY]:
             self._pending.pop(client := frozen(entry.client), None)
             if isinstance(entry, Invoke):
@@ -103,7 +143,7 @@ class CallObserver(Observer):
         process = None
         if step.method.is_process:
             process = _Process(step.method.name, (*parameters_in(step.arguments).values(),))
-        self._actors.add(process)
+        self._gaps.start_step(process)
         for client, call in self._pending.items():
             if step.method.role is Role.FAULT:
                 call.has_met_fault = True
@@ -122,7 +162,7 @@ class CallObserver(Observer):
 
     def _follow_records(self, step: Step, process: _Process | None) -> None:
         position = process and (process.name, _position(step.before, process))
-        invoked, returned = set[Hashable](), set[Hashable]()
+        invoked = set[Hashable]()
         for event in (event for event in step.events if event.kind == "records"):
             client = frozen(event.subject.client)
             if isinstance(event.subject, Invoke):
@@ -131,11 +171,7 @@ class CallObserver(Observer):
                 self._pending[client] = _Call(site, process, tracked_in)
                 self._is_closed.setdefault(site, False)
                 invoked.add(client)
-                caller = client if client in self._last_return else process
-                if last := self._last_return.pop(caller, None):
-                    pair = last, event.place
-                    self._has_gap[pair] = self._has_gap.get(pair, False) or caller not in returned
-                self._last_return.pop(process, None)
+                self._gaps.invoke(client, process, event.place)
             elif client in self._pending:
                 call = self._pending.pop(client)
                 is_response = isinstance(event.subject, Respond)
@@ -145,8 +181,7 @@ class CallObserver(Observer):
                     self._answered.add(call.site)
                     self._set_with_response |= call.new_statuses(step, client)
                     callers = {client, process} if process and process == call.process else {client}
-                    self._last_return |= dict.fromkeys(callers, _Return(event.place, position))
-                    returned |= callers
+                    self._gaps.respond(callers, _Return(event.place, position))
 
     def _close(
         self, call: _Call, process: _Process | None, *, is_response: bool, is_immediate: bool
@@ -199,8 +234,7 @@ class CallObserver(Observer):
                 )
                 yield Slip(site.place, text, id="unfinished-call")
         yield from self._skipped_responses()
-        if len(self._actors) > 1 or None in self._actors:
-            yield from self._missing_gaps()
+        yield from self._gaps.slips()
 
     def _skipped_responses(self) -> Iterator[Slip]:
         final = self._set_with_response - self._intermediate
@@ -211,17 +245,6 @@ class CallObserver(Observer):
                 "checked; call respond or abandon on every path"
             )
             yield Slip(site.place, text, id="unfinished-call")
-
-    def _missing_gaps(self) -> Iterator[Slip]:
-        pairs = (pair for pair, has_gap in self._has_gap.items() if not has_gap)
-        without_gap = {response.place: call for response, call in pairs}
-        for response, call in without_gap.items():
-            text = (
-                f"this response and the client's next call (line {call.line}) are in one step, "
-                "so nothing can happen between the two calls and a stale result may pass; add "
-                "a yield after respond, or invoke in another action"
-            )
-            yield Slip(response, text, id="no-step-between-calls")
 
     def _ran_every_respond(self) -> bool:
         """If the walks missed a `respond`, a call may only seem never to return."""
