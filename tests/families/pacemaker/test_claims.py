@@ -350,6 +350,20 @@ def test_a_second_device_without_the_delay_does_not_count_as_a_random_delay():
     assert "no delay decides the race" in cause(cluster("ab", delayed, DISK, APP), SPLIT)
 
 
+def test_a_random_delay_does_not_decide_a_race_if_the_fencer_can_avoid_it():
+    lines = (f"{PDU} pcmk_delay_max=15", APP)
+    assert "no delay decides the race" in cause(cluster("ab", *lines, DISK), SPLIT)
+    for second in (
+        f"{DISK} pcmk_delay_max=15",
+        f"{DISK} pcmk_delay_base=a:9s",
+        f"{DISK} pcmk_host_list=a",
+        f"{DISK}\nfencing_topology pdu sbd",
+    ):
+        config = cluster("ab", *lines, second)
+        assert not cause(config, SPLIT)
+        assert claim_of(config, SPLIT).provided.is_chance
+
+
 @pytest.mark.parametrize(("delay", "is_decided"), [(30, True), (15, False)])
 def test_a_priority_decides_a_race_only_if_its_delay_is_the_longest(delay, is_decided):
     lines = (f"{PDU} pcmk_delay_max=15", f"{APP} meta priority=1")

@@ -108,6 +108,12 @@ def test_a_random_delay_beyond_the_timeout_depends_on_the_version(tmp_path):
     assert report_on(tmp_path, f"{SUSE_RANDOM}\nproperty dc-version=2.1.5", disk(15)).exit_code == 3
 
 
+def test_another_device_that_times_out_does_not_hide_the_condition_on_the_version(tmp_path):
+    slow = "primitive pdu stonith:fence_apc ip=pdu username=u password=p pcmk_delay_base=900"
+    report = report_on(tmp_path, f"{SUSE_RANDOM}\n{slow} pcmk_host_list=n1", disk(15))
+    assert "Pacemaker is 2.1.6 or newer" in report.conditions
+
+
 def test_a_pair_without_a_fencing_delay_fails(tmp_path):
     (failure,) = report_on(tmp_path, RED_HAT).marked(Mark.FAIL)
     assert failure.results[0].claim.name == "survives-partition(1)"

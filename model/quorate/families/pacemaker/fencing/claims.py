@@ -117,7 +117,7 @@ def with_fencing(config: Config, claim: Claim) -> Claim:
 
 
 def timing_out(fencing: Fencing) -> list[FenceDevice]:
-    """Return the devices that may time out.
+    """Return the devices that may time out, once for each node that this affects.
 
     Claims keep their conditions, because `advise` rejects a longer timeout if it adds a condition.
     """

@@ -1,5 +1,6 @@
 """What proofs about fencing rest on, and settings that vendors' guides advise against."""
 
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
@@ -93,11 +94,12 @@ def on_fencing(config: Config) -> Iterator[Remark]:
             "IP addresses and processes stay active until it is rebooted"
         )
         yield Remark(NoteKind.ASSUMED, fabric[0].place, text, id="fabric-fencing")
-    if not config.version and not timing_out(fencing):
+    if not config.version:
         affected_version, _ = TIMEOUT_OMITS_MAX_DELAY[-1]
-        if slow := timing_out(Fencing(replace(config, version=affected_version))):
+        affected = Fencing(replace(config, version=affected_version))
+        if slow := [*(Counter(timing_out(affected)) - Counter(timing_out(fencing)))]:
             text = (
-                "Pacemaker is 2.1.6 or newer; in older versions, pcmk_delay_max can make "
+                "Pacemaker is 2.1.6 or newer; in some older versions, pcmk_delay_max can make "
                 f"{written(slow[0].name)} time out"
             )
             yield Remark(NoteKind.ASSUMED, slow[0].place, text, id="long-random-delay")

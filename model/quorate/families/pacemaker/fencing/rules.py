@@ -461,12 +461,16 @@ class Fencing:
         """Return the ways that the fencer may try first. Only levels fix their order."""
         return self.ways[target][:1] if self.levels(target) else self.ways[target]
 
+    def _delay_ranges(self, target: str) -> Iterator[tuple[int, int]]:
+        """Yield the shortest and longest delay of each way that the fencer may try first."""
+        for way in self.first_ways(target):
+            least = sum(dict(device.delays).get(target, 0) for device in way)
+            yield least, least + sum(device.random_delay for device in way)
+
     def delay(self, target: str) -> tuple[int, int]:
         """Return the shortest and longest delay before the target is fenced (F8)."""
-        ways = self.first_ways(target)
-        least = [sum(dict(device.delays).get(target, 0) for device in way) for way in ways]
-        more = [sum(device.random_delay for device in way) for way in ways]
-        return min(least, default=0), max(map(int.__add__, least, more), default=0)
+        bounds = [bound for bounds in self._delay_ranges(target) for bound in bounds]
+        return min(bounds, default=0), max(bounds, default=0)
 
     def sooner(self, target: str) -> set[str]:
         """Return the nodes that are fenced before the target, even with priority-fencing-delay."""
@@ -491,10 +495,11 @@ class Fencing:
                 )
             return BY_PRIORITY
         is_fixed = len(config.nodes) == 2 and any(map(self.sooner, config.names))
-        ways = (way for node in config.names for way in self.first_ways(node))
-        if not is_fixed and any(device.random_delay for way in ways for device in way):
-            return BY_CHANCE
-        return ""
+        ranges = [set(self._delay_ranges(node)) for node in config.names]
+        is_random = any(least < most for least, most in set.union(*ranges))
+        # Without levels, the fencer may always choose devices that have the same fixed delay.
+        may_always_tie = any(least == most for least, most in set.intersection(*ranges))
+        return BY_CHANCE if is_random and not (is_fixed or may_always_tie) else ""
 
     @cached_property
     def quorate_after_crash(self) -> frozenset[str]:
