@@ -137,6 +137,24 @@ def test_a_bug_beyond_the_depth_bound_is_found_by_a_shortest_run(run, golden):
     golden(lines(result)[-1])
 
 
+def test_a_bounded_result_says_what_to_try_next(run):
+    endless = f"""class Endless(q.Spec):
+    count: int = 0
+
+    @q.action
+    def up(self) -> None:
+        self.count += 1
+
+    @q.always
+    def is_small(self) -> bool:
+        return self.count < {10**30}
+"""
+    result = run(endless, "--property", "is-small", "--timeout", 4)
+    assert result.returncode == 3
+    assert "HOLDS TO" in result.stdout
+    assert "add a @q.lemma, raise --timeout, or run quorate simulate" in result.stdout
+
+
 def test_an_overflow_refutes_no_errors_and_qualifies_the_other_proofs(run, golden):
     result = run(COUNTER.replace("count < 30", "count < 31").replace("30", "3"))
     golden(lines(result))
