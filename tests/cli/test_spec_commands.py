@@ -172,10 +172,28 @@ def test_a_property_fails_only_if_it_does_in_every_reading(log):
         lines = [step("vote", r="a", yes=True), step("vote", r="b", **yes), step("collect", r="a")]
         lines += [step("decide", commit=True), step("learn", r="a")]
         result = q.replay(TWO_PHASE, log(*lines), name="Hasty")
-        return result.verdict, len(result.notes)
+        return result.verdict, result.exit_code
 
-    assert verdict({"yes": False}) == ("violated", 0)
-    assert verdict({}) == ("allowed", 1)
+    assert verdict({"yes": False}) == ("violated", 1)
+    assert verdict({"yes": True}) == ("allowed", 0)
+    assert verdict({}) == ("unknown", 3)
+
+
+def test_a_log_does_not_pass_if_a_property_cannot_be_checked(log):
+    class Bids(q.Spec):
+        bids: set[int] = set()
+
+        @q.action
+        def bid(self, amount: int) -> None:
+            self.bids.add(amount)
+
+        @q.always
+        def is_positive(self, amount: int) -> bool:
+            return amount > 0 or amount not in self.bids
+
+    result = q.replay(Bids, log(step("bid", amount=-7)))
+    assert (result.verdict, result.steps) == ("unknown", 1)
+    assert "is_positive has more than 200,000 choices" in result.reasons[0]
 
 
 def test_an_unbounded_argument_that_is_left_out_is_undecided(log):

@@ -82,17 +82,17 @@ def replay(
     """Check a program's log against a spec.
 
     Reports the first step that the spec does not allow, or after which a safety property fails
-    under every interpretation of the log.
+    under every interpretation of the log. If only some interpretations fail, the result is unknown.
     """
     read = read_log(Path(log), instance_of(spec, name, sizes, constants), sizes or ())
     search, entries = _Search(read.instance), list(read.entries)
     if not entries[0].is_start:
         entries.insert(0, Entry(entries[0].place, True, None, {}, {}))
     result = search.through(entries)
-    notes = [f"{method.name} has too many arguments to be checked." for method in search.unchecked]
     if read.ignored:
-        notes.append(f"These keys are not checked: {written(', '.join(read.ignored))}.")
-    return replace(result, notes=(*notes, *result.notes))
+        note = f"These keys are not checked: {written(', '.join(read.ignored))}."
+        return replace(result, notes=(note,))
+    return result
 
 
 @dataclass(frozen=True, eq=False)
@@ -151,12 +151,21 @@ class _Search:
                 return Replay(
                     self.instance, "violated", number, sentence, story.run, entry.place, reasons
                 )
-        doubts = sorted({reading.violating[1].name for reading in readings if reading.violating})
-        notes = [f"{name} may have failed; the log leaves out too much to tell." for name in doubts]
-        sentence = f"the spec allows the {number_of(len(entries) - 1, 'step')} of the log."
-        return Replay(
-            self.instance, "allowed", len(entries) - 1, sentence, readings[0].run(), notes=notes
-        )
+        steps, trace = len(entries) - 1, readings[0].run()
+        allows = f"the spec allows the {number_of(steps, 'step')} of the log"
+        if doubts := [*self._doubts(readings)]:
+            sentence = f"{allows}, but a safety property may have failed."
+            return Replay(self.instance, "unknown", steps, sentence, trace, reasons=doubts)
+        return Replay(self.instance, "allowed", steps, f"{allows}.", trace)
+
+    def _doubts(self, readings: Sequence[_Reading]) -> Iterator[str]:
+        for name in sorted({r.violating[1].name for r in readings if r.violating}):
+            yield f"{name} depends on what the log omits; log more arguments or more of the state."
+        for method in self.unchecked:
+            yield (
+                f"{method.name} has more than {MOST_TRIES:,} choices of arguments, so it was not "
+                "checked; use q.Range, or loop over the state inside the property."
+            )
 
     def _distinct(self, readings: Iterable[_Reading]) -> list[_Reading]:
         distinct: dict[Any, _Reading] = {}
