@@ -51,9 +51,12 @@ def test_every_walk_is_a_run_of_plain_calls_and_fails_where_they_do(seed):
     actions = [action(body, f"step{number}") for number, body in enumerate(bodies)]
     result = simulated(*actions, action("return self.x < 2", "low", "", "q.always"), runs=5)
     python = Interpreter(result.last.instance)
+    methods = {method.name: method for method in python.instance.actions}
     for explained in result.runs:
         states = states_of(explained.run)
-        assert all(after in [s.state for s in python.steps(b)] for b, after in pairwise(states))
+        for before, step in zip(states, explained.run.steps, strict=False):
+            # Other calls may raise an error, which a walk sees only if it tries them.
+            assert (step.arguments, step.state) in python.outcomes(methods[step.action], before)
         is_low = [state["x"] < 2 for state in states]
         assert all(is_low[:-1])
         assert is_low[-1] != (explained.violation is not None and explained.violation.name == "low")

@@ -47,4 +47,7 @@ def test_each_moment_is_shown_where_its_caption_stands(name: str) -> None:
         [words] = [n for n in numbers if is_within(n, moment.cutout.now, (wide, high))]
         line = words.lines[0].partition(".")[0].partition(":")[0]
         first, *last = (int(number) for number in re.findall(r"\d+", line) or ["0"])
-        assert first <= step <= (last or [first])[-1]
+        if step == 0:
+            assert words is numbers[0]  # The start may share the panel of the first step.
+        else:
+            assert first <= step <= (last or [first])[-1]

@@ -103,6 +103,7 @@ AT_OWNER = {
     OfGroup.LACKS_USUAL,
     OfGroup.UNUSABLE_PREFERRED,
     OfGroup.NO_FAILBACK,
+    OfGroup.REPLICAS_MEET,
 }
 """What happens where the group is at the end."""
 
@@ -153,6 +154,11 @@ def is_so_there(kind: OfGroup, s: Seen) -> bool:  # noqa: PLR0915 - a table, kin
             return bool(s.of("groups")) or s.free == {s.node}
         case OfGroup.UNUSABLE_PREFERRED | OfGroup.NO_FAILBACK:
             return set(s.of("others")) == set(config.preferred_owners) - s.free
+        case OfGroup.REPLICAS_MEET:
+            (other,) = s.of("others")
+            instances = cluster.groups_named(s.of("groups"))
+            can_move = all(other in g.possible_owners(cluster.node_names) for g in instances)
+            return can_move and len({other, *s.of("groups")} & set(config.hosted_by)) > 1
         case OfGroup.LOST_WRITE:
             (disk,) = s.of("needs")
             return set(things) <= set(s.now["lost"]) and states.get(disk) == "offline"
