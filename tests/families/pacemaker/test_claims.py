@@ -364,6 +364,16 @@ def test_a_random_delay_does_not_decide_a_race_if_the_fencer_can_avoid_it():
         assert claim_of(config, SPLIT).provided.is_chance
 
 
+def test_delays_that_are_certain_to_be_equal_do_not_decide_a_race():
+    capped = f"{PDU} pcmk_delay_base=a:10s pcmk_delay_max=10"
+    second = f"{DISK} pcmk_host_list=b pcmk_delay_base=10"
+    assert "no delay decides the race" in cause(cluster("ab", capped, second, APP), SPLIT)
+    lines = (f"{PDU} pcmk_delay_base=a:10s", f"{APP} meta priority=1")
+    for delay, is_tie in ((5, False), (10, True), (20, False)):
+        config = cluster("ab", *lines, f"property priority-fencing-delay={delay}")
+        assert bool(cause(config, SPLIT)) == is_tie
+
+
 @pytest.mark.parametrize(("delay", "is_decided"), [(30, True), (15, False)])
 def test_a_priority_decides_a_race_only_if_its_delay_is_the_longest(delay, is_decided):
     lines = (f"{PDU} pcmk_delay_max=15", f"{APP} meta priority=1")

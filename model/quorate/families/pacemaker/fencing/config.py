@@ -37,7 +37,8 @@ class FenceDevice:
     """What the fencer knows of the primitive `name`. `hosts` are those of pcmk_host_list and the
     keys of pcmk_host_map as written, even if they are no nodes; None if the fencer asks the agent
     or takes every node (pcmk_host_check). `delays` has pcmk_delay_base plus the agent's own delay,
-    for each node for which that is not 0. `random_delay` is what pcmk_delay_max may add to it."""
+    for each node for which that is not 0. `random_delay` is what pcmk_delay_max may add to the
+    shortest of these delays."""
 
     name: str
     hosts: tuple[str, ...] | None = None
@@ -76,6 +77,14 @@ class FenceDevice:
     written: Mapping[str, str] = field(default_factory=dict, compare=False, repr=False)
     """The text of its parameters pcmk_* and delay, for commands that undo a change."""
     place: Place | None = unstored_place()
+
+    def delay_range(self, target: str) -> tuple[int, int]:
+        """Return the shortest and longest delay for a target. pcmk_delay_max includes the base."""
+        least = dict(self.delays).get(target, 0)
+        most = least + self.random_delay
+        if self.max_delay:
+            most = min(most, self.max_delay + self.own_delay)
+        return least, max(least, most)
 
 
 @dataclass(frozen=True)

@@ -139,7 +139,7 @@ def _of_device(fencing: Fencing, device: FenceDevice, target: str) -> Iterator[D
 def needed_timeout(fencing: Fencing, device: FenceDevice, target: str) -> int:
     """F10: the shortest time-out that the known waits fit into, with a second for the work."""
     config = fencing.config
-    delay = dict(device.delays).get(target, 0) + device.random_delay
+    _, delay = device.delay_range(target)
     # The scheduler adds this delay only in a partition without a majority.
     if config.has_priorities and len(config.nodes) == 2:
         delay += config.priority_fencing_delay

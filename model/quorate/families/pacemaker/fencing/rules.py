@@ -464,8 +464,8 @@ class Fencing:
     def _delay_ranges(self, target: str) -> Iterator[tuple[int, int]]:
         """Yield the shortest and longest delay of each way that the fencer may try first."""
         for way in self.first_ways(target):
-            least = sum(dict(device.delays).get(target, 0) for device in way)
-            yield least, least + sum(device.random_delay for device in way)
+            ranges = [device.delay_range(target) for device in way]
+            yield sum(least for least, _ in ranges), sum(most for _, most in ranges)
 
     def delay(self, target: str) -> tuple[int, int]:
         """Return the shortest and longest delay before the target is fenced (F8)."""
@@ -489,17 +489,29 @@ class Fencing:
         if config.priority_fencing_delay and config.has_priorities:
             least, most = zip(*map(self.delay, config.names), strict=True)
             if config.priority_fencing_delay <= max(most) - min(least):
+                if self._may_always_tie(config.priority_fencing_delay):
+                    return ""
                 return (
                     "the fencing delays happen to be far enough apart; priority-fencing-delay "
                     "does not guarantee this, because it does not exceed the devices' own delays"
                 )
             return BY_PRIORITY
         is_fixed = len(config.nodes) == 2 and any(map(self.sooner, config.names))
-        ranges = [set(self._delay_ranges(node)) for node in config.names]
-        is_random = any(least < most for least, most in set.union(*ranges))
-        # Without levels, the fencer may always choose devices that have the same fixed delay.
-        may_always_tie = any(least == most for least, most in set.intersection(*ranges))
-        return BY_CHANCE if is_random and not (is_fixed or may_always_tie) else ""
+        ranges = (own for node in config.names for own in self._delay_ranges(node))
+        is_random = any(least < most for least, most in ranges)
+        return BY_CHANCE if is_random and not (is_fixed or self._may_always_tie(0)) else ""
+
+    def _may_always_tie(self, priority_delay: int) -> bool:
+        """Whether the fencer may choose equal fixed delays, if one node gets the priority delay."""
+        fixed = {
+            node: {least for least, most in self._delay_ranges(node) if least == most}
+            for node in self.config.names
+        }
+        return any(
+            all(delay + priority_delay in fixed[other] for other in fixed if other != protected)
+            for protected in fixed
+            for delay in fixed[protected]
+        )
 
     @cached_property
     def quorate_after_crash(self) -> frozenset[str]:
