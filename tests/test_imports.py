@@ -121,7 +121,7 @@ def test_only_trusted_modules_construct_a_proof(name, modules):
 INTERPRETER = (
     "spec.choices spec.debugger spec.diagrams.processes spec.indexes spec.instance "
     "spec.interpreter spec.language spec.liveness spec.order spec.processes spec.reading "
-    "spec.sources spec.types spec.values errors text"
+    "spec.siblings spec.sources spec.types spec.values errors text"
 )
 HISTORIES = "spec.history spec.history_summaries spec.libraries spec.linearizability spec.snapshots"
 TRUSTED = {

@@ -30,6 +30,7 @@ from quorate.errors import Ended, InputError, Place, QuorateError
 from quorate.naming import digest
 from quorate.spec.instance import SpecInstance
 from quorate.spec.language import Spec
+from quorate.spec.siblings import importing_from
 from quorate.text import escaped
 
 _NO_CLAIMS = "CLAIMS is empty, so there is nothing to check"
@@ -186,12 +187,12 @@ def _run(file: Path) -> dict[str, Any]:
     name = f"_quorate_file_{digest(str(file.resolve()))}"
     # Since Python 3.15, looking up the source of a module without a loader warns.
     module = module_from_spec(ModuleSpec(name, SourceFileLoader(name, str(file))))
-    module.__file__, source, folder = str(file), b"", str(file.resolve().parent)
+    module.__file__, source = str(file), b""
     sys.modules[module.__name__] = module
-    sys.path.append(folder)
     try:
         source = file.read_bytes()
-        exec(compile(source, str(file), "exec", dont_inherit=True), vars(module))
+        with importing_from(file.resolve().parent):
+            exec(compile(source, str(file), "exec", dont_inherit=True), vars(module))
     except (QuorateError, KeyboardInterrupt, Ended):
         raise
     except BaseException as error:
@@ -200,7 +201,6 @@ def _run(file: Path) -> dict[str, Any]:
         reason = f"the claim file does not run: {what_and_where(error)}"
         raise InputError(reason, str(file)) from error
     finally:
-        sys.path.remove(folder)
         if not specs_in(vars(module)):
             del sys.modules[module.__name__]
     return vars(module)

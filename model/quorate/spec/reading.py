@@ -8,6 +8,7 @@ import sys
 import textwrap
 from collections.abc import Iterator
 from functools import lru_cache
+from pathlib import Path
 from types import CodeType, FunctionType
 from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
@@ -36,6 +37,10 @@ def is_users(owner: Any) -> bool:
     module = owner if isinstance(owner, str) else getattr(owner, "__module__", None) or ""
     package = module.partition(".")[0]
     return package == "__main__" or package not in _LIBRARIES
+
+
+def is_installed_file(file: str | None) -> bool:
+    return not {"site-packages", "dist-packages"}.isdisjoint(Path(file or "").parts)
 
 
 def codes_of(function: FunctionType) -> list[CodeType]:

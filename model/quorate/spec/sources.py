@@ -11,6 +11,7 @@ from typing import Any
 
 from quorate.spec.instance import SpecInstance
 from quorate.spec.reading import class_values, file_text, functions_of, is_users, named_by, parsed
+from quorate.spec.siblings import sibling
 from quorate.spec.types import EnumType, parts, within
 
 
@@ -40,9 +41,7 @@ class Sources:
         for node in parsed(file, file_text(file)).body:
             if isinstance(node, ast.Import | ast.ImportFrom):
                 for name in (getattr(node, "module", "") or alias.name for alias in node.names):
-                    other = getattr(sys.modules.get(name), "__file__", None)
-                    if other and Path(other).resolve().parent == Path(file).resolve().parent:
-                        self._add_module(sys.modules[name])
+                    self._add_module(sibling(Path(file).resolve().parent, name))
 
 
 def _functions(instance: SpecInstance) -> list[FunctionType]:

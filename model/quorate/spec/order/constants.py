@@ -9,7 +9,6 @@ import inspect
 import io
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from pathlib import Path
 from typing import Any
 
 from quorate.errors import Place
@@ -18,6 +17,7 @@ from quorate.spec.order.flow import Flow, name_of
 from quorate.spec.order.hooks import Hooks, is_foreign
 from quorate.spec.order.rewriting import Rewriter, linked
 from quorate.spec.order.runs import OrderError, Orders
+from quorate.spec.reading import is_installed_file
 from quorate.spec.types import copied, exact, frozen, within
 
 _DATA = (int, float, str, bytes, tuple, list, dict, set, frozenset)
@@ -57,7 +57,7 @@ class Constants:
         for statement in self.statements:
             if any(isinstance(self._scope.get(name), _DATA) for name in _changed_by(statement)):
                 for name in sorted(n.id for n in flow.reached([statement]) if type(n) is ast.Name):
-                    if _is_installed(self._scope.get(name)) and not _is_installed_file(file):
+                    if _is_installed(self._scope.get(name)) and not is_installed_file(file):
                         reason = (
                             f"quorate cannot follow {name}, which may depend on the order of a "
                             "set; write out the value of this constant"
@@ -122,12 +122,8 @@ def _is_installed(value: Any) -> bool:
     """Whether a module, a function or an object comes from a package that has no hooks."""
     module = None if inspect.isclass(value) else inspect.getmodule(value)
     return bool(
-        module and is_foreign(module.__name__) and _is_installed_file(vars(module).get("__file__"))
+        module and is_foreign(module.__name__) and is_installed_file(vars(module).get("__file__"))
     )
-
-
-def _is_installed_file(file: str | None) -> bool:
-    return not {"site-packages", "dist-packages"}.isdisjoint(Path(file or "").parts)
 
 
 def _computed_part(value: Any) -> Any:

@@ -1,0 +1,71 @@
+"""A spec gets the current modules of its own folder."""
+
+import sys
+
+import pytest
+
+import quorate
+from tests.cli.running import in_a_process
+
+SPEC = """\
+import quorate as q
+{imports}
+
+class Climb(q.Spec):
+    height: int = 0
+
+    @q.action
+    def climb(self):
+        q.require(self.height < LIMIT)
+        self.height += 1
+
+    @q.always
+    def low(self):
+        return self.height <= 3
+"""
+LAYOUTS = {
+    "module": ("from limits import LIMIT", "limits.py"),
+    "indirect": ("from common import LIMIT", "limits.py"),
+    "package": ("import parts.limits\nLIMIT = parts.limits.LIMIT", "parts/limits.py"),
+}
+
+
+@pytest.fixture(autouse=True)
+def _forget_modules():
+    yield
+    for name in ("limits", "common", "parts", "parts.limits"):
+        sys.modules.pop(name, None)
+
+
+def write(folder, layout, limit):
+    imports, module = LAYOUTS[layout]
+    (folder / module).parent.mkdir(parents=True, exist_ok=True)
+    (folder / module).write_text(f"LIMIT = {limit}\n")
+    (folder / "common.py").write_text("from limits import LIMIT\n")
+    (folder / "spec.py").write_text(SPEC.format(imports=imports))
+    return folder / "spec.py"
+
+
+def exit_code(*files):
+    return quorate.check(*files, limits=quorate.Limits(processes=1)).exit_code
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+@pytest.mark.parametrize("second", ["other", "first/inner"])
+def test_two_folders_keep_their_own_modules(layout, second, tmp_path):
+    safe, unsafe = write(tmp_path / second, layout, 3), write(tmp_path / "first", layout, 5)
+    assert [exit_code(safe), exit_code(unsafe), exit_code(safe)] == [0, 1, 0]
+
+
+def test_an_edited_module_is_read_again(tmp_path):
+    assert exit_code(write(tmp_path, "indirect", 3)) == 0
+    assert exit_code(write(tmp_path, "indirect", 10)) == 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("method", ["spawn", *(["fork"] if sys.platform == "linux" else [])])
+def test_workers_and_the_current_folder_do_not_mix_up_modules(method, tmp_path):
+    files = write(tmp_path, "module", 3), write(tmp_path / "other", "module", 5)
+    run = in_a_process("check", *files, cwd=tmp_path, env={"QUORATE_START_METHOD": method})
+    assert run.returncode == 1
+    assert run.stdout.index("low  PROVED") < run.stdout.index("low  REFUTED")
