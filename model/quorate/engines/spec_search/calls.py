@@ -101,6 +101,7 @@ class Calls:
         keeps_order: bool = False,
         reads_all: bool = False,
         shared: Collection[int] = (),
+        after_call: Callable[[], None] | None = None,
     ) -> None:
         self._orders = watch(instance) if checks_order else None
         if self._orders:
@@ -108,6 +109,7 @@ class Calls:
             self._orders.keeps_order = keeps_order
         self.instance, self.numbering = instance, Numbering(keeps_order=keeps_order)
         self._shared, self._reads_all = set(shared), reads_all
+        self._after_call = after_call
         self._seen, self._alive = set(shared), list[Any]()
         """The ids of what the calls for one leaf have stored, and what keeps these ids in use."""
         self.maker = Maker(self.numbering, instance.members)
@@ -271,6 +273,8 @@ class Calls:
         if is_due:
             self._context.run(self._repeat, call, leaves)
         self.count += 1
+        if self._after_call:
+            self._after_call()
         for field in self._same_everywhere:
             read.pop(field, None)
         path = tuple(read)

@@ -4,22 +4,36 @@ generator, or never returns."""
 import contextlib
 import ctypes
 import dis
+import enum
 import inspect
+import sys
 import threading
 import time
 import traceback
+from collections import deque
 from collections.abc import Callable, Iterator
-from types import ModuleType
+from types import CellType, ModuleType
 from typing import Any
 
 from quorate.engines.spec_search.values import Numbering, Unsupported
 from quorate.errors import InputError, Place
 from quorate.spec.instance import SpecInstance, place_of
-from quorate.spec.reading import class_values, codes_of, functions_of, is_users, named_by
+from quorate.spec.language import Sort
+from quorate.spec.reading import (
+    class_values,
+    codes_of,
+    functions_of,
+    is_installed_file,
+    is_users,
+    named_by,
+)
 from quorate.spec.types import changeable_in
 
 LONGEST_CALL = 3.0
 """CPU seconds."""
+
+_FIRST_CALLS, _ITEMS_PER_CALL = 1000, 1000
+"""After the first calls, a spec with large constants is compared only at intervals."""
 
 _VARYING_MODULES = {"random", "_random", "secrets", "time", "uuid"}
 _VARYING_NAMES = {"datetime": {"now", "utcnow", "today"}, "os": {"urandom", "getpid", "times"}}
@@ -41,6 +55,31 @@ class Globals:
                     raise InputError(reason, place_of(function))
         self._numbering = Numbering()
         self._before = self._contents()
+        self._call_count = 0
+        self._copy_containers()
+
+    def _copy_containers(self) -> None:
+        """Make a shallow copy of each scope, collection and closure cell that a call can reach."""
+        values = [value for _, value in self._values()]
+        classes = [value for value in values if inspect.isclass(value) and _may_hold_state(value)]
+        values += (value for cls in classes for _, value in class_values(cls))
+        owners: list[Any] = [
+            base
+            for cls in (self._instance.spec, *classes)
+            for base in cls.__mro__
+            if is_users(base)
+        ]
+        owners += (
+            value for value in values if inspect.ismodule(value) and is_users(value.__name__)
+        )
+        scopes = {id(function.__globals__): function.__globals__ for function in self._functions}
+        containers: list[Any] = [*scopes.values(), *map(vars, {*owners}), *_containers_in(values)]
+        closures = (function.__closure__ or () for function in self._functions)
+        cells = [cell for closure in closures for cell in closure if cell != CellType()]
+        self._containers = [*containers, *cells]
+        self._copies = [container.copy() for container in containers]
+        self._copies += (CellType(cell.cell_contents) for cell in cells)
+        self._interval = 1 + sum(map(len, containers)) // _ITEMS_PER_CALL
 
     def _values(self) -> Iterator[tuple[str, Any]]:
         yield from class_values(self._instance.spec)
@@ -67,7 +106,23 @@ class Globals:
         except (Unsupported, RecursionError):
             # A logger of the standard library changes, but no spec depends on that.
             own = getattr(value, "__dict__", None) if is_users(type(value)) else None
-            return repr(value), repr(own)
+            return repr(value), repr(own), repr([*_containers_in([value])])
+
+    def after_call(self) -> None:
+        """Notice a change at once, because a later call may undo it.
+
+        A full `check` is too slow for every call, so shallow copies are compared first.
+        """
+        self._call_count += 1
+        if self._call_count % self._interval and self._call_count > _FIRST_CALLS:
+            return
+        try:
+            is_unchanged = self._containers == self._copies
+        except ValueError:  # NumPy's arrays have no truth value.
+            is_unchanged = False
+        if not is_unchanged:
+            self.check()
+            self._copy_containers()
 
     def check(self) -> None:
         """Raises `InputError` if a value outside the spec's state has changed."""
@@ -78,7 +133,30 @@ class Globals:
             if item not in self._before or item not in after
         ):
             reason = f"{name} changes, but is not part of the state; give it a type in the class"
+            if name == "_sequential":
+                reason = "the sequential class changes a class attribute; create it in __init__"
             raise InputError(reason, place_of(self._instance.spec))
+
+
+def _containers_in(values: list[Any]) -> Iterator[Any]:
+    """Yield the collections within the values, including the attributes of the user's objects."""
+    seen = set[int]()
+    for value in values:
+        if id(value) in seen:
+            continue
+        seen.add(id(value))
+        if isinstance(value, dict | list | deque | set):
+            yield value
+        if isinstance(value, dict | list | deque | tuple | set | frozenset):
+            values += value.values() if isinstance(value, dict) else value
+        elif _may_hold_state(type(value)):
+            # The second form has the slots.
+            values += (getattr(value, "__dict__", None), object.__getstate__(value))
+
+
+def _may_hold_state(cls: type) -> bool:
+    file = getattr(sys.modules.get(cls.__module__), "__file__", None)
+    return is_users(cls) and not (issubclass(cls, Sort | enum.Enum) or is_installed_file(file))
 
 
 def _imported_by(function: Any) -> Iterator[tuple[str, ModuleType]]:

@@ -51,6 +51,7 @@ class Setup:
             keeps_order=self._keeps_order,
             reads_all=self._reads_all,
             shared=self._globals.changeable if self._globals else (),
+            after_call=self._globals.after_call if self._globals else None,
         )
 
     @contextmanager
