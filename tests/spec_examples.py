@@ -6,7 +6,7 @@ from pathlib import Path
 
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Interpreter, SpecRun, SpecStep
-from quorate.spec.values import from_json
+from quorate.spec.logged_values import from_json
 
 FOLDER = Path(__file__).resolve().parents[1] / "proofs" / "specs"
 

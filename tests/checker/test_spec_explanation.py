@@ -11,7 +11,8 @@ from quorate.checker.specs.explanation import explain
 from quorate.spec.diagrams.cells import Cell
 from quorate.spec.diagrams.events import events
 from quorate.spec.diagrams.trace import CHANGED_FILL
-from quorate.spec.values import changes, from_json, to_json
+from quorate.spec.logged_values import from_json
+from quorate.spec.values import changes, to_json
 from tests.spec_examples import played, spec
 
 

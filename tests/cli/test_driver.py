@@ -249,3 +249,4 @@ def test_a_breakpoint_stops_simulate_and_check_points_there(spec, call):
     run = quorate("check", "spec.py")
     assert run.returncode == 3
     assert "spec.py:12: a search cannot stop at a breakpoint" in " ".join(run.stdout.split())
+    assert "Warning" not in run.stdout

@@ -112,6 +112,29 @@ def test_a_deadlock_fails_a_simulation_outside_the_declared_ends(runs, goal, vio
     assert ("No action other than a fault is possible" in summary(result)) == bool(violated)
 
 
+@pytest.mark.parametrize("runs", [1, 5], ids=["plain", "cached"])
+def test_a_deadlock_is_found_in_the_last_state_of_a_run(runs):
+    climb = action("q.require(self.x < 3)\nself.x += 1", "climb", "")
+    end = action("return self.x == 5", "done", "", "q.end")
+    assert simulated(climb, end, runs=runs, steps=3).violation.name == "no-deadlock"
+    assert simulated(climb, end, runs=runs, steps=2).violation is None
+
+
+def test_deadlocks_are_checked_if_an_int_is_an_index():
+    drop = action("q.require(0 <= i < len(self.line))\ndel self.line[i]", "drop", "i: int")
+    result = simulated(drop, action("return not self.line", "done", "", "q.end"), runs=2)
+    assert result.to_json()["not_checked"] == []
+
+
+def test_a_simulation_names_a_property_whose_arguments_are_sampled():
+    wide = action(
+        "return self.x < 50 or a < 0", "wide", "a: Annotated[int, q.Range(0, 9999)]", "q.always"
+    )
+    result = simulated(CLIMB, wide, LOW, steps=2)
+    assert result.to_json()["sampled"] == ["wide"]
+    assert "but only some arguments of wide were tried." in summary(result).splitlines()[-1]
+
+
 def test_a_simulation_names_what_it_does_not_check():
     result = simulated(
         action("q.require(amount == 10**6 + self.x)\nself.x += 1", "pay", "amount: int"),

@@ -10,6 +10,7 @@ import pytest
 import quorate as q
 from quorate.spec.history_summaries import Summaries
 from quorate.spec.instance import SpecInstance
+from tests.cli.running import quorate
 from tests.spec_examples import FOLDER
 
 
@@ -120,3 +121,19 @@ def test_abd_needs_its_write_back(golden):
     assert result.place.source.endswith("abd.py")
     assert "is the wrong result" in result.run.picture()
     golden(result.run.text)
+
+
+def test_a_misuse_of_the_history_is_reported_at_the_line_of_the_spec(tmp_path):
+    spec = tmp_path / "spec.py"
+    spec.write_text(
+        "import quorate as q\n"
+        "class Register:\n"
+        "    def get(self): return 0\n"
+        "class Store(q.History, sequential=Register):\n"
+        "    @q.action\n"
+        "    def read(self):\n"
+        "        self.respond('client', 0)\n"
+    )
+    output = quorate("check", spec, "--jobs", 1).stdout
+    assert "spec.py:7: self.respond('client', 0)" in output
+    assert "can never happen" not in output

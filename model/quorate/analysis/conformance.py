@@ -21,10 +21,11 @@ from quorate.spec.debugger import Debugger
 from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
 from quorate.spec.interpreter import Arguments, SpecRun, SpecState, SpecStep
 from quorate.spec.language import Disabled, Role
+from quorate.spec.logged_values import from_json
 from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.sampling import Sampler
 from quorate.spec.types import Type, copied
-from quorate.spec.values import call, from_json, has_picks, mismatches, named_json
+from quorate.spec.values import call, has_picks, mismatches, named_json
 from quorate.text import enumerated
 
 Driver: TypeAlias = Callable[[dict[str, Any]], Any]

@@ -10,7 +10,7 @@ from random import Random
 from typing import Any
 
 from quorate.analysis.conformance import Departure, Observed, Pair, machine_of
-from quorate.analysis.simulate import count_table
+from quorate.analysis.simulate import count_table, not_a_proof
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of
 from quorate.checker.specs.explanation import SpecExplanation, explain_run, subject_of
 from quorate.checker.specs.logs import json_line, read_reply
@@ -19,7 +19,7 @@ from quorate.spec.choices import parameters_in
 from quorate.spec.debugger import Violation
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments, SpecError, SpecRun, SpecState, SpecStep
-from quorate.spec.types import BoolType
+from quorate.spec.types import BoolType, is_same
 from quorate.spec.values import call, mismatches, natural, place
 from quorate.text import enumerated, escaped, number_of, written
 from quorate.workers.processes import exit_in_words
@@ -128,7 +128,7 @@ class ProgramTest:
         if not self.coverage.has_change:
             return "UNKNOWN: no step changed a value that the driver reports; report more state."
         extent = f"{number_of(len(self.runs), 'run')} with {number_of(steps, 'step')}"
-        return f"The program follows the spec in {extent}. This is not a proof."
+        return f"The program follows the spec in {extent}{not_a_proof(self.instance)}"
 
     def to_json(self) -> dict[str, Any]:
         last = self.last
@@ -203,7 +203,7 @@ class _ProgramPair(Pair):
         idle = None
         for action, parameters in calls:
             for arguments, after in self.sampler.outcomes(action, self.state, parameters):
-                if takes_any or after != self.state:
+                if takes_any or not is_same(after, self.state):
                     self.take(action, arguments)
                     return
                 idle = idle or (action, arguments)
@@ -347,7 +347,7 @@ class _Session:
             for step in steps:
                 action = actions[step.action]
                 outcomes = pair.debugger.outcomes(action, pair.state, parameters_in(step.arguments))
-                arguments = next((own for own, _ in outcomes if own == step.arguments), None)
+                arguments = next((own for own, _ in outcomes if is_same(own, step.arguments)), None)
                 if arguments is not None and not pair.has_ended:
                     pair.take(action, arguments)
         return pair

@@ -20,7 +20,7 @@ from quorate.spec.language import LIVENESS, Role
 from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.reading import codes_of, functions_of
 from quorate.spec.sampling import MOST_LISTED, Sampler, is_listed
-from quorate.spec.types import UnsupportedType
+from quorate.spec.types import UnsupportedType, is_same
 from quorate.spec.weights import Weights
 
 _DEBUGGING = ("breakpoint", "set_trace", "print")
@@ -56,9 +56,15 @@ def sometimes_of(instance: SpecInstance) -> list[Method]:
 def unchecked_properties(instance: SpecInstance) -> list[str]:
     """Name the properties that `check` decides and a random run does not."""
     names = [method.name.replace("_", "-") for method in instance.with_role(*LIVENESS, Role.LEMMA)]
-    if instance.with_role(Role.END) and not _checks_deadlocks(instance):
+    if instance.with_role(Role.END) and not _checks_deadlocks(PythonModel(instance).instance):
         names.append(NO_DEADLOCK)
     return names
+
+
+def sampled_properties(instance: SpecInstance) -> list[str]:
+    """Name the properties with so many choices of arguments that a run tries only some of them."""
+    methods = (*instance.with_role(*SAFETY), *sometimes_of(instance))
+    return [m.name.replace("_", "-") for m in methods if not is_listed(m, instance.members)]
 
 
 def _checks_deadlocks(instance: SpecInstance) -> bool:
@@ -205,11 +211,12 @@ def _plain_run(model: PythonModel, sampler: Sampler, length: int, order: _Order)
     while not violation and len(steps) < length and sampler.is_within_constraints(state):
         step, violation = _plain_step(sampler, state, order, shown)
         if step is None:
-            violation = violation or _deadlock(model.instance, state)
             break
         steps.append(step)
         state = step.state
         violation = violation or _note_sometimes(counter, state, shown)
+    if not violation and sampler.is_within_constraints(state):
+        violation = _deadlock(model.instance, state)
     outcome = SpecRun(initial, tuple(steps)), violation
     return RandomRun([step.action for step in steps], shown, lambda: outcome, bool(violation))
 
@@ -226,7 +233,7 @@ def _plain_step(
                 return None, Violation(action, arguments, after)
             shown.add(action.name)
             violation = sampler.unsafe([state, after])
-            if violation or after != state:
+            if violation or not is_same(after, state):
                 return SpecStep(action.name, arguments, after), violation
     return None, None
 

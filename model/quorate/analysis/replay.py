@@ -17,10 +17,11 @@ from quorate.spec.debugger import SAFETY, Debugger, Violation, assignments
 from quorate.spec.instance import MISSING, Attribute, Method, SpecInstance, place_of
 from quorate.spec.interpreter import Arguments, SpecError, SpecRun, SpecState, SpecStep, key
 from quorate.spec.language import Role
+from quorate.spec.logged_values import Guess
 from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.processes import LOCALS
 from quorate.spec.sampling import count
-from quorate.spec.types import values_of
+from quorate.spec.types import Type, exact, has_type, values_of, within
 from quorate.spec.values import call, has_picks, mismatches
 from quorate.text import enumerated, escaped, number_of, written
 
@@ -217,7 +218,7 @@ class _Search:
         """Yield the initial states, taking the values of the `fixed` attributes from the log."""
         instance, inits = self.instance, self.instance.with_role(Role.INIT)
         free = [a for a in instance.attributes if a.start is MISSING]
-        given = {a.name: entry.state[a.name,] for a in free if a in fixed}
+        given = {a.name: _as_read(entry.state[a.name,]) for a in free if a in fixed}
         types = [a.type for a in free if a.name not in given]
         types += [type_ for method in inits for _, type_ in method.parameters]
         if count(types, instance.members) > MOST_TRIES:
@@ -245,7 +246,8 @@ class _Search:
         given, members = entry.arguments, self.instance.members
         for action in self._actions(entry):
             columns = (
-                [given[p]] if p in given else values_of(t, members) for p, t in action.parameters
+                self._meanings(given[p], t, state) if p in given else values_of(t, members)
+                for p, t in action.parameters
             )
             for row in itertools.product(*columns):
                 arguments = dict(zip(dict(action.parameters), row, strict=True))
@@ -253,6 +255,13 @@ class _Search:
                 if not outcomes:
                     yield action, arguments, None
                 yield from ((action, *own) for own in outcomes if has_picks(own[0], given))
+
+    def _meanings(self, argument: Any, type_: Type, state: SpecState) -> list[Any]:
+        """Return what a logged argument may mean. A guess is usually a message in the state."""
+        values = within([*state.values()]) if isinstance(argument, Guess) else ()
+        members = self.instance.members
+        meant = {exact(v): v for v in values if has_type(v, type_, members) and argument == v}
+        return [*meant.values()] or [_as_read(argument)]
 
     def _why(self, readings: Sequence[_Reading], entry: Entry) -> list[str]:
         """The reasons, those first that come nearest to what the log says."""
@@ -289,6 +298,10 @@ class _Search:
         if entry.is_start:
             return reasons[:MOST_REASONS] or ["@q.init allows no initial state."]
         return reasons[:MOST_REASONS] or ["The action cannot make these picks."]
+
+
+def _as_read(value: Any) -> Any:
+    return value.value if isinstance(value, Guess) else value
 
 
 def _differences(entry: Entry, state: SpecState) -> list[str]:

@@ -8,7 +8,13 @@ from itertools import islice, starmap
 from random import Random
 from typing import Any
 
-from quorate.analysis.random_runs import RandomRun, RandomRuns, sometimes_of, unchecked_properties
+from quorate.analysis.random_runs import (
+    RandomRun,
+    RandomRuns,
+    sampled_properties,
+    sometimes_of,
+    unchecked_properties,
+)
 from quorate.analysis.spec_input import Sizes, SpecSource, instance_of, is_compiled
 from quorate.checker.notes import Note
 from quorate.checker.specs.explanation import SpecExplanation, explain_run, subject_of
@@ -21,7 +27,7 @@ from quorate.spec.diagrams.state_graph import state_graph_picture
 from quorate.spec.instance import SpecInstance, place_of
 from quorate.spec.interpreter import SpecError, SpecState, SpecStep
 from quorate.spec.language import Role
-from quorate.text import escaped, number_of
+from quorate.text import enumerated, escaped, number_of
 
 MOST_COUNTED, MOST_DRAWN = 100_000, 300
 _LONG = 1000
@@ -109,7 +115,7 @@ class Simulation:
         else:
             yield from (f"Warning: {note.place}: {escaped(note.text)}" for note in self.warnings)
             runs, steps = number_of(self._count, "run"), number_of(self._steps.total(), "step")
-            yield f"No safety property fails in {runs} with {steps}. This is not a proof."
+            yield f"No safety property fails in {runs} with {steps}{not_a_proof(self._instance)}"
 
     def _coverage(self) -> Iterator[str]:
         yield from count_table("Steps of each action", self.actions)
@@ -133,9 +139,17 @@ class Simulation:
             "actions": self.actions,
             "sometimes": self.sometimes,
             "not_checked": unchecked_properties(self._instance),
+            "sampled": sampled_properties(self._instance),
             "warnings": [f"{note.place}: {note.text}" for note in self.warnings],
             "runs": [run.data() for run in self.each_run()],
         }
+
+
+def not_a_proof(instance: SpecInstance) -> str:
+    """Return the end of the sentence which says that random runs have passed."""
+    names = sampled_properties(instance)
+    doubt = f", but only some arguments of {enumerated(names)} were tried" if names else ""
+    return f"{doubt}. This is not a proof."
 
 
 def count_table(heading: str, counts: Mapping[str, int]) -> Iterator[str]:

@@ -2,18 +2,20 @@
 
 import contextlib
 import itertools
+import linecache
 import traceback
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
 from quorate.errors import Place
-from quorate.spec import choices, language, processes
+from quorate.spec import processes
 from quorate.spec.choices import call_with_picks, every_pick
 from quorate.spec.diagrams.processes import described
 from quorate.spec.instance import Method
 from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState
 from quorate.spec.language import AtCapacity, Disabled, Role
+from quorate.spec.reading import is_users
 from quorate.spec.types import UnsupportedType, copied
 from quorate.spec.values import ordered, place, shown
 
@@ -193,10 +195,12 @@ def assignments(values: dict[tuple[Any, ...], Any]) -> Iterator[str]:
 
 
 def raised_at(error: SpecError) -> Place | None:
-    """The line of the spec that raised an exception."""
-    if error.__cause__ is None:
-        return None
-    frames = traceback.extract_tb(error.__cause__.__traceback__)
-    own = (language.__file__, choices.__file__, *processes.__path__)
-    frame = [frame for frame in frames if not frame.filename.startswith(own)][-1]
-    return Place(frame.filename, frame.lineno, frame.line or "").relative()
+    """Return the line of the spec that raised an exception, or called the library that did."""
+    trace = error.__cause__.__traceback__ if error.__cause__ else None
+    for frame, number in reversed([*traceback.walk_tb(trace)]):
+        file = frame.f_code.co_filename
+        # A dataclass's generated methods belong to the user's module, but have no source.
+        source = linecache.getline(file, number).strip()
+        if source and is_users(frame.f_globals.get("__name__", "")):
+            return Place(file, number, source).relative()
+    return None

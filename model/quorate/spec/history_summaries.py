@@ -20,7 +20,7 @@ from quorate.spec.order.runs import Run
 from quorate.spec.reading import codes_of
 from quorate.spec.snapshots import snapshot
 from quorate.spec.sources import Sources
-from quorate.spec.types import exact, frozen, within
+from quorate.spec.types import exact, frozen, is_same, within
 
 _MOST_CONFIGURATIONS = 2000
 _READING_ANY_ATTRIBUTE = {"vars", "__dict__", "__getattribute__", "getattr", "attrgetter"}
@@ -165,7 +165,7 @@ class Summaries:
                 method = self._calls[open_calls.pop(client)].method
                 returns |= is_compared(self._sequential, method)
                 for result, rest in _without(client, before.configurations):
-                    if result is not None and self._results[result] == returned:
+                    if result is not None and is_same(self._results[result], returned):
                         kept.add(rest)
             case Abandon():
                 call = open_calls.pop(client)

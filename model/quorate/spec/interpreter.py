@@ -30,7 +30,6 @@ from quorate.spec.types import (
     changeable_in,
     copied,
     exact,
-    frozen,
     has_type,
     values_of,
     within,
@@ -81,8 +80,8 @@ class SpecRun:
 
 
 def key(state: SpecState) -> tuple[Any, ...]:
-    """A hashable key that is equal for equal states of one instance."""
-    return tuple(map(frozen, state.values()))
+    """A hashable key that is equal for identical states of one instance."""
+    return tuple(map(exact, state.values()))
 
 
 def _is_debugger_exit(error: BaseException) -> bool:

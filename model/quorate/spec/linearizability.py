@@ -7,7 +7,7 @@ from typing import Any, TypeAlias
 from quorate.spec.language import Disabled
 from quorate.spec.reading import class_values
 from quorate.spec.snapshots import snapshot
-from quorate.spec.types import copied, is_changeable
+from quorate.spec.types import copied, is_changeable, is_same
 
 _FEW_OPERATIONS = 8
 """With so few operations, trying every order is cheaper than recognising equivalent ones."""
@@ -86,7 +86,7 @@ def _is_legal(sequential: type, order: Sequence[Operation]) -> bool:
         _, result = replayed(sequential, [operation.call for operation in order])
     except Disabled:
         return False
-    return order[-1].end is None or bool(result == order[-1].result)
+    return order[-1].end is None or is_same(result, order[-1].result)
 
 
 def replayed(sequential: type, calls: Sequence[Invoke]) -> tuple[Any, Any]:

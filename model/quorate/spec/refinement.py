@@ -9,7 +9,7 @@ from quorate.spec.choices import every_pick
 from quorate.spec.instance import MISSING, Method, SpecInstance
 from quorate.spec.interpreter import RUNNING, Interpreter, SpecError, SpecState
 from quorate.spec.language import MEMBERS, Disabled, Mark, Role, Spec
-from quorate.spec.types import Members, copied, has_type
+from quorate.spec.types import Members, copied, has_type, is_same
 from quorate.spec.values import shown
 
 _Mapping = TypeVar("_Mapping", bound=Callable[[Any], Mapping[str, Any]])
@@ -96,7 +96,7 @@ def refines(abstract: Any) -> Callable[[_Mapping], _Mapping]:
             return not is_start or _text(mapped(spec)) in _starts(_abstract(abstract, own))
 
         def stutters(spec: Any, after: Any) -> bool:
-            return mapped(spec) == mapped(after)
+            return is_same(mapped(spec), mapped(after))
 
         name = abstract.__name__
         steps.__doc__ = f"each step is a step of {name}, or leaves its state unchanged"
@@ -140,12 +140,13 @@ def _starts(instance: SpecInstance) -> frozenset[str]:
 
 
 def _is_step(instance: SpecInstance, before: SpecState, after: SpecState) -> bool:
-    if before == after:
+    if is_same(before, after):
         return True
     python = _Inner(instance)
     if not all(has_type(after[a.name], a.type, python.members) for a in instance.attributes):
         return False
-    return any(after in python.tries(action, before) for action in instance.actions)
+    outcomes = (own for action in instance.actions for own in python.tries(action, before))
+    return any(is_same(after, outcome) for outcome in outcomes)
 
 
 def forget_starts() -> None:

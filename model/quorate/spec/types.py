@@ -8,7 +8,7 @@ import itertools
 import types
 import typing
 from collections import OrderedDict, deque
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Annotated, Any, Literal, TypeAlias, TypeVar, assert_never
@@ -435,6 +435,35 @@ def exact(value: Any, *, keeps_order: bool = False) -> Hashable:
     if dataclasses.is_dataclass(value):
         value = [getattr(value, field.name) for field in dataclasses.fields(value)]
     return cls, tuple(map(inner, value)) if isinstance(value, list | tuple | deque) else value
+
+
+def is_same(first: Any, second: Any) -> bool:
+    """Whether two values are equal, and do not differ as `Commit(1)` and `Abort(1)` do.
+
+    Python finds such named tuples equal. Their classes are compared by name, because a driver has
+    its own copies of a spec's classes.
+    """
+    return bool(first == second) and _has_same_names(first, second)
+
+
+def _has_same_names(first: Any, second: Any) -> bool:
+    if first is second or type(first) in (bool, int, str):
+        return True
+    both = first, second
+    if len({type(own).__name__ for own in both if hasattr(own, "_fields")}) > 1:
+        return False
+    pairs: Iterable[tuple[Any, Any]] = ()
+    if all(isinstance(own, list | deque | tuple) for own in both):
+        pairs = zip(first, second, strict=False)
+    elif all(isinstance(own, set | frozenset) for own in both):
+        partners = {item: item for item in second}
+        pairs = ((item, partners.get(item)) for item in first)
+    elif all(isinstance(own, dict) for own in both):
+        entries = {entry[0]: entry for entry in second.items()}
+        pairs = ((entry, entries.get(entry[0])) for entry in first.items())
+    elif dataclasses.is_dataclass(first) and type(first) is type(second):
+        pairs = ((getattr(first, n), getattr(second, n)) for n in field_names(type(first)))
+    return all(itertools.starmap(_has_same_names, pairs))
 
 
 def is_changeable(cls: Any) -> bool:

@@ -1,25 +1,20 @@
 """The values of a spec as text, as plain JSON and in the Informal Trace Format (ITF)."""
 
-import contextlib
 import dataclasses
 import enum
 import re
-from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections import OrderedDict, deque
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from fractions import Fraction
-from functools import partial
-from typing import Any, TypeAlias, assert_never
+from typing import Any
 
 from quorate.spec.choices import parameters_in, picks_in
 from quorate.spec.instance import SpecInstance
 from quorate.spec.interpreter import Arguments, SpecRun, SpecState
 from quorate.spec.language import Sort
 from quorate.spec.types import (
-    BoolType,
     DictType,
-    EnumType,
-    IntType,
     ListType,
     NoneType,
     OtherType,
@@ -30,6 +25,7 @@ from quorate.spec.types import (
     Type,
     UnionType,
     has_type,
+    is_same,
 )
 from quorate.text import escaped
 
@@ -58,6 +54,10 @@ def ordered(values: Iterable[Any]) -> list[Any]:
     return sorted(values, key=lambda value: natural(shown(value)))
 
 
+def _keys(value: dict[Any, Any]) -> list[Any]:
+    return [*value] if isinstance(value, OrderedDict) else ordered(value)
+
+
 def shown(value: Any) -> str:
     """Formats the value as in Python, showing members by their names."""
     match value:
@@ -66,11 +66,11 @@ def shown(value: Any) -> str:
         case set() | frozenset():
             return f"{{{', '.join(map(shown, ordered(value)))}}}"
         case dict():
-            return f"{{{', '.join(f'{shown(k)}: {shown(value[k])}' for k in ordered(value))}}}"
+            return f"{{{', '.join(f'{shown(k)}: {shown(value[k])}' for k in _keys(value))}}}"
         case list() | deque():
             return f"[{', '.join(map(shown, value))}]"
         case tuple() if not is_record(value):
-            return f"({', '.join(map(shown, value))})"
+            return f"({', '.join(map(shown, value))}{',' if len(value) == 1 else ''})"
     return call(type(value).__name__, fields(value)) if is_record(value) else escaped(repr(value))
 
 
@@ -108,9 +108,9 @@ def changes(before: SpecState, after: SpecState) -> list[Change]:
 
 
 def _changes(path: tuple[Any, ...], old: Any, new: Any) -> Iterator[Change]:
-    if old == new:
+    if is_same(old, new):
         return
-    if isinstance(old, dict) and isinstance(new, dict):
+    if isinstance(old, dict) and isinstance(new, dict) and _differ_by_key(old, new):
         for key in ordered(old | new):
             inner = (*path, key)
             if key not in new:
@@ -119,7 +119,7 @@ def _changes(path: tuple[Any, ...], old: Any, new: Any) -> Iterator[Change]:
                 yield Change(inner, f"{place(inner)} = {shown(new[key])}")
             else:
                 yield from _changes(inner, old[key], new[key])
-    elif isinstance(old, set | frozenset) and isinstance(new, set | frozenset):
+    elif isinstance(old, set | frozenset) and isinstance(new, set | frozenset) and old != new:
         if gone := old - new:
             yield Change(path, f"{place(path)} -= {shown(gone)}", removed=tuple(ordered(gone)))
         if come := new - old:
@@ -128,15 +128,22 @@ def _changes(path: tuple[Any, ...], old: Any, new: Any) -> Iterator[Change]:
         yield Change(path, f"{place(path)}: {shown(old)} -> {shown(new)}")
 
 
+def _differ_by_key(first: dict[Any, Any], second: dict[Any, Any]) -> bool:
+    """Whether some entry differs, and not only the order or the class of the keys."""
+    return first.keys() != second.keys() or not all(is_same(first[k], second[k]) for k in first)
+
+
 def mismatches(observed: Mapping[tuple[Any, ...], Any], state: SpecState, who: str) -> list[str]:
     """Where values, by their paths, differ from the state; of dicts only the keys that differ."""
     absent = object()
 
     def compared(path: tuple[Any, ...], seen: Any, expected: Any) -> Iterator[str]:
-        if isinstance(seen, dict) and isinstance(expected, dict):
+        if is_same(seen, expected):
+            return
+        if isinstance(seen, dict) and isinstance(expected, dict) and _differ_by_key(seen, expected):
             for key in ordered(expected | seen):
                 yield from compared((*path, key), seen.get(key, absent), expected.get(key, absent))
-        elif seen != expected:
+        else:
             theirs, ours = ("absent" if v is absent else shown(v) for v in (seen, expected))
             yield f"{place(path)} is {theirs} in {who} but {ours} in the spec"
 
@@ -162,7 +169,7 @@ def to_json(value: Any) -> Any:
         case Fraction():
             return str(value)
         case dict():
-            pairs = [[to_json(key), to_json(value[key])] for key in ordered(value)]
+            pairs = [[to_json(key), to_json(value[key])] for key in _keys(value)]
             return dict(pairs) if all(isinstance(key, str) for key, _ in pairs) else pairs
         case bytes():
             return value.decode("latin-1")
@@ -207,7 +214,7 @@ def _itf(instance: SpecInstance, value: Any, type_: Type) -> Any:
     match type_:
         case UnionType(options):
             option = next(o for o in options if has_type(value, o, instance.members))
-            return _variant(_tag(option, options), _itf(instance, value, option))
+            return _variant(variant_tag(option, options), _itf(instance, value, option))
         case ListType(item=item) | OtherType(arguments=(item,)) if isinstance(
             value, list | deque | tuple
         ):
@@ -230,7 +237,8 @@ def _untyped_itf(value: Any) -> Any:
     return {"#bigint": str(value)} if type(value) is int else to_json(value)
 
 
-def _tag(option: Type, options: tuple[Type, ...]) -> str:
+def variant_tag(option: Type, options: tuple[Type, ...]) -> str:
+    """Return the tag that ITF gives to this option of a union."""
     match option:
         case NoneType():
             return "None"
@@ -239,130 +247,3 @@ def _tag(option: Type, options: tuple[Type, ...]) -> str:
         case RecordType(named) | SortType(named):
             return named.__name__
     return f"Option{options.index(option) + 1}"
-
-
-MemberNamed: TypeAlias = Callable[[type[Sort], str], Any]
-
-
-def from_json(data: Any, type_: Type, member: MemberNamed, *, strict: bool = False) -> Any:
-    """Reads what `to_json` and `to_itf` write. A record may leave out its name if its fields tell
-    it. Raises `ValueError`, whose text says what was expected. If `strict`, the list for a set or
-    dict must not repeat a key."""
-    try:
-        return _read(data, type_, member, strict=strict)
-    except (KeyError, TypeError):
-        raise ValueError(f"expected {described(type_)}") from None
-
-
-def _read(data: Any, type_: Type, member: MemberNamed, *, strict: bool) -> Any:
-    read = partial(from_json, member=member, strict=strict)
-
-    def distinct(collection: Any) -> Any:
-        if strict and len(collection) < len(data):
-            raise ValueError("expected no repeated members or keys")
-        return collection
-
-    match data, type_:
-        case ({"#set": inner}, SetType()) | ({"#tup": inner}, TupleType()):
-            data = inner
-        case {"#map": inner}, DictType():
-            data = inner
-        case {"#tup": []}, NoneType() | EnumType():
-            data = None
-        case {"#bigint": str(digits)}, _ if re.fullmatch(r"-?[0-9]{1,4000}", digits):
-            data = int(digits)
-    match type_, data:
-        case (BoolType(), bool()) | (NoneType(), None):
-            return data
-        case IntType(), _ if has_type(data, type_, {}):
-            return data
-        case EnumType(values), _:
-            for value in values:
-                forms = [to_json(value)]
-                if isinstance(value, enum.Enum):
-                    forms.append(value.value)
-                if any(type(data) is type(form) and data == form for form in forms):
-                    return value
-        case SortType(sort), str() | int() if not isinstance(data, bool):
-            return member(sort, str(data))
-        case OtherType(cls, fields=()), str() | int() | float() if cls in (type(data), None):
-            return data
-        case OtherType(cls, arguments=(item,)), list() if cls is tuple:
-            return tuple(read(value, item) for value in data)
-        case ListType(cls, item, longest), list() if longest is None or len(data) <= longest:
-            return cls(read(value, item) for value in data)
-        case RecordType(record, types) | OtherType(record, fields=(_, *_) as types), dict():
-            if data.keys() == {record.__name__} != dict(types).keys():
-                data = data[record.__name__]
-            if isinstance(data, dict) and data.keys() == dict(types).keys():
-                return record(**{n: read(data[n], field) for n, field in types})
-        case TupleType(items), list() if len(data) == len(items):
-            return tuple(read(*pair) for pair in zip(data, items, strict=True))
-        case SetType(item, frozen), list():
-            return distinct((frozenset if frozen else set)(read(v, item) for v in data))
-        case DictType(key, item), dict():
-            return {key_of(k, key, member): read(v, item) for k, v in data.items()}
-        case DictType(key, item), list():
-            return distinct(dict(read(pair, TupleType((key, item))) for pair in data))
-        case UnionType(options), _:
-            return _read_union(data, options, read)
-    raise TypeError
-
-
-def _read_union(data: Any, options: tuple[Type, ...], read: Callable[[Any, Type], Any]) -> Any:
-    if isinstance(data, dict) and data.keys() == {"tag", "value"}:
-        for option in options:
-            if _tag(option, options) == data["tag"]:
-                return read(data["value"], option)
-    readings: list[Any] = []
-    # Any name can be a member, so sorts are tried only if nothing else fits.
-    for option in sorted(options, key=lambda option: isinstance(option, SortType)):
-        if not (readings and isinstance(option, SortType)):
-            with contextlib.suppress(ValueError):
-                readings.append(read(data, option))
-    if not readings:
-        raise TypeError
-    if len(readings) > 1 and is_record(readings[0]):
-        name = type(readings[0]).__name__
-        raise ValueError(f'several records have these fields; name one, as in {{"{name}": ...}}')
-    return readings[0]
-
-
-def key_of(text: str, type_: Type, member: MemberNamed) -> Any:
-    """The keys of a JSON object are strings, also where they mean something else."""
-    try:
-        return from_json(text, type_, member)
-    except ValueError:
-        meant = {"true": True, "false": False, "null": None}.get(text, {"#bigint": text})
-        return from_json(meant, type_, member)
-
-
-def described(type_: Type) -> str:
-    """What a value of the type looks like in JSON."""
-    match type_:
-        case BoolType():
-            return "true or false"
-        case NoneType():
-            return "null"
-        case IntType(low, high):
-            return "an integer" if low is None else f"an integer from {low} to {high}"
-        case EnumType(values):
-            return f"one of {', '.join(shown(to_json(value)) for value in values)}"
-        case SortType(sort):
-            return f"the name of a member of {sort.__name__}"
-        case RecordType(record, types):
-            return f"{record.__name__} with the keys {', '.join(dict(types))}"
-        case TupleType(items):
-            return f"a list of {len(items)} items"
-        case UnionType(options):
-            return ", or ".join(map(described, options))
-        case ListType(longest=int(longest)):
-            return f"a list of up to {longest} items"
-        case SetType() | ListType():
-            return "a list"
-        case OtherType(cls):
-            return f"a {getattr(cls, '__name__', 'value')}"
-        case DictType():
-            return "an object or a list of pairs"
-        case _:
-            assert_never(type_)

@@ -5,7 +5,6 @@ import json
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -17,17 +16,10 @@ from quorate.spec.history import HISTORY_TYPE
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments, SpecRun, SpecState, SpecStep
 from quorate.spec.language import Each, Sort
+from quorate.spec.logged_values import Guess, MemberNamed, from_json, key_of, needs_guess
 from quorate.spec.processes import LOCALS
 from quorate.spec.types import DictType, SortType, Type
-from quorate.spec.values import (
-    ACTION,
-    PICKS,
-    MemberNamed,
-    from_json,
-    key_of,
-    named_json,
-    natural,
-)
+from quorate.spec.values import ACTION, PICKS, named_json, natural
 from quorate.text import written
 
 KEYS = ("action", "arguments", "state")
@@ -38,7 +30,7 @@ START = "init"
 @dataclass(frozen=True)
 class Entry:
     """What a line of a log says about a step, or about the start. The keys of `state` are an
-    attribute, or an attribute and one of its keys."""
+    attribute, or an attribute and one of its keys. A value or an argument may be a `Guess`."""
 
     place: Place
     is_start: bool
@@ -214,7 +206,9 @@ def _entry(
             raise InputError(f"{written(repr(name))} is not a known {what}; {remedy}", at(key))
         return options[name]
 
-    read_value = partial(from_json, strict=is_reply)
+    def read_value(data: Any, type_: Type, member: MemberNamed) -> Any:
+        found = from_json(data, type_, member, strict=is_reply)
+        return Guess(found) if needs_guess(type_) else found
 
     def value(data: Any, type_: Type, key: str, read: Any = read_value) -> Any:
         try:
@@ -260,5 +254,5 @@ def _entry(
         elif isinstance(type_, DictType):
             state[attribute, value(index, type_.key, key, key_of)] = value(data, type_.value, key)
         else:
-            raise InputError(f"{attribute} is not a dict; give its whole value", at(key))
+            raise InputError(f"{attribute} is not a dict[K, V]; give its whole value", at(key))
     return Entry(place, is_start, action, arguments, state)

@@ -22,7 +22,7 @@ from quorate.spec.order import order_doubt
 from quorate.spec.processes import LOCALS, PC
 from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
-from quorate.text import enumerated, number_of
+from quorate.text import enumerated
 from quorate.workers.race import announce
 
 MOST_MEGABYTES = 4000
@@ -248,7 +248,8 @@ class PythonChecker:
             return f"{self._why_stopped} while looking for loops among its {states}"
         if self._walker and self._walker.refusal:
             return self._walker.refusal
-        depth = number_of(max(0, search.depth - 1), "step")
+        steps = max(0, search.depth - 1)
+        depth = f"{steps:,} steps" if steps != 1 else "1 step"
         progress = f"{self._why_stopped}, having covered {states} and all traces of up to {depth}"
         if self._walker and self._walker.count:
             progress += f", plus {self._walker.count:,} random walks"

@@ -138,6 +138,9 @@ class Walks:
             of_step = self._rules.of_steps.results(here.state, after)
             here = self._visit(after)
             shown.update(of_step, here.shown)
+        has_open_end = len(steps) == length and wanted.isdisjoint(shown) and here.is_within
+        if has_open_end and NO_DEADLOCK in wanted and self._is_deadlock(here, None):
+            shown.add(NO_DEADLOCK)
         return Walk(start, steps, shown)
 
     def _is_deadlock(self, here: _Visited, chosen: Step | None) -> bool:

@@ -18,7 +18,7 @@ from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
 from quorate.errors import Place
 from quorate.report.findings import Finding, Report
 from quorate.report.text.table import flowing
-from quorate.spec.debugger import NO_DEADLOCK
+from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
 from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.language import LIVENESS, Role, Spec
 from quorate.spec.network import CAPACITY
@@ -214,6 +214,14 @@ def _is_unseen(result: Result) -> bool:
     return not result.is_promised and result.claim.is_sometimes and result.trace is None
 
 
+def _unseen_results(results: Sequence[Result]) -> list[Result]:
+    """Return the actions and triggers that were not seen, unless something else explains that."""
+    if any(result.claim.name == NO_ERRORS and result.trace is not None for result in results):
+        return []  # A step that raises an error does not count as taken.
+    has_run = any(result.trace is not None for result in results)
+    return [r for r in results if _is_unseen(r) and (has_run or not r.is_undecided)]
+
+
 def _may_be_shorter(result: Result) -> bool:
     is_shown = result.is_promised and not result.claim.is_sometimes
     return is_shown and isinstance(result.answer, Refuted) and not result.answer.shortest
@@ -236,7 +244,8 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
     }
     for sizes, states, symmetry in searched:
         alike = ", counting symmetric states once" if symmetry else ""
-        yield f"Searched all {states:,} states{sizes}{alike}."
+        extent = "the only state" if states == 1 else f"all {states:,} states"
+        yield f"Searched {extent}{sizes}{alike}."
     if any(isinstance(result.answer, ProofFound) and result.answer.tried for result in results):
         yield "Other int values were not tried. Use q.Range to declare the bounds."
     scenario = scenario_of(results[0])
@@ -347,16 +356,21 @@ def _finding(mark: Mark, text: str, results: Sequence[Result]) -> Finding:
 
 def _warnings(results: Sequence[Result]) -> Iterator[Finding]:
     """Yield the warnings about one spec."""
+    obstacles = {result.reason for result in results if result.mark is Mark.UNKNOWN}
     for result in results:
         if is_deadlock(result):
             yield _finding(Mark.WARNING, _deadlock(result), [result])
-        elif _is_cut_short(result) and Mark.worst(results) is not Mark.FAIL:
+        elif (
+            _is_cut_short(result)
+            and Mark.worst(results) is not Mark.FAIL
+            and result.reason not in obstacles
+        ):
             text = (
                 f"the search for a deadlock was cut short{_sizes([result])}. Add a @q.end method "
                 "to search all states."
             )
             yield _finding(Mark.WARNING, text, [result])
-    yield from (_finding(Mark.WARNING, _unseen(r), [r]) for r in filter(_is_unseen, results))
+    yield from (_finding(Mark.WARNING, _unseen(r), [r]) for r in _unseen_results(results))
     texts = [*_without_start(results), *_ends_with_parameters(results)]
     instance = scenario_of(results[0]).instance
     if not instance.with_role(Role.ALWAYS, Role.EACH_STEP, *LIVENESS, Role.SOMETIMES, Role.END):
