@@ -186,9 +186,18 @@ def _why_none_is_left(scenario: Subsystem, run: SpecRun) -> Iterator[str]:
         yield f"Diskless SBD resets a node {why}; add a QDevice or an SBD disk (rule B2)."
     elif "power_off" in actions:
         yield f"If {trigger}, the two sides can fence each other, leaving no node to run resources."
-        yield (
-            "Both sides are allowed to fence, and no delay decides the race (rule F8). Set "
-            "pcmk_delay_base for the node that should survive, or set priority-fencing-delay."
+        remedy = (
+            "Set pcmk_delay_base for the node that should survive, or set priority-fencing-delay."
         )
+        if (
+            config.priority_fencing_delay
+            and config.has_priorities
+            and not fencing_of(config).stagger
+        ):
+            remedy = (
+                "If the resources with the highest priority run on the node with the shorter "
+                "delay, priority-fencing-delay makes the two delays equal."
+            )
+        yield f"Both sides are allowed to fence, and no delay decides the race (rule F8). {remedy}"
     else:
         yield f"If {trigger}, there may be no node left that is allowed to run resources."
