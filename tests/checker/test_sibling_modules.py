@@ -62,6 +62,24 @@ def test_an_edited_module_is_read_again(tmp_path):
     assert exit_code(write(tmp_path, "indirect", 10)) == 1
 
 
+def test_an_action_cannot_import_the_module_of_another_folder(tmp_path):
+    files = write(tmp_path / "first", "module", 3), write(tmp_path / "other", "module", 5)
+    for file in files:
+        guard = "q.require("
+        file.write_text(file.read_text().replace(guard, f"from limits import LIMIT; {guard}"))
+    assert [*map(exit_code, files)] == [0, 3]
+
+
+@pytest.mark.parametrize("neighbour", ["parts/notes.txt", "parts.py"])
+def test_a_namesake_beside_the_spec_does_not_hide_a_package(neighbour, tmp_path, monkeypatch):
+    spec = write(tmp_path / "source", "package", 3)
+    (tmp_path / "source" / "parts" / "__init__.py").touch()
+    monkeypatch.syspath_prepend(tmp_path / "source")
+    (tmp_path / neighbour).parent.mkdir(exist_ok=True)
+    (tmp_path / neighbour).touch()
+    assert exit_code(spec.rename(tmp_path / "spec.py")) == 0
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("method", ["spawn", *(["fork"] if sys.platform == "linux" else [])])
 def test_workers_and_the_current_folder_do_not_mix_up_modules(method, tmp_path):

@@ -6,6 +6,9 @@ import quorate
 from tests.spec.compiler.agreement import module_of
 
 HEAD = """
+import functools, logging, queue, threading
+from dataclasses import dataclass
+from types import SimpleNamespace
 from typing import NamedTuple
 import quorate as q
 
@@ -77,6 +80,10 @@ class Tested(q.History, sequential=Log):
         ("FLAGS = [False] * 5000", "", "FLAGS[7]"),
         ("CELLS = [Cell()]", "", "CELLS[0].is_set"),
         ("class Flags:\n    is_set = False", "", "Flags.is_set"),
+        ("class Flags:\n    class Inner:\n        is_set = False", "", "Flags.Inner.is_set"),
+        ("Cell.shared = False\nCELL = Cell()", "", "type(CELL).shared"),
+        ("FLAGS = SimpleNamespace(is_set=False)", "", "FLAGS.is_set"),
+        ("@dataclass(slots=True)\nclass F:\n    on: bool\nFLAG = F(False)", "", "FLAG.on"),
     ],
 )
 def test_a_global_that_a_later_call_restores_is_noticed(definition, declaration, flag):
@@ -104,6 +111,79 @@ class Tested(q.Spec):
     finding = findings(source)["never-sees-the-flag"]
     assert finding["verdict"] == "unknown"
     assert "changes, but is not part of the state" in str(finding)
+
+
+@pytest.mark.parametrize(
+    ("shared", "take", "give_back"),
+    [
+        ("threading.Lock()", "acquire(False)", "release()"),
+        ("queue.Queue()", "put(1)", "get(False)"),
+    ],
+)
+def test_a_lock_or_queue_outside_the_state_is_noticed(shared, take, give_back):
+    source = f"""
+SHARED = {shared}
+
+class Tested(q.Spec):
+    x: float = 0
+
+    @q.action
+    def take(self):
+        q.require(self.x == 0)
+        SHARED.{take}
+        self.x = 1
+
+    @q.action
+    def give_back(self):
+        q.require(self.x == 1)
+        _ = SHARED.{give_back}
+        self.x = 2
+"""
+    assert "SHARED changes" in str(findings(source)["no-errors"])
+
+
+def test_caches_and_loggers_are_not_changes():
+    source = """
+class Sizes:
+    @functools.cached_property
+    def most(self):
+        return 3
+
+SETTINGS = SimpleNamespace(sizes=Sizes(), log=logging.getLogger("spec"))
+
+class Tested(q.Spec):
+    x: float = 0
+
+    @q.action
+    def climb(self):
+        SETTINGS.log.debug("climbs")
+        q.require(self.x < SETTINGS.sizes.most)
+        self.x += 1
+
+    @q.always
+    def low(self):
+        return self.x <= 3
+"""
+    assert findings(source)["low"]["verdict"] == "proved"
+
+
+def test_a_constant_that_breaks_getattr_is_refused():
+    source = """
+class Settings(dict):
+    def __getattr__(self, name):
+        return self[name]
+
+SETTINGS = Settings(most=3)
+
+class Tested(q.Spec):
+    x: int = 0
+
+    @q.action
+    def climb(self):
+        self.x = SETTINGS.most
+"""
+    with pytest.raises(quorate.InputError, match="SETTINGS raises KeyError"):
+        findings(source)
 
 
 def test_a_sequential_class_must_not_share_an_object():

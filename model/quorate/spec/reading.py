@@ -6,6 +6,7 @@ import inspect
 import linecache
 import sys
 import textwrap
+import traceback
 from collections.abc import Iterator
 from functools import lru_cache
 from pathlib import Path
@@ -13,6 +14,7 @@ from types import CodeType, FunctionType
 from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
+from quorate.errors import InputError, Place
 from quorate.spec.language import Role
 
 _MOST_ITEMS = 1000
@@ -88,8 +90,13 @@ def functions_of(spec: type | FunctionType) -> list[FunctionType]:
     found: dict[int, Any] = {id(spec): spec}
     owners: list[Any] = [spec]
     for owner in owners:
-        for _, value in class_values(owner) if inspect.isclass(owner) else named_by(owner):
-            wrapped = (getattr(value, name, None) for name in ("__wrapped__", "fget", "func"))
+        for label, value in class_values(owner) if inspect.isclass(owner) else named_by(owner):
+            try:
+                wrapped = [getattr(value, name, None) for name in ("__wrapped__", "fget", "func")]
+            except KeyError as error:
+                reason = f"{label} raises KeyError for an unknown attribute; raise AttributeError"
+                line = traceback.extract_tb(error.__traceback__)[-1]
+                raise InputError(reason, Place(line.filename, line.lineno)) from None
             for inner in (value, type(value), *wrapped):
                 is_code = inspect.isfunction(inner) or inspect.isclass(inner)
                 if is_code and is_users(inner) and id(inner) not in found:

@@ -36,7 +36,7 @@ def importing_from(folder: Path) -> Iterator[None]:
         name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0
     ) -> Any:
         importer = (globals or {}).get("__file__") or ""
-        if not level and _is_in(folder, importer) and _is_hidden(folder, name, importer):
+        if not level and _is_in(folder, importer) and is_hidden(name, importer, folder):
             globals, level = {"__package__": _package(folder)}, 1
         return usual(name, globals, locals, fromlist, level)
 
@@ -59,17 +59,22 @@ def sibling(folder: Path, name: str) -> ModuleType | None:
     return None
 
 
-def _is_hidden(folder: Path, name: str, importer: str) -> bool:
-    """Whether the folder has this module, but Python would take the user's module elsewhere."""
-    top = name.partition(".")[0]
+def is_hidden(name: str, importer: str, folder: Path | None = None) -> bool:
+    """Whether the folder has this module, but Python would import the user's module elsewhere.
+
+    The folder is by default that of the importing file.
+    """
+    folder = folder or Path(importer).resolve().parent
+    top, _, rest = name.partition(".")
     own = PathFinder.find_spec(top, [str(folder)]) if is_users(top) else None
     if own is None or _is_same(importer, own.origin):
         return False
-    if own.origin is None and _file_of(top):
+    if rest and own.submodule_search_locations is None:
+        return False  # The import needs a package.
+    usual = _file_of(top) or getattr(PathFinder.find_spec(top), "origin", None)
+    if usual and own.origin is None:
         return False  # A folder without __init__.py never takes precedence.
-    files = [_file_of(loaded) for loaded in [*sys.modules] if loaded.partition(".")[0] == top]
-    if not files and (first := PathFinder.find_spec(top)):
-        files = [first.origin]
+    files = [usual, *(_file_of(other) for other in [*sys.modules] if other.startswith(f"{top}."))]
     others = (file for file in files if file and not is_installed_file(file))
     return any(not (_is_in(folder / top, file) or _is_same(file, own.origin)) for file in others)
 

@@ -450,7 +450,7 @@ def _has_same_names(first: Any, second: Any) -> bool:
     if first is second or type(first) in (bool, int, str):
         return True
     both = first, second
-    if len({type(own).__name__ for own in both if hasattr(own, "_fields")}) > 1:
+    if len({type(own).__name__ for own in both if hasattr(type(own), "_fields")}) > 1:
         return False
     pairs: Iterable[tuple[Any, Any]] = ()
     if all(isinstance(own, list | deque | tuple) for own in both):

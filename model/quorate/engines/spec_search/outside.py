@@ -6,27 +6,20 @@ import ctypes
 import dis
 import enum
 import inspect
-import sys
 import threading
 import time
 import traceback
-from collections import deque
+from collections import UserDict, UserList, deque
 from collections.abc import Callable, Iterator
-from types import CellType, ModuleType
+from functools import cached_property, partial
+from types import CellType, ModuleType, SimpleNamespace
 from typing import Any
 
-from quorate.engines.spec_search.values import Numbering, Unsupported
 from quorate.errors import InputError, Place
 from quorate.spec.instance import SpecInstance, place_of
 from quorate.spec.language import Sort
-from quorate.spec.reading import (
-    class_values,
-    codes_of,
-    functions_of,
-    is_installed_file,
-    is_users,
-    named_by,
-)
+from quorate.spec.reading import class_values, codes_of, functions_of, is_users, named_by
+from quorate.spec.siblings import is_hidden
 from quorate.spec.types import changeable_in
 
 LONGEST_CALL = 3.0
@@ -35,6 +28,8 @@ LONGEST_CALL = 3.0
 _FIRST_CALLS, _ITEMS_PER_CALL = 1000, 1000
 """After the first calls, a spec with large constants is compared only at intervals."""
 
+_COLLECTIONS = (dict, list, deque, set, bytearray)
+_NAMESPACES = (SimpleNamespace, UserDict, UserList)
 _VARYING_MODULES = {"random", "_random", "secrets", "time", "uuid"}
 _VARYING_NAMES = {"datetime": {"now", "utcnow", "today"}, "os": {"urandom", "getpid", "times"}}
 
@@ -53,33 +48,16 @@ class Globals:
                         "a parameter of the action, so that every value is tried"
                     )
                     raise InputError(reason, place_of(function))
-        self._numbering = Numbering()
+            for name, _ in _imported_by(function):
+                if is_hidden(name, function.__code__.co_filename):
+                    reason = (
+                        f"{function.__name__} would import another folder's {name}; import it at "
+                        "the top of the file"
+                    )
+                    raise InputError(reason, place_of(function))
         self._before = self._contents()
         self._call_count = 0
-        self._copy_containers()
-
-    def _copy_containers(self) -> None:
-        """Make a shallow copy of each scope, collection and closure cell that a call can reach."""
-        values = [value for _, value in self._values()]
-        classes = [value for value in values if inspect.isclass(value) and _may_hold_state(value)]
-        values += (value for cls in classes for _, value in class_values(cls))
-        owners: list[Any] = [
-            base
-            for cls in (self._instance.spec, *classes)
-            for base in cls.__mro__
-            if is_users(base)
-        ]
-        owners += (
-            value for value in values if inspect.ismodule(value) and is_users(value.__name__)
-        )
-        scopes = {id(function.__globals__): function.__globals__ for function in self._functions}
-        containers: list[Any] = [*scopes.values(), *map(vars, {*owners}), *_containers_in(values)]
-        closures = (function.__closure__ or () for function in self._functions)
-        cells = [cell for closure in closures for cell in closure if cell != CellType()]
-        self._containers = [*containers, *cells]
-        self._copies = [container.copy() for container in containers]
-        self._copies += (CellType(cell.cell_contents) for cell in cells)
-        self._interval = 1 + sum(map(len, containers)) // _ITEMS_PER_CALL
+        self._make_copies()
 
     def _values(self) -> Iterator[tuple[str, Any]]:
         yield from class_values(self._instance.spec)
@@ -91,22 +69,21 @@ class Globals:
         """The ids of objects that a state must not hold."""
         return {own for _, value in self._values() for own in changeable_in(value)}
 
-    def _contents(self) -> list[tuple[str, Any]]:
-        return [(name, self._content(value)) for name, value in self._values()]
+    def _contents(self) -> list[tuple[str, object]]:
+        return [(name, _content(value)) for name, value in self._values()]
 
-    def _content(self, value: Any) -> Any:
-        if inspect.ismodule(value) or inspect.isroutine(value):
-            return id(value)
-        if inspect.isclass(value):
-            return [
-                (name, self._content(own)) for name, own in class_values(value) if own is not value
-            ]
-        try:
-            return self._numbering.number(value, set())
-        except (Unsupported, RecursionError):
-            # A logger of the standard library changes, but no spec depends on that.
-            own = getattr(value, "__dict__", None) if is_users(type(value)) else None
-            return repr(value), repr(own), repr([*_containers_in([value])])
+    def check(self) -> None:
+        """Raises `InputError` if a value outside the spec's state has changed."""
+        after = self._contents()
+        for name, _ in (
+            item
+            for item in (*after, *self._before)
+            if item not in self._before or item not in after
+        ):
+            reason = f"{name} changes, but is not part of the state; give it a type in the class"
+            if name == "_sequential":
+                reason = "the sequential class changes a class attribute; create it in __init__"
+            raise InputError(reason, place_of(self._instance.spec))
 
     def after_call(self) -> None:
         """Notice a change at once, because a later call may undo it.
@@ -122,41 +99,84 @@ class Globals:
             is_unchanged = False
         if not is_unchanged:
             self.check()
-            self._copy_containers()
+            self._make_copies()
 
-    def check(self) -> None:
-        """Raises `InputError` if a value outside the spec's state has changed."""
-        after = self._contents()
-        for name, _ in (
-            item
-            for item in (*after, *self._before)
-            if item not in self._before or item not in after
-        ):
-            reason = f"{name} changes, but is not part of the state; give it a type in the class"
-            if name == "_sequential":
-                reason = "the sequential class changes a class attribute; create it in __init__"
-            raise InputError(reason, place_of(self._instance.spec))
+    def _make_copies(self) -> None:
+        values = [value for _, value in self._values()]
+        modules = {
+            value for value in values if inspect.ismodule(value) and is_users(value.__name__)
+        }
+        scopes = {id(function.__globals__): function.__globals__ for function in self._functions}
+        containers = [*scopes.values(), *map(vars, modules)]
+        containers += map(_live_view, _holders_in([self._instance.spec, *values]))
+        closures = (function.__closure__ or () for function in self._functions)
+        cells = [cell for closure in closures for cell in closure if cell != CellType()]
+        self._containers = [*containers, *cells]
+        copies = [container.copy() for container in containers]
+        self._copies = [*copies, *(CellType(cell.cell_contents) for cell in cells)]
+        self._interval = 1 + sum(map(len, copies)) // _ITEMS_PER_CALL
 
 
-def _containers_in(values: list[Any]) -> Iterator[Any]:
-    """Yield the collections within the values, including the attributes of the user's objects."""
+def _content(value: Any) -> object:
+    if inspect.ismodule(value) or inspect.isroutine(value):
+        return id(value)
+    holders = _holders_in([value])
+    return repr([value, *(h if isinstance(h, _COLLECTIONS) else _attributes(h) for h in holders)])
+
+
+def _holders_in(values: list[Any]) -> Iterator[Any]:
+    """Yield the collections, and the user's objects and classes, that the values lead to."""
     seen = set[int]()
     for value in values:
         if id(value) in seen:
             continue
         seen.add(id(value))
-        if isinstance(value, dict | list | deque | set):
+        cls = value if inspect.isclass(value) else type(value)
+        if isinstance(value, _COLLECTIONS):
             yield value
         if isinstance(value, dict | list | deque | tuple | set | frozenset):
             values += value.values() if isinstance(value, dict) else value
-        elif _may_hold_state(type(value)):
-            # The second form has the slots.
-            values += (getattr(value, "__dict__", None), object.__getstate__(value))
+            values.append(getattr(value, "__dict__", None))  # A subclass may have attributes.
+        elif _may_hold_state(cls):
+            yield value
+            values += (*_attributes(value).values(), *cls.__mro__)
 
 
 def _may_hold_state(cls: type) -> bool:
-    file = getattr(sys.modules.get(cls.__module__), "__file__", None)
-    return is_users(cls) and not (issubclass(cls, Sort | enum.Enum) or is_installed_file(file))
+    """Most of Python's own objects do not count. A logger changes, but no spec depends on that."""
+    if is_users(cls):
+        return not issubclass(cls, Sort | enum.Enum)
+    return cls in _NAMESPACES or cls.__module__ in ("queue", "threading", "_thread")
+
+
+def _attributes(holder: Any) -> dict[str, Any]:
+    """Return the attributes of a class or an object, including slots but not cached properties."""
+    if inspect.isclass(holder):
+        return dict(class_values(holder))
+    cls = type(holder)
+    if cls.__module__ == "_thread":
+        return {"lock": repr(holder)}  # A lock has no attributes, but this says who holds it.
+    state: Any = object.__getstate__(holder)
+    own = {**(state[0] or {}), **state[1]} if isinstance(state, tuple) else state or {}
+    return {n: v for n, v in own.items() if not isinstance(getattr(cls, n, None), cached_property)}
+
+
+def _live_view(holder: Any) -> Any:
+    """Return something that follows the holder's contents, and can be copied and compared."""
+    if isinstance(holder, _COLLECTIONS):
+        return holder
+    has_slots = hasattr(type(holder), "__slots__") or not hasattr(holder, "__dict__")
+    return _Attributes(holder) if has_slots else vars(holder)
+
+
+class _Attributes:  # noqa: PLW1641 - it stands for a dict
+    """A live view of an object whose attributes are not all in its `__dict__`."""
+
+    def __init__(self, holder: object) -> None:
+        self.copy = partial(_attributes, holder)
+
+    def __eq__(self, other: object) -> bool:
+        return self.copy() == other
 
 
 def _imported_by(function: Any) -> Iterator[tuple[str, ModuleType]]:
