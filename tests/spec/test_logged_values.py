@@ -36,6 +36,11 @@ class Letter:
     sender: Node
     body: Any
 
+@dataclass(frozen=True)
+class Vote:
+    phase: Phase
+    number: int
+
 class Tested(q.Spec):
     leader: Node | None = None
 """
@@ -103,6 +108,7 @@ def test_a_written_run_fits_only_its_own_spec(type_, start, value, other, tmp_pa
         ("list", "[]", "[{1, 2}]", [[1, 1]], False),
         ("list", "[]", "[Letter(a, 1)]", [{"body": 1, "sender": "node1"}], True),
         ("list", "[]", "[None]", [[]], False),
+        ("list", "[]", "[1]", [True], False),
         ("float", "0.0", "1.0", 1, True),
         ("float", "0.0", "1.0", True, False),
     ],
@@ -132,6 +138,45 @@ def test_an_argument_without_item_types_is_found_in_the_state(sender, verdict, t
     log = tmp_path / "run.jsonl"
     log.write_text("\n".join(json.dumps({"action": a, "arguments": given}) for a, given in steps))
     assert quorate.replay(spec, log).verdict == verdict
+
+
+@pytest.mark.parametrize("value", ["Counter()", "OrderedDict()", "defaultdict(int)"])
+def test_a_logged_start_may_have_a_dict_that_init_assigns(value, tmp_path):
+    spec = spec_of(f"""
+    x: {value.partition("(")[0]}[Node, int]
+
+    @q.init
+    def start(self):
+        self.x = {value}
+
+    @q.action
+    def count(self, node: Node):
+        self.x[node] = self.x.get(node, 0) + 1
+""")
+    assert {quorate.replay(spec, log).verdict for log in written_logs(spec, tmp_path)} == {
+        "allowed"
+    }
+
+
+@pytest.mark.parametrize(("number", "follows"), [(1, True), (2, False)])
+def test_a_driver_class_may_have_its_own_copies_of_the_records(number, follows):
+    spec = assigning("set[Vote]", "set()", "{Vote(Phase.BUSY, 1)}")
+    own = module_of(HEAD + "# This text gives another module.")
+
+    class Driver:
+        def __init__(self, _start):
+            self.votes = set()
+
+        def assign(self):
+            self.votes.add(own["Vote"](own["Phase"].BUSY, number))
+
+        def state(self):
+            return {"x": self.votes}
+
+    assert (
+        own["Vote"] is not next(iter(quorate.simulate(spec).last.run.steps[0].state["x"])).__class__
+    )
+    assert quorate.reproduces(spec, Driver, [("assign", {})]) == follows
 
 
 def test_replay_keeps_readings_that_differ_only_in_a_named_tuple(tmp_path):

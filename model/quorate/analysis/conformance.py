@@ -8,7 +8,7 @@ import pprint
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, nullcontext, suppress
 from pathlib import Path
 from random import Random
 from typing import Any, TypeAlias, TypeVar
@@ -24,8 +24,8 @@ from quorate.spec.language import Disabled, Role
 from quorate.spec.logged_values import from_json
 from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.sampling import Sampler
-from quorate.spec.types import Type, copied
-from quorate.spec.values import call, has_picks, mismatches, named_json
+from quorate.spec.types import Type, copied, has_type
+from quorate.spec.values import call, has_picks, mismatches, named_json, to_json
 from quorate.text import enumerated
 
 Driver: TypeAlias = Callable[[dict[str, Any]], Any]
@@ -142,7 +142,15 @@ class _PythonPair(Pair):
         if not isinstance(seen, Mapping) or not seen or seen.keys() - types.keys():
             reason = f"state() must return a dict with some of the keys {', '.join(types)}"
             raise InputError(reason, place_of(type(self.implementation)))
-        return {(name,): self.debugger.value(v, types[name]) for name, v in seen.items()}
+        return {(name,): self._in_spec_classes(v, types[name]) for name, v in seen.items()}
+
+    def _in_spec_classes(self, reported: Any, type_: Type) -> Any:
+        """Convert a value, since a driver may have imported its own copies of records and enums."""
+        value, instance = self.debugger.value(reported, type_), self.debugger.instance
+        if not has_type(value, type_, instance.members):
+            with suppress(ValueError):
+                return from_json(to_json(value), type_, instance.member, strict=True)
+        return value
 
 
 def state_machine(

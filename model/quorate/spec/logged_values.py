@@ -3,7 +3,7 @@
 import contextlib
 import enum
 import re
-from collections import Counter, OrderedDict, deque
+from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Mapping, Sequence, Set
 from dataclasses import dataclass
 from functools import partial
@@ -30,6 +30,11 @@ from quorate.spec.types import (
 from quorate.spec.values import fields, is_record, shown, to_json, variant_tag
 
 _UNDECLARED = OtherType(None, "")
+_DICTS: dict[type, Callable[[Any], Any]] = {
+    Counter: Counter,
+    OrderedDict: OrderedDict,
+    defaultdict: partial(defaultdict, None),
+}
 _SCALARS = (str, bytes, float)
 _COLLECTIONS = (list, deque, tuple, range, set, frozenset, dict)
 
@@ -41,9 +46,11 @@ def from_json(data: Any, type_: Type, member: MemberNamed, *, strict: bool = Fal
     it. Raises `ValueError`, whose text says what was expected. If `strict`, the list for a set or
     dict must not repeat a key."""
     try:
-        return _read(data, type_, member, strict=strict)
+        value = _read(data, _collection_type(type_), member, strict=strict)
     except (KeyError, TypeError):
         raise ValueError(f"expected {described(_collection_type(type_))}") from None
+    make = _DICTS.get(type_.cls) if isinstance(type_, OtherType) else None
+    return make(value) if make else value
 
 
 def _read(data: Any, type_: Type, member: MemberNamed, *, strict: bool) -> Any:
@@ -54,7 +61,6 @@ def _read(data: Any, type_: Type, member: MemberNamed, *, strict: bool) -> Any:
             raise ValueError("expected no repeated members or keys")
         return collection
 
-    type_ = _collection_type(type_)
     match data, type_:
         case ({"#set": inner}, SetType()) | ({"#tup": inner}, TupleType() | ListType()):
             data = inner
@@ -231,7 +237,7 @@ def _may_mean(logged: Any, value: Any) -> bool:
         return any(_has_same_items(logged, form) for form in forms if len(form) == len(value))
     if isinstance(value, _COLLECTIONS):
         return _has_same_items(logged, value)
-    return logged in (value, to_json(value))
+    return isinstance(logged, bool) == isinstance(value, bool) and logged in (value, to_json(value))
 
 
 def _has_same_items(logged: Any, value: Any) -> bool:
