@@ -179,6 +179,13 @@ def test_a_driver_class_may_have_its_own_copies_of_the_records(number, follows):
     assert quorate.reproduces(spec, Driver, [("assign", {})]) == follows
 
 
+def test_a_difference_shows_the_logged_value_in_its_order(tmp_path):
+    type_, start, value, other = VALUES[3]
+    log, _ = written_logs(assigning(type_, start, value), tmp_path)
+    (reason,) = quorate.replay(assigning(type_, start, other), log).reasons
+    assert "x is {'z': 1, 'a': 2} in the log but {'a': 2, 'z': 1} in the spec" in reason
+
+
 def test_replay_keeps_readings_that_differ_only_in_a_named_tuple(tmp_path):
     spec = spec_of("""
     decision: Commit | Abort | None = None

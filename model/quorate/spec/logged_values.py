@@ -5,7 +5,6 @@ import enum
 import re
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Mapping, Sequence, Set
-from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeAlias, assert_never
 
@@ -197,14 +196,14 @@ def _undeclared(data: Any, member: MemberNamed) -> Any:
     return data
 
 
-@dataclass(frozen=True, eq=False)
 class Guess:  # noqa: PLW1641 - it equals values with different hashes
     """A logged value whose type leaves its meaning open, as a bare `list` does for its items.
 
     It equals every value that the log may mean. For example, a string may be the name of a member.
     """
 
-    value: Any
+    def __init__(self, value: Any) -> None:
+        self.value = value
 
     def __eq__(self, other: object) -> bool:
         return _may_mean(self.value, other)
