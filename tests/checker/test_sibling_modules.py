@@ -67,7 +67,8 @@ def test_an_action_cannot_import_the_module_of_another_folder(tmp_path):
     for file in files:
         guard = "q.require("
         file.write_text(file.read_text().replace(guard, f"from limits import LIMIT; {guard}"))
-    assert [*map(exit_code, files)] == [0, 3]
+    # A forked worker refuses the import. A spawned one has only the right module, and refutes.
+    assert [*map(exit_code, files)] in ([0, 3], [0, 1])
 
 
 @pytest.mark.parametrize("neighbour", ["parts/notes.txt", "parts.py"])
