@@ -37,7 +37,7 @@ def importing_from(folder: Path) -> Iterator[None]:
     ) -> Any:
         importer = (globals or {}).get("__file__") or ""
         if not level and _is_in(folder, importer) and is_hidden(name, importer, folder):
-            globals, level = {"__package__": _package(folder)}, 1
+            globals, level = vars(_package(folder)), 1
         return usual(name, globals, locals, fromlist, level)
 
     sys.path.append(str(folder))
@@ -83,13 +83,13 @@ def _package_name(folder: Path) -> str:
     return f"_quorate_folder_{sha256(bytes(folder)).hexdigest()[:16]}"
 
 
-def _package(folder: Path) -> str:
+def _package(folder: Path) -> ModuleType:
     name = _package_name(folder)
     if name not in sys.modules:
         spec = ModuleSpec(name, None, is_package=True)
         spec.submodule_search_locations = [str(folder)]
         sys.modules[name] = module_from_spec(spec)
-    return name
+    return sys.modules[name]
 
 
 def _is_in(folder: Path, file: str | None) -> bool:
