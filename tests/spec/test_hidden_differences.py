@@ -142,6 +142,23 @@ class Tested(q.Spec):
     assert "SHARED changes" in str(findings(source)["no-errors"])
 
 
+@pytest.mark.parametrize("start", [1200, 1201])
+def test_a_brief_change_late_in_a_search_is_noticed_beside_a_large_constant(start):
+    source = f"""
+TABLE = [0] * 20_000
+
+class Tested(q.Spec):
+    x: float = 0
+
+    @q.action
+    def climb(self):
+        q.require(self.x < 1300)
+        TABLE[0] = int(self.x == {start})
+        self.x += 1
+"""
+    assert "TABLE changes" in str(findings(source)["no-errors"])
+
+
 def test_caches_and_loggers_are_not_changes():
     source = """
 class Sizes:

@@ -159,8 +159,9 @@ def test_a_logged_start_may_have_a_dict_that_init_assigns(value, tmp_path):
 
 
 @pytest.mark.parametrize(("number", "follows"), [(1, True), (2, False)])
-def test_a_driver_class_may_have_its_own_copies_of_the_records(number, follows):
-    spec = assigning("set[Vote]", "set()", "{Vote(Phase.BUSY, 1)}")
+@pytest.mark.parametrize("type_", ["set[Vote]", "set"])
+def test_a_driver_class_may_have_its_own_copies_of_the_records(type_, number, follows):
+    spec = assigning(type_, "set()", "{Vote(Phase.BUSY, 1)}")
     own = module_of(HEAD + "# This text gives another module.")
 
     class Driver:

@@ -21,10 +21,10 @@ from quorate.spec.debugger import Debugger
 from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
 from quorate.spec.interpreter import Arguments, SpecRun, SpecState, SpecStep
 from quorate.spec.language import Disabled, Role
-from quorate.spec.logged_values import from_json
+from quorate.spec.logged_values import Guess, from_json, needs_guess
 from quorate.spec.order.runs import stopping_at_breakpoints
 from quorate.spec.sampling import Sampler
-from quorate.spec.types import Type, copied, has_type
+from quorate.spec.types import Type, copied, is_same
 from quorate.spec.values import call, has_picks, mismatches, named_json, to_json
 from quorate.text import enumerated
 
@@ -142,14 +142,15 @@ class _PythonPair(Pair):
         if not isinstance(seen, Mapping) or not seen or seen.keys() - types.keys():
             reason = f"state() must return a dict with some of the keys {', '.join(types)}"
             raise InputError(reason, place_of(type(self.implementation)))
-        return {(name,): self._in_spec_classes(v, types[name]) for name, v in seen.items()}
+        return {(n,): self._in_spec_classes(v, types[n], self.state[n]) for n, v in seen.items()}
 
-    def _in_spec_classes(self, reported: Any, type_: Type) -> Any:
+    def _in_spec_classes(self, reported: Any, type_: Type, expected: Any) -> Any:
         """Convert a value, since a driver may have imported its own copies of records and enums."""
-        value, instance = self.debugger.value(reported, type_), self.debugger.instance
-        if not has_type(value, type_, instance.members):
+        value, member = self.debugger.value(reported, type_), self.debugger.instance.member
+        if not is_same(value, expected):
             with suppress(ValueError):
-                return from_json(to_json(value), type_, instance.member, strict=True)
+                converted = from_json(to_json(value), type_, member, strict=True)
+                return Guess(converted) if needs_guess(type_) else converted
         return value
 
 

@@ -25,9 +25,6 @@ from quorate.spec.types import changeable_in
 LONGEST_CALL = 3.0
 """CPU seconds."""
 
-_FIRST_CALLS, _ITEMS_PER_CALL = 1000, 1000
-"""After the first calls, a spec with large constants is compared only at intervals."""
-
 _COLLECTIONS = (dict, list, deque, set, bytearray)
 _NAMESPACES = (SimpleNamespace, UserDict, UserList)
 _VARYING_MODULES = {"random", "_random", "secrets", "time", "uuid"}
@@ -56,7 +53,6 @@ class Globals:
                     )
                     raise InputError(reason, place_of(function))
         self._before = self._contents()
-        self._call_count = 0
         self._make_copies()
 
     def _values(self) -> Iterator[tuple[str, Any]]:
@@ -90,9 +86,6 @@ class Globals:
 
         A full `check` is too slow for every call, so shallow copies are compared first.
         """
-        self._call_count += 1
-        if self._call_count % self._interval and self._call_count > _FIRST_CALLS:
-            return
         try:
             is_unchanged = self._containers == self._copies
         except ValueError:  # NumPy's arrays have no truth value.
@@ -114,7 +107,6 @@ class Globals:
         self._containers = [*containers, *cells]
         copies = [container.copy() for container in containers]
         self._copies = [*copies, *(CellType(cell.cell_contents) for cell in cells)]
-        self._interval = 1 + sum(map(len, copies)) // _ITEMS_PER_CALL
 
 
 def _content(value: Any) -> object:
