@@ -30,7 +30,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo verify recheck recheck-sample lint test test-slow golden compare test-external types-windows sweep oracles test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
+.PHONY: help demo verify recheck recheck-sample lint test test-slow test-all golden compare test-external types-windows sweep oracles test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
 
 help:
 	@echo 'make demo      check, compare and draw Windows clusters; writes build/demo/'
@@ -42,6 +42,7 @@ help:
 	@echo 'make lint      ruff and mypy'
 	@echo 'make test      lint, types and the fast tests; MARKS=EXPRESSION selects others'
 	@echo 'make test-slow the slow tests'
+	@echo 'make test-all  the fast, slow and external tests, as CI runs them'
 	@echo 'make golden    regenerate the golden files and the transcripts in the manual'
 	@echo 'make compare BASE=COMMIT  list the answers that differ from a commit; ONLY=REGEX selects inputs'
 	@echo 'make test-external  the tests that need a browser, PowerShell, Dask or fence agents'
@@ -89,6 +90,9 @@ test: lint
 
 test-slow: $(READY)
 	$(PYTEST) -m 'slow and not (swept or external)'
+
+test-all: $(READY)
+	$(VENV)/bin/python -m tests.in_parts build/times/$@.xml -m 'not swept'
 
 # Read the diff before you commit it: this target accepts whatever the code prints.
 golden: $(READY)
