@@ -202,15 +202,17 @@ class Execution:
                 failing.append(condition)
         if failing and not accepted:
             raise Refusal(refusal)
-        self.fail(or_(*failing))
+        if failing:
+            self.fail(or_(*failing))
+        return (self._use_options(accepted, use) if accepted else None) or NOTHING
 
-        def use_from(position: int) -> Value | None:
-            condition, option = accepted[position]
-            if position == len(accepted) - 1:
-                return use(option)
-            return self.branch(condition, lambda: use(option), lambda: use_from(position + 1))
-
-        return (use_from(0) if accepted else None) or NOTHING
+    def _use_options(
+        self, options: Sequence[tuple[Term, Value]], use: Callable[[Value], Value | None]
+    ) -> Value | None:
+        (condition, option), *rest = options
+        if not rest:
+            return use(option)
+        return self.branch(condition, lambda: use(option), lambda: self._use_options(rest, use))
 
     @contextmanager
     def for_each(self, case: Case) -> Iterator[None]:

@@ -12,16 +12,19 @@ Variables = tuple[Term, ...]
 _Result = TypeVar("_Result")
 
 
-def _remembered(function: Callable[[Term], _Result]) -> Callable[[Term], _Result]:
-    """Memoises like `functools.cache`, which takes longer to set up than most of these walks."""
-    results: dict[Term, _Result] = {}
+class _Walk(dict[Term, _Result]):
+    """The results of a recursive `step` for the parts of a term, each computed once.
 
-    def remembered(term: Term) -> _Result:
-        if term not in results:
-            results[term] = function(term)
-        return results[term]
+    The step gets the recursion as an argument. A nested function that called itself would be a
+    reference cycle, and collecting those takes a tenth of the time of a compilation.
+    """
 
-    return remembered
+    def __init__(self, step: Callable[[Term, Callable[[Term], _Result]], _Result]) -> None:
+        self._step = step
+
+    def __missing__(self, term: Term) -> _Result:
+        result = self[term] = self._step(term, self.__getitem__)
+        return result
 
 
 def default(domain: Domain) -> Term:
@@ -103,8 +106,7 @@ def consequences(term: Term) -> frozenset[Term]:
 def bounds(term: Term, facts: Collection[Term] = ()) -> tuple[float, float]:
     """The lower and upper bounds of a number, or of a `Maybe` number that is not None."""
 
-    @_remembered
-    def visit(term: Term) -> tuple[float, float]:
+    def step(term: Term, visit: Callable[[Term], tuple[float, float]]) -> tuple[float, float]:
         low, high = _own_bounds(term, visit)
         for fact in facts:
             strict = fact.op is not Op.NOT
@@ -117,7 +119,7 @@ def bounds(term: Term, facts: Collection[Term] = ()) -> tuple[float, float]:
                     low = max(low, bounds(smaller)[0] + strict)
         return low, high
 
-    return visit(term)
+    return _Walk(step)[term]
 
 
 def _own_bounds(term: Term, visit: Callable[[Term], tuple[float, float]]) -> tuple[float, float]:
@@ -157,8 +159,7 @@ def within(term: Term, domain: Domain) -> Term:
     if (low, high) == (-math.inf, math.inf):
         return TRUE
 
-    @_remembered
-    def visit(term: Term) -> Term:
+    def step(term: Term, visit: Callable[[Term], Term]) -> Term:
         least, most = bounds(term)
         if low <= least and most <= high:
             return TRUE
@@ -174,7 +175,7 @@ def within(term: Term, domain: Domain) -> Term:
         too_high = FALSE if most <= high else fo.less(fo.number(int(high)), value)
         return or_(is_none(term), and_(not_(too_low), not_(too_high)))
 
-    return visit(term)
+    return _Walk(step)[term]
 
 
 def given(term: Term, facts: Collection[Term]) -> Term:
@@ -182,8 +183,7 @@ def given(term: Term, facts: Collection[Term]) -> Term:
     if term.op is Op.LITERAL:
         return term
 
-    @_remembered
-    def visit(term: Term) -> Term:
+    def step(term: Term, visit: Callable[[Term], Term]) -> Term:
         if term.op is Op.LITERAL:
             return term
         if term in facts or not_(term) in facts:
@@ -195,7 +195,7 @@ def given(term: Term, facts: Collection[Term]) -> Term:
             return TRUE if left[1] < right[0] else FALSE if left[0] >= right[1] else term
         return term
 
-    return visit(term)
+    return _Walk(step)[term]
 
 
 @fo.memoized

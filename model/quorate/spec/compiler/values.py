@@ -578,19 +578,23 @@ def convert(value: Value, kind: Kind, domain: Domain) -> tuple[Term, Term]:
 # Sets and dicts
 
 
-def matched(case: Case, item: Value) -> Case:
-    """The part of the case whose item equals this one."""
-    definitions: dict[Term, Term] = {}
-    conditions: list[Term] = []
-    unmatched: list[tuple[Value, Value]] = []
+class _Match:
+    """What follows for the `variables` of a pattern if it equals a value."""
 
-    def visit(pattern: Value, value: Value) -> None:
+    def __init__(self, variables: Variables) -> None:
+        self._variables = variables
+        self.definitions: dict[Term, Term] = {}
+        self.conditions: list[Term] = []
+        self.unmatched: list[tuple[Value, Value]] = []
+
+    def add(self, pattern: Value, value: Value) -> None:
+        definitions, conditions = self.definitions, self.conditions
         match pattern:
-            case Atom(term, kind) if term in case.variables and term not in definitions:
+            case Atom(term, kind) if term in self._variables and term not in definitions:
                 fits, definitions[term] = convert(value, kind, term.domain)
                 conditions.append(fits)
             case Container(_, flags) if _is_flags(
-                pattern, set(case.variables) - definitions.keys()
+                pattern, set(self._variables) - definitions.keys()
             ):
                 sets = [(c, part) for c, part in branches(value) if is_a(part, *SETS)]
                 merged = container(
@@ -610,13 +614,18 @@ def matched(case: Case, item: Value) -> Case:
                         continue
                     conditions.append(fits := condition)
                     for pair in zip(items, part.items, strict=True):
-                        visit(*pair)
+                        self.add(*pair)
                 if fits is FALSE:
                     conditions.append(FALSE)
             case _:
-                unmatched.append((pattern, value))
+                self.unmatched.append((pattern, value))
 
-    visit(case.item, item)
+
+def matched(case: Case, item: Value) -> Case:
+    """The part of the case whose item equals this one."""
+    found = _Match(case.variables)
+    found.add(case.item, item)
+    definitions, conditions, unmatched = found.definitions, found.conditions, found.unmatched
     if FALSE in conditions:
         return Case((), FALSE, item, NOTHING)
     patterns = Product(tuple, tuple(pattern for pattern, _ in unmatched))

@@ -513,25 +513,29 @@ class Grounding:
         """The value of an application, or the row that it reads of a relation. A key outside its
         domain reads some other entry."""
         symbol: Symbol = term.data
-        is_row = _is_relation(symbol)
-        keys = term.arguments[: -1 if is_row else None]
-
-        def entry(row: tuple[Scalar, ...]) -> _Grounded:
-            if len(row) == len(keys):
-                return self._read(self._cells[symbol][row], symbol.result)
-            domain = symbol.arguments[len(row)]
-            cases = self._cases(keys[len(row)], domain, bindings)
-            value = entry((*row, cases[-1][0] if cases else self._values(domain)[0]))
-            for key, condition in reversed(cases[:-1]):
-                then = entry((*row, key))
-                if is_row:
-                    value = _either(condition, then, value)
-                else:
-                    value = self._choice(condition, then, value, symbol.result)
-            return value
-
+        keys = term.arguments[: -1 if _is_relation(symbol) else None]
         free = (bindings[variable] for key in keys for variable in key.free)
-        return self._remembered((symbol, keys, *free), lambda: entry(()))
+        return self._remembered(
+            (symbol, keys, *free), lambda: self._entry(symbol, keys, (), bindings)
+        )
+
+    def _entry(
+        self, symbol: Symbol, keys: Sequence[fo.Term], row: tuple[Scalar, ...], bindings: _Bindings
+    ) -> _Grounded:
+        """The symbol's value at the `keys`, of which the first have the values in `row`."""
+        if len(row) == len(keys):
+            return self._read(self._cells[symbol][row], symbol.result)
+        domain = symbol.arguments[len(row)]
+        cases = self._cases(keys[len(row)], domain, bindings)
+        last = cases[-1][0] if cases else self._values(domain)[0]
+        value = self._entry(symbol, keys, (*row, last), bindings)
+        for key, condition in reversed(cases[:-1]):
+            then = self._entry(symbol, keys, (*row, key), bindings)
+            if _is_relation(symbol):
+                value = _either(condition, then, value)
+            else:
+                value = self._choice(condition, then, value, symbol.result)
+        return value
 
     def _applied(self, term: fo.Term, bindings: _Bindings) -> _Grounded:
         selected = self._selected(term, bindings)

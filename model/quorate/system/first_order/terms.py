@@ -126,7 +126,7 @@ BINDERS = frozenset({Op.FORALL, Op.EXISTS, Op.SUM, Op.MIN, Op.MAX})
 """Their arguments are a variable and the body."""
 
 
-@dataclass(frozen=True, eq=False)
+@dataclass(frozen=True, eq=False, slots=True, weakref_slot=True)
 class Term:
     """A first-order term, made by the functions below. `data` is the value of a literal, the name
     of a variable, or the symbol that is applied."""
@@ -155,7 +155,9 @@ class Term:
             height = max(height, argument.height)
         if self.op in BINDERS:
             free, height = free - {self.arguments[0]}, height + 1
-        vars(self).update(free=free, symbols=symbols, height=height)
+        object.__setattr__(self, "free", free)
+        object.__setattr__(self, "symbols", symbols)
+        object.__setattr__(self, "height", height)
 
     def __reduce__(self) -> tuple[Any, ...]:
         return _term, (self.op, self.domain, self.arguments, self.data)
@@ -427,35 +429,39 @@ def _substituted(
     new_variables: tuple[tuple[Term, Term], ...],
     new_symbols: tuple[tuple[Symbol, Term], ...],
 ) -> Term:
-    variables, symbols = dict(new_variables), dict(new_symbols)
-    replaced = frozenset(symbols)
-    done: dict[Term, Term] = dict(variables)
-    brought = frozenset[Term]().union(*(value.free for value in variables.values()))
-    only_renames = not symbols and all(v.op is Op.VARIABLE for v in variables.values())
+    return _Substitution(dict(new_variables), dict(new_symbols)).visit(term)
 
-    def visit(term: Term) -> Term:
-        if term in done:
-            return done[term]
-        if term.free.isdisjoint(variables) and term.symbols.isdisjoint(replaced):
+
+class _Substitution:
+    def __init__(self, variables: Mapping[Term, Term], symbols: Mapping[Symbol, Term]) -> None:
+        self._variables, self._symbols = variables, symbols
+        self._replaced = frozenset(symbols)
+        self._done = dict(variables)
+        self._brought = _EMPTY.union(*[value.free for value in variables.values()])
+        self._only_renames = not symbols and all(v.op is Op.VARIABLE for v in variables.values())
+
+    def visit(self, term: Term) -> Term:
+        if term in self._done:
+            return self._done[term]
+        variables, symbols = self._variables, self._symbols
+        if term.free.isdisjoint(variables) and term.symbols.isdisjoint(self._replaced):
             return term
         if term.op in BINDERS:
             bound, body = term.arguments
-            if only_renames and bound not in brought and bound not in variables:
-                result = _term(term.op, term.domain, (bound, visit(body)))
+            if self._only_renames and bound not in self._brought and bound not in variables:
+                result = _term(term.op, term.domain, (bound, self.visit(body)))
             else:
                 opened = fresh(bound.domain)
                 result = bind(
                     term.op, opened, substituted(body, {**variables, bound: opened}, symbols)
                 )
-        elif term.op is Op.APPLY and term.data in symbols:
-            arguments = zip(term.data.parameters, map(visit, term.arguments), strict=True)
+        elif symbols and term.op is Op.APPLY and term.data in symbols:
+            arguments = zip(term.data.parameters, map(self.visit, term.arguments), strict=True)
             result = substituted(symbols[term.data], dict(arguments))
         else:
-            result = rebuilt(term, tuple(map(visit, term.arguments)))
-        done[term] = result
+            result = rebuilt(term, tuple(map(self.visit, term.arguments)))
+        self._done[term] = result
         return result
-
-    return visit(term)
 
 
 @memoized

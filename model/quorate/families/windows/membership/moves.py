@@ -180,7 +180,8 @@ def with_inputs(formula: Formula, given: Mapping[Variable, Term]) -> Formula:
 
 def solutions(variables: Sequence[Variable], formulas: Sequence[Formula]) -> Sequence[State]:
     """All values of the variables that satisfy the formulas, sorted."""
-    solver, rows = z3.SolverFor("QF_BV"), list[tuple[Value, ...]]()
+    # These formulas are so easy that the solver for QF_BV takes longer to start than this to end.
+    solver, rows = z3.SimpleSolver(), list[tuple[Value, ...]]()
     solver.add(*formulas)
     while (answer := solver.check()) == z3.sat:
         model = solver.model()
