@@ -208,11 +208,18 @@ def _solved() -> tuple[Results, Discharged]:
     return {}, Discharged()
 
 
+def _in_this_process(
+    function: Callable[[object], object], tasks: Sequence[object], *_limits: float
+) -> Iterator[tuple[int, object]]:
+    """Stands in for `map_unordered`, whose workers would each build the same models again."""
+    return enumerate(map(function, tasks))
+
+
 @pytest.fixture(scope="module")
 def asked_once(_solved: tuple[Results, Discharged]) -> Iterator[None]:
-    """Answers queries in this process, for tests that look only at results. A repeated query gets
-    its earlier result, and a discharged obligation is not checked again. Tests of processes, of
-    time limits and of patched models must not use it."""
+    """Answers queries and tries faults in this process, for tests that look only at results. A
+    repeated query gets its earlier result, and a discharged obligation is not checked again. Tests
+    of processes, of time limits and of patched models must not use it."""
     known, discharged = _solved
     earlier = EarlierEvidence()
 
@@ -243,6 +250,7 @@ def asked_once(_solved: tuple[Results, Discharged]) -> Iterator[None]:
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(LocalProcesses, "results", results)
+        patch.setattr("quorate.report.faults.map_unordered", _in_this_process)
         # A worker remembers the obligations of about 20 clusters, too few for a whole session.
         patch.setattr("quorate.evidence.obligation._KEPT", 20_000)
         yield
