@@ -1,9 +1,9 @@
 - id: quorate
   name: quorate check
-  description: Checks the clusters or specs in the changed files.
-  entry: quorate check --quiet
+  description: Checks the clusters that the changed files belong to.
+  entry: quorate check --quiet --changed
   language: python
-  # A default for Windows clusters. For other kinds and for specs, see docs/ci.md.
-  files: (^|/)(cluster|[^/]*\.cluster)\.(toml|json)$
+  # Checking a spec runs it, so you have to ask for that; see docs/ci.md.
+  files: (?i)(?<!\.py)(?<!\.vmt)$
   require_serial: true
   minimum_pre_commit_version: 3.0.0

@@ -12,7 +12,16 @@ from collections.abc import Iterator
 from pathlib import Path
 from statistics import median
 
-from benchmarks.run import ROOT, Benchmark, Cost, benchmarks, gate_commands, machine, measured
+from benchmarks.run import (
+    ROOT,
+    Benchmark,
+    Cost,
+    benchmarks,
+    gate_commands,
+    machine,
+    measured,
+    repository_commands,
+)
 
 
 def row(benchmark: Benchmark, folder: Path, other: Path, runs: int) -> str:
@@ -34,7 +43,7 @@ def table(folder: Path, other: Path, only: str, runs: int) -> Iterator[str]:
     # The other checkout's examples are the ones that both versions can read.
     examples = sorted((other / "model/quorate/families/windows/examples").resolve().glob("*.toml"))
     checks = (Benchmark("check", f"Windows: {path.stem}", ["check", path]) for path in examples)
-    for benchmark in (*gate_commands(folder), *hardest, *checks):
+    for benchmark in (*gate_commands(folder), *repository_commands(folder), *hardest, *checks):
         if only in benchmark.label:
             yield row(benchmark, folder, other, runs)
 

@@ -33,6 +33,7 @@ from benchmarks.clusters import (
 from benchmarks.databases import member_list, patroni_files, sentinel_files, written
 from benchmarks.fleet import write_fleet
 from benchmarks.pods import APART, SPREAD, etcd_manifest, patroni_manifest, sentinel_manifest
+from benchmarks.repositories import with_project, with_sources, with_yaml
 
 ROOT = Path(__file__).resolve().parent.parent
 CLUSTERS = ROOT / "proofs" / "clusters"
@@ -182,6 +183,16 @@ def gate_commands(folder: Path) -> Iterator[Benchmark]:
         yield Benchmark(command, f"{name}, with spawn", arguments, environment=spawn)
 
 
+def repository_commands(folder: Path) -> Iterator[Benchmark]:
+    """Yield the rows for searching a repository, and write their inputs into `folder`."""
+    sources, yaml = with_sources(folder / "sources", 50_000), with_yaml(folder / "yaml")
+    yield Benchmark("check", "repository: 2 clusters, 50,000 source files", ["check", sources])
+    yield Benchmark("check", "repository: a Compose file, 1,296 YAML files", ["check", yaml])
+    yield Benchmark("check", "repository: that Compose file alone", ["check", yaml / "compose.yml"])
+    sides = [with_project(folder / side, 20) for side in ("base", "head")]
+    yield Benchmark("compare", "repository: 20 unchanged, listed clusters", ["compare", *sides])
+
+
 def timed(arguments: Sequence[str | Path], environment: Mapping[str, str]) -> Cost:
     """Runs quorate. Raises `RuntimeError` unless it decides what it is asked."""
     if sys.platform == "win32":
@@ -227,7 +238,8 @@ def table(folder: Path, only: str, runs: int) -> Iterator[str]:
     """The lines of the table, each as soon as it is measured."""
     yield machine(runs)
     yield "| command | input | wall s | CPU s |\n| --- | --- | ---: | ---: |\n"
-    for benchmark in (*benchmarks(folder), *usual_commands(folder), *gate_commands(folder)):
+    parts = benchmarks, usual_commands, gate_commands, repository_commands
+    for benchmark in (benchmark for part in parts for benchmark in part(folder)):
         if only in benchmark.label:
             cost = measured(benchmark, folder, runs)
             yield f"{benchmark.label} {cost.wall:.1f} | {cost.cpu:.1f} |\n"

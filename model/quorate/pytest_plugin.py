@@ -1,7 +1,8 @@
 """A pytest plugin that runs one test per property, as in `pytest cluster.toml`.
 
 A file or cluster folder is collected if it is given on the command line or matches a pattern in the
-`quorate_files` setting. Files that belong to one cluster are collected together.
+`quorate_files` setting. Files that belong to one cluster are collected together, and quorate.toml
+stands for all that it lists.
 
 A test fails if its property would make `quorate check` fail, and an accepted finding is an expected
 failure. The warnings and conditions of each cluster follow the test results.
@@ -27,6 +28,7 @@ from quorate.errors import InputError
 from quorate.text import inert
 
 if TYPE_CHECKING:
+    from quorate.analysis.survey import Survey
     from quorate.checker.family import Loaded
     from quorate.report.findings import Report
 
@@ -34,13 +36,8 @@ SUFFIXES = {".toml", ".json"}
 """Files that are collected whatever is in them, so that a mistake in one is reported."""
 
 _IN_FOLDERS = {".toml", ".zip", ".yaml", ".yml", ".crm", ".ini"}
-"""Files that may describe a cluster without any of the words below."""
-_CLUSTER = re.compile(
-    rb"(?i)corosync|pacemaker|totem|quorum|nodelist|<cib|primitive |stonith|pcs |pve|cib\.xml|"
-    rb"(?:storage|resources)\.cfg|(?:get|new)-cluster|nodeweight|etcd|peerURLs|started[, |]|"
-    rb"patroni|crm |restapi:|loop_wait|Member +\||sentinel"
-)
-_LOOKED_AT = 256 * 1024
+"""Files that may describe a cluster without any of the usual words."""
+_PROJECT_FILE = "quorate.toml"
 _MOST_LEVELS = 4
 
 _DEFINITIONS = re.compile(rb"^\s*class \S+\s*\(|^CLAIMS\b|quorate", re.MULTILINE)
@@ -64,7 +61,11 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> pytest.Fil
     """Collects a cluster that was asked for, at the first of its files."""
     if _FINDER not in parent.config.stash:
         parent.config.stash[_FINDER] = _Finder(parent.session)
-    found = parent.config.stash[_FINDER].cluster_of(file_path)
+    finder = parent.config.stash[_FINDER]
+    if file_path.name == _PROJECT_FILE and finder.asks_for_project(file_path):
+        run_specs = parent.session.isinitpath(file_path) or finder.matches(file_path)
+        return ProjectFile.from_parent(parent, path=file_path, run_specs=run_specs)
+    found = finder.cluster_of(file_path)
     if found is None:
         return None
     if found.first != file_path:
@@ -118,12 +119,9 @@ class _Found:
         """Return the cluster in these arguments, with the settings file that is named after it."""
 
         def read() -> "Loaded[Any]":
-            from quorate.analysis.folders import supplement_of
-            from quorate.analysis.loading import load_together
+            from quorate.analysis.inputs import read_one
 
-            loaded = load_together(paths)
-            settings = None if first.suffix == ".toml" else supplement_of(loaded.family, *paths)
-            return load_together(paths, settings) if settings else loaded
+            return read_one(paths)
 
         return cls(first, paths[0], read)
 
@@ -138,17 +136,20 @@ class _Finder:
     def __init__(self, session: pytest.Session) -> None:
         self.session, self.config = session, session.config
         self.patterns: list[str] = self.config.getini("quorate_files")
+        self._projects: dict[Path, bool] = {}
         self.by_folder: dict[Path, dict[Path, _Found]] = {}
 
     def cluster_of(self, path: Path) -> _Found | None:
         if path.name == "pyproject.toml":
             return None
-        is_named, is_matched = self.session.isinitpath(path), self._matches(path)
+        is_named, is_matched = self.session.isinitpath(path), self.matches(path)
         alone = _Found.named(path, path)
         if path.suffix == ".py":
             return alone if (is_named or is_matched) and self._may_define_specs(path) else None
         if is_named:
             return self._named_clusters.get(path)
+        if any(map(self.asks_for_project, (folder / _PROJECT_FILE for folder in path.parents))):
+            return None
         if not (is_matched or self._is_in_asked_folder(path)):
             return None
         from quorate.checker.settings_files import is_settings_file
@@ -166,6 +167,15 @@ class _Finder:
             warnings.warn(pytest.PytestWarning(_one_line(f"{path}: {reason}")), stacklevel=1)
         return None
 
+    def asks_for_project(self, file: Path) -> bool:
+        """Whether a quorate.toml is named, matches a pattern or lies in a folder that is named."""
+        if file not in self._projects:
+            is_named = self.session.isinitpath(file) or self.matches(file)
+            is_typed = self.config.args_source is pytest.Config.ArgsSource.ARGS
+            is_asked = is_named or (is_typed and self.session.isinitpath(file.parent))
+            self._projects[file] = is_asked and os.path.isfile(file) and _is_project(file)
+        return self._projects[file]
+
     def _may_define_specs(self, path: Path) -> bool:
         """Whether to load a Python file as `check` does, which then finds its specs, if any.
 
@@ -177,7 +187,7 @@ class _Finder:
         is_support = path.name in {"conftest.py", "setup.py", "__init__.py"}
         return self.session.isinitpath(path) or bool(_DEFINITIONS.search(source) and not is_support)
 
-    def _matches(self, path: Path) -> bool:
+    def matches(self, path: Path) -> bool:
         return any(fnmatch(path.name, pattern) for pattern in self.patterns)
 
     @cached_property
@@ -220,7 +230,7 @@ class _Finder:
         return next((folder for folder in folders if folder not in self._named_clusters), None)
 
     def _is_in_asked_folder(self, path: Path) -> bool:
-        is_asked = self._named_folder(path) or any(map(self._matches, path.parents[:2]))
+        is_asked = self._named_folder(path) or any(map(self.matches, path.parents[:2]))
         return bool(is_asked) and (
             path.suffix in _IN_FOLDERS or _looks_like_cluster(path) or _is_broken_link(path)
         )
@@ -236,21 +246,35 @@ class _Finder:
 
     def _clusters_in(self, folder: Path) -> dict[Path, _Found]:
         """Map each file that was asked for to its cluster, as `check FOLDER` finds them."""
-        from quorate.analysis.discovery import Scan
+        from quorate.analysis.survey import Survey
 
+        try:
+            survey = Survey.of([folder])
+        except InputError as error:
+            raise pytest.Collector.CollectError(_one_line(str(error))) from None
+        assert survey
+        if folder in self._named:
+            _remember_gaps(self.config, survey)
         owners = {}
         # Inner clusters come last, so they keep their files.
-        for cluster in Scan(folder).clusters:
+        for cluster in survey.clusters:
             own = cluster.files
             for path in (*(own.inside or sorted(own.path.rglob("*")) or [own.path]), *own.others):
                 is_file = path.is_file() or (path == own.path and _is_broken_link(path))
-                if is_file and (self._matches(path) or self._is_in_asked_folder(path)):
+                if is_file and (self.matches(path) or self._is_in_asked_folder(path)):
                     owners[path] = cluster
         firsts = {cluster: path for path, cluster in reversed(owners.items())}
         return {path: _Found(firsts[one], one.path, one.read) for path, one in owners.items()}
 
 
 _FINDER = pytest.StashKey[_Finder]()
+_GAPS = pytest.StashKey[list[str]]()
+
+
+def _is_project(file: Path) -> bool:
+    from quorate.analysis.loading import project_file_for
+
+    return project_file_for(file) == file
 
 
 def _is_cluster(path: Path) -> bool:
@@ -269,15 +293,41 @@ def _is_cluster(path: Path) -> bool:
 
 
 def _looks_like_cluster(path: Path) -> bool:
-    if _CLUSTER.search(os.fsencode(path.name)):
-        return path.is_file()
-    try:
-        if not path.is_file():
-            return False
-        with path.open("rb") as file:
-            return bool(_CLUSTER.search(file.read(_LOOKED_AT).replace(b"\0", b"")))
-    except OSError:
-        return False
+    from quorate.checker.candidates import has_cluster_word
+
+    return os.path.isfile(path) and has_cluster_word(path)
+
+
+class ProjectFile(pytest.File):
+    """A collector for the clusters and specs that quorate.toml lists."""
+
+    def __init__(self, *, run_specs: bool, **arguments: Any) -> None:
+        super().__init__(**arguments)
+        self.run_specs = run_specs
+
+    def collect(self) -> Iterator[pytest.Collector]:
+        from quorate.analysis.project import Project
+        from quorate.analysis.survey import Survey
+
+        try:
+            survey = Survey.of_project(Project.read(self.path), run_specs=self.run_specs)
+        except InputError as error:
+            raise self.CollectError(_one_line(str(error))) from None
+        _remember_gaps(self.config, survey)
+        for one in survey.clusters:
+            name = _one_line(one.entry.name if one.entry else "")
+            found, nodeid = _Found(one.path, one.path, one.read), f"{self.nodeid}::{name}"
+            yield ClusterFile.from_parent(
+                self, path=self.path, name=name, nodeid=nodeid, found=found
+            )
+
+
+def _remember_gaps(config: pytest.Config, survey: "Survey") -> None:
+    from quorate.report.coverage import not_checked
+    from quorate.report.findings import not_checked_sentence
+
+    if sentence := not_checked_sentence(not_checked(survey.gaps)):
+        config.stash.setdefault(_GAPS, []).append(_one_line(sentence))
 
 
 class OtherFile(pytest.File):
@@ -326,18 +376,24 @@ class ClusterFile(pytest.File):
 
         try:
             loaded = self.loaded
-        except NoClaimsError:
+        except NoClaimsError as error:
+            if self.path.name == _PROJECT_FILE:
+                raise self.CollectError(_one_line(str(error))) from None
             return
         except InputError as error:
             raise self.CollectError(_one_line(str(error))) from None
         for note_id in dict.fromkeys(note.id for note in loaded.defects):
             yield DefectItem.from_parent(self, name=note_id)
         for claim in Selection.of(loaded).claims():
-            subject = claim.subject.name if self.path.suffix == ".py" else ""
+            subject = claim.subject.name if self.found.first.suffix == ".py" else ""
             name = f"{claim.title}[{subject}]" if subject else claim.title
             item = ClaimItem.from_parent(self, name=_one_line(name))
             item.title, item.subject = claim.title, subject
             yield item
+
+    def tolerate_baseline(self) -> None:
+        if self.loaded.is_baseline:
+            pytest.xfail("quorate.toml lists this cluster as a baseline")
 
     @cached_property
     def report(self) -> "Report":
@@ -367,7 +423,8 @@ class ClaimItem(pytest.Item):
 
         report = self.parent.report
         if not self.parent.has_reported:
-            self.user_properties.append((_OVERVIEW, inert(overview(report))))
+            texts = inert(overview(report)), *self.config.stash.get(_GAPS, [])
+            self.user_properties += [(_OVERVIEW, text) for text in texts]
             self.parent.has_reported = True
         sizes = [
             (r.claim.subject.name, r) for r in report.results if r.claim.whole_title == self.title
@@ -382,6 +439,7 @@ class ClaimItem(pytest.Item):
             pytest.skip("the property is already refuted at a smaller size")
         mark, text = Mark.worst(results), inert("\n\n".join(case_text(report, r) for r in results))
         if mark in {Mark.FAIL, Mark.UNKNOWN}:
+            self.parent.tolerate_baseline()
             raise ClaimFailed(text)
         if mark is Mark.ACCEPTED:
             reasons = dict.fromkeys(result.accepted for result in results if result.accepted)
@@ -406,6 +464,7 @@ class DefectItem(pytest.Item):
     parent: ClusterFile
 
     def runtest(self) -> None:
+        self.parent.tolerate_baseline()
         notes = (note for note in self.parent.loaded.defects if note.id == self.name)
         pytest.fail("\n".join(_one_line(f"{n.place}: {n.text}") for n in notes), pytrace=False)
 

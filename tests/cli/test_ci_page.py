@@ -61,9 +61,9 @@ def done(command: str, folder: Path, **env: str) -> subprocess.CompletedProcess[
 
 @pytest.fixture
 def changed(tmp_path):
-    """The repository that the page sets up, with the change that the page makes."""
-    page = (REPOSITORY / "docs" / "ci.md").read_text(encoding="utf-8")
-    [commands] = re.findall(r"```sh\n(.*?)make verify\n```", page, re.DOTALL)
+    """The example repository, with the change that the page makes."""
+    commands = done("quorate init repository", tmp_path).stdout.split("\n", 1)[1]
+    commands = commands.removesuffix("make verify\n")
     identity = {f"GIT_{a}_{b}": "test" for a in ("AUTHOR", "COMMITTER") for b in ("NAME", "EMAIL")}
     assert done(commands, tmp_path, **identity).returncode == 0
     file = tmp_path / "repository/clusters/postgres/show-config.yml"
@@ -102,9 +102,9 @@ def test_the_hook_looks_at_the_clusters_that_were_changed(checkout):
     [chosen] = repository["hooks"]
     [hook] = yaml.safe_load((REPOSITORY / ".pre-commit-hooks.yaml").read_text(encoding="utf-8"))
     assert chosen["id"] == hook["id"]
-    changed = ["README.md", "clusters/pair.toml", "pyproject.toml"]
-    files = [file for file in changed if re.search(chosen["files"], file)]
-    assert files == ["clusters/pair.toml"]
+    changed = ["README.md", "clusters/pair.toml", "pyproject.toml", "setup.py"]
+    files = [file for file in changed if re.search(hook["files"], file)]
+    assert files == changed[:-1]
     run = done(f"{hook['entry']} {shlex.join(files)}", checkout)
     assert run.returncode == 1
     assert "survives-crash(1)" in run.stdout

@@ -57,6 +57,7 @@ def commit(changes):
 def make(*arguments):
     program = shlex.join([sys.executable, "-m", "quorate"])
     environment = {k: v for k, v in os.environ.items() if not k.startswith(("MAKE", "BASE"))}
+    environment["GITHUB_ACTIONS"] = "true"
     command = ["make", f"QUORATE={program}", *arguments]
     return subprocess.run(command, capture_output=True, text=True, env=environment, check=False)
 
@@ -171,7 +172,7 @@ HARMLESS = {
         [lambda: quorate("init", "corosync-three-nodes", "-o", Path.cwd() / "clusters/lab.conf")],
         "1 added, 2 same",
     ),
-    "a retired cluster": ([], [lambda: shutil.rmtree(POSTGRES)], "1 removed, 1 same"),
+    "a retired cluster": ([], [lambda: shutil.rmtree(POSTGRES)], "1 removed, 1 same, 1 warning"),
 }
 
 
@@ -199,6 +200,7 @@ def test_a_harmless_change_passes(base, changes, tally):
     run = make("verify")
     assert run.returncode == 0, run.stdout + run.stderr
     assert run.stdout.endswith(f"PASS: {tally}.\n")
+    assert "::notice" not in run.stderr
 
 
 @pytest.mark.external
@@ -214,7 +216,14 @@ def test_a_missing_base_branch_fails():
     assert "Cannot compare with trunk" in run.stderr
 
 
-def test_the_first_clusters_have_nothing_to_be_compared_with():
-    pull_request([lambda: Path("clusters").rename("drafts")], [rename("drafts", "clusters")])
+def test_the_first_clusters_are_added():
+    pull_request(
+        [lambda: Path("clusters").rename("../later")], [lambda: Path("../later").rename("ha")]
+    )
     run = make("compare")
-    assert (run.returncode, "nothing to compare" in run.stdout) == (0, True)
+    assert (run.returncode, run.stdout.splitlines()[-1]) == (0, "PASS: 2 added.")
+
+
+def test_a_moved_top_folder_is_still_compared():
+    pull_request([], [ASYNCHRONOUS, rename("clusters", "ha")])
+    assert "FAIL: 1 worse, 1 same" in make("compare").stdout

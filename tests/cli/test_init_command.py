@@ -62,7 +62,7 @@ def test_without_a_name_the_designs_are_listed_and_nothing_is_written(tmp_path):
     assert listed[:4] == [
         ("Clusters", *DESIGNS),
         ("Clusters", *FAILING),
-        ("Continuous", "repository"),
+        ("Continuous", "ci", "repository"),
         ("Protocols", *SPECS),
     ]
     assert all(line.endswith((".", "?")) for line in run.stdout.split("\n\n")[3].splitlines()[1:])

@@ -3,16 +3,19 @@
 import hashlib
 import inspect
 import json
+import os
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, cached_property
 from importlib.metadata import version
 from pathlib import Path
 from typing import Any, TypeAlias
+from urllib.parse import quote
 
 from quorate.analysis.check import Show, ignore, placed, with_fix
-from quorate.analysis.discovery import Found, Scan
-from quorate.analysis.loading import AnyPath
+from quorate.analysis.found import Found
+from quorate.analysis.loading import PROJECT_FILE, AnyPath
+from quorate.analysis.survey import Survey
 from quorate.checker.causes import replay_query
 from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import ConfigFile, Loaded
@@ -26,6 +29,7 @@ from quorate.checker.selection import Progress, Selection, solve
 from quorate.checker.single_faults import fault_actions
 from quorate.errors import InputError, Place
 from quorate.families.deployment.compose.recognition import variants_among
+from quorate.report.coverage import not_checked
 from quorate.report.files.writing import (
     json_text,
     refuse_foreign,
@@ -65,12 +69,14 @@ def audit(
     data, page = target / "audit.json", target / "index.html"
     for path in (data, page):
         refuse_foreign(path, by=page)
-    if not root.is_dir():
+    if root.name == PROJECT_FILE and root.is_file():
+        root = root.parent  # Unlike the other commands, an audit then still runs no Python.
+    survey = Survey.of([root], target) if root.is_dir() else None
+    if not (survey and survey.scan):
         raise InputError(
             "there is no such folder; specify a folder that contains cluster files", Place.of(root)
         )
-    scan = Scan(root, target)
-    files = [one for cluster in scan.clusters for one in _with_variants(cluster.innermost)]
+    files = [one for cluster in survey.clusters for one in _with_variants(cluster.innermost)]
     if not files:
         raise InputError(
             "no cluster configuration was found under this folder; run quorate check FILE to see "
@@ -89,7 +95,13 @@ def audit(
             clusters.append(cluster)
             counter.done += 1
     ranked = tuple(sorted(clusters, key=lambda cluster: cluster.urgency))
-    report = FleetAudit(__version__, Place.of(root).source, ranked, scan.other_files)
+    report = FleetAudit(
+        __version__,
+        Place.of(root).source,
+        ranked,
+        survey.scan.other_files,
+        not_checked(survey.gaps),
+    )
     write_sealed(page, fleet_page(report))
     write(data, json_text(report.to_json()))
     return report
@@ -138,7 +150,11 @@ class AuditStore:
         inside = file.inside or sorted(filter(Path.is_file, source.glob("*")))
         supplement = [Path(loaded.supplement)] if loaded.supplement else []
         # A reader may also use files in subfolders, which show in the configuration and its notes.
-        read = loaded.family.dump(loaded.config), [note.text for note in loaded.notes]
+        read = (
+            loaded.family.dump(loaded.config),
+            [note.text for note in loaded.notes],
+            loaded.is_baseline,
+        )
         digest = hashlib.sha256(ascii(read).encode())
         for path in filter(Path.is_file, (*inside, file.path, *file.others, *supplement)):
             content = path.read_bytes()
@@ -174,8 +190,11 @@ class _Member:
 def _read(root: Path, store: AuditStore, source: Found) -> AuditedCluster | _Member:
     """The result of an earlier audit, or the cluster if there is none. If it cannot be read, the
     result says so."""
-    path = source.path.relative_to(root)
+    path = Path(os.path.relpath(source.path, root))
     file = Place.of(path if path.parts else Path(root.resolve().name)).source.replace("\\", "/")
+    if source.entry and source.entry.name != file:
+        # Several entries may select their clusters from one file.
+        file = f"{file} ({quote(source.entry.name, safe=' ')})"
 
     def read() -> AuditedCluster | _Member | Failed:
         if isinstance(source.outcome, InputError):
@@ -300,6 +319,7 @@ def _decide(
             file_warning=next((_note(note) for note in report.notes if note.is_warning), ""),
             conditions=conditions_sentence(report.conditions),
             report=report.to_json(),
+            is_baseline=report.is_baseline,
         )
         is_final = not any(isinstance(r.answer, Unknown) and r.is_modelled for r in results)
         return member, cluster, is_final

@@ -50,6 +50,7 @@ def check(
     constants: Mapping[str, Any] | None = None,
     mutants: bool = False,
     diagram: AnyPath | None = None,
+    run_specs: bool = False,
 ) -> CheckReport:
     """Check the properties of the clusters or specs in each file or folder, and of spec classes.
 
@@ -57,7 +58,8 @@ def check(
     (`--with`) that supplies what an export lacks. Diagrams and certificates are written to the
     `output` folder. `sizes` and `constants` override the values in specs. With `mutants`, the
     report notes any spec guards that no property depends on. `diagram` is an .svg, .png or .dot
-    file for the first failure, or for the property that `claims` selects.
+    file for the first failure, or for the property that `claims` selects. With `run_specs`, the
+    specs that a folder's quorate.toml lists are run and checked too.
 
     Raises `InputError` for invalid input. If only some clusters in a folder are invalid, the report
     lists them as `unreadable` instead.
@@ -74,13 +76,15 @@ def check(
     with diagram_file(diagram, [*files, supplement]) as file:
         inputs = Inputs([])
         if files or not classes:
-            inputs = read_for_check(files, supplement, settings, optional_path(output))
+            inputs = read_for_check(
+                files, supplement, settings, optional_path(output), run_specs=run_specs
+            )
         elif supplement is not None:
             raise InputError("a spec has no settings file; remove the supplement")
         loaded = [*inputs.loaded, *classes]
         clusters = [*check_each(loaded, claims, output, limits, progress, mutants=mutants)]
     drawn = draw_first(clusters, file) if file else None
-    return CheckReport(clusters, unreadable=inputs.unreadable, diagram=drawn)
+    return CheckReport(clusters, unreadable=inputs.unreadable, diagram=drawn, gaps=inputs.gaps)
 
 
 def _limits_for_classes(limits: Limits) -> Limits:
@@ -116,11 +120,16 @@ def draw_first(clusters: Sequence[Checked], file: DiagramFile) -> Diagram:
 
 
 def read_for_check(
-    paths: Sequence[AnyPath], supplement: AnyPath | None, settings: Settings, output: Path | None
+    paths: Sequence[AnyPath],
+    supplement: AnyPath | None,
+    settings: Settings,
+    output: Path | None,
+    *,
+    run_specs: bool = False,
 ) -> Inputs:
     """Read the inputs. If an error has a diagram, such as a cycle, draw it in `output`."""
     try:
-        return read_inputs(paths, supplement, settings, output)
+        return read_inputs(paths, supplement, settings, output, run_specs=run_specs)
     except InputError as error:
         with renderer(wanted=output is not None) as render:
             writer = ArtifactWriter(output, render)

@@ -1,23 +1,27 @@
 """Compares two revisions of a cluster, a spec or a repository."""
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from itertools import islice, product
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
 from quorate.analysis.check import Show, ignore
 from quorate.analysis.designs import not_a_design, tabulated
-from quorate.analysis.discovery import nodes_of, settings_text
+from quorate.analysis.footprint import cluster_contents
+from quorate.analysis.found import Found, settings_text
 from quorate.analysis.hunks import Hunk, hunks, without
-from quorate.analysis.inputs import Inputs, read_each
-from quorate.analysis.loading import AnyPath
+from quorate.analysis.inputs import read_one, read_surveyed
+from quorate.analysis.loading import PROJECT_FILE, AnyPath, project_file_for
 from quorate.analysis.regressions import improvements, path_conditions, regressions
-from quorate.analysis.revision import Revision, verdicts_of
+from quorate.analysis.repository_change import RepositoryChange, as_adopted
+from quorate.analysis.revision import Revision, renamings, verdicts_of
+from quorate.analysis.survey import Survey
 from quorate.checker.claim_files import CLAIM_FILES
-from quorate.checker.family import Loaded
+from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
 from quorate.checker.selection import Progress, Selection
@@ -36,95 +40,91 @@ def compare(
     output: AnyPath | None = None,
     limits: Limits | None = None,
     progress: Show = ignore,
+    run_specs: bool = False,
 ) -> CompareReport:
     """Find what is worse and what is better after a change to a cluster, spec or repository.
 
-    Two clusters also get a table of `designs`, whose page is written to `output`.
+    Two clusters also get a table of `designs`, whose page is written to `output`. With
+    `run_specs`, the specs that quorate.toml lists are run and compared too.
 
     Raises `InputError` for invalid input. If only some clusters in a repository are invalid, the
     report lists them instead.
     """
-    base, head = read_each((before, after))
     limits, counter = limits or Limits(), Progress(progress)
-
     revision = partial(Revision, limits=limits, progress=counter)
-    sides = revision(base.loaded[0]), revision(head.loaded[0])
-    is_repository = base.has_repository or head.has_repository
-    has_table = not is_repository and all(side.layout.nodes for side in sides)
-    if output is not None and not has_table:
-        raise not_a_design(before if base.has_repository or not sides[0].layout.nodes else after)
-    if not is_repository:
-        designs = tabulated(sides, (before, after), output) if has_table else None
-        return replace(CompareReport.of_cluster(_change(*sides)), designs=designs)
-    olds, news = _by_path(base, before), _by_path(head, after)
-    changes = [ClusterChange(None, place, error=error) for place, error in head.unreadable.items()]
-    for old_path, new_path in [*_pairs(olds, news)]:
-        old, new = olds.pop(old_path), news.pop(new_path)
-        if _is_unchanged(old, new):
-            changes.append(ClusterChange(_place(old), _place(new)))
-        else:
-            changes.append(_change(revision(old), revision(new)))
-    changes += (ClusterChange(None, _place(new)) for new in news.values())
-    for path, old in olds.items():
-        changes += _removal(old, Path(after, path), head)
-    return CompareReport.of_repository(changes, (str(before), str(after)), [*base.unreadable])
-
-
-def _place(loaded: Loaded[Any]) -> Place:
-    return Place(loaded.source).relative()
-
-
-def _by_path(inputs: Inputs, root: AnyPath) -> dict[str, Loaded[Any]]:
-    return {os.path.relpath(loaded.source, root): loaded for loaded in inputs.loaded}
-
-
-def _pairs(
-    olds: Mapping[str, Loaded[Any]], news: Mapping[str, Loaded[Any]]
-) -> Iterator[tuple[str, str]]:
-    """Yield the paths of the clusters that share a path, a name or nodes, the most alike first."""
-    old_nodes, new_nodes = ({path: nodes_of(side[path]) for path in side} for side in (olds, news))
-
-    def likeness(pair: tuple[str, str]) -> tuple[float, bool]:
-        old, new = olds[pair[0]], news[pair[1]]
-        was, now = old_nodes[pair[0]], new_nodes[pair[1]]
-        has_name = (old.family.name, old.config.name) == (new.family.name, new.config.name)
-        has_path = pair[0] == pair[1]
-        return has_path + has_name + len(was & now) / max(len(was | now), 1), has_path
-
-    paired: dict[str, str] = {}
-    for old, new in sorted(product(olds, news), key=likeness, reverse=True):
-        if any(likeness((old, new))) and old not in paired and new not in paired.values():
-            paired[old] = new
-            yield old, new
-
-
-def _removal(old: Loaded[Any], path: Path, head: Inputs) -> Iterator[ClusterChange]:
-    """Yield the change of a cluster without a successor, unless it is known to be unreadable."""
-    place = Place.of(path).relative()
-    if place in head.unreadable:
-        return
-    is_replaced = any(Path(new.source).is_relative_to(path) for new in head.loaded)
-    files = filter(os.path.isfile, (path, *path.rglob("[!.]*")))
-    if is_replaced or all(map(_is_documentation, files)):
-        yield ClusterChange(_place(old), None)
+    change = _surveyed(Path(before), Path(after), run_specs=run_specs)
+    if change.is_of_repository:
+        if output is not None:
+            raise not_a_design(before if change.base.is_repository else after)
+        names, unreadable = (str(before), str(after)), change.unreadable_before
+        report = CompareReport.of_repository([*_changes(change, revision)], names, unreadable)
     else:
-        reason = "this is no longer recognised as a separate cluster; correct it or remove it"
-        yield ClusterChange(_place(old), place, error=InputError(reason, place))
+        base, head = read_surveyed((change.base, change.head))
+        sides = revision(base.loaded[0]), revision(head.loaded[0])
+        has_table = all(side.layout.nodes for side in sides)
+        if output is not None and not has_table:
+            raise not_a_design(after if sides[0].layout.nodes else before)
+        designs = tabulated(sides, (before, after), output) if has_table else None
+        report = replace(CompareReport.of_cluster(_change(*sides)), designs=designs)
+    return replace(report, gaps=change.gaps, coverage=[*change.warnings()])
 
 
-def _is_documentation(file: Path) -> bool:
-    return file.stem.upper() == "README" or file.suffix in {".md", ".rst", ".pdf", ".png", ".svg"}
+def _surveyed(before: Path, after: Path, *, run_specs: bool) -> RepositoryChange:
+    run_specs |= any(path.name == PROJECT_FILE and path.is_file() for path in (before, after))
+
+    def survey(path: Path) -> Survey:
+        alone = Found("", ConfigFile(path), partial(read_one, [path]))
+        return Survey.of([path], run_specs=run_specs) or Survey(path, [alone])
+
+    head = survey(after)
+    if not (head.project and head.is_repository and before.is_dir()):
+        return RepositoryChange(survey(before), head)
+    # A change may add quorate.toml, or correct a mistake in it.
+    with suppress(InputError):
+        if project_file_for(before) == Path(os.path.normpath(before / PROJECT_FILE)):
+            return RepositoryChange(survey(before), head)
+    if not any(before.iterdir()):
+        raise InputError("this folder is empty; check out the base revision in it", str(before))
+    return RepositoryChange(as_adopted(before, head.project, run_specs=run_specs), head)
+
+
+def _changes(
+    change: RepositoryChange, revision: Callable[[Loaded[Any]], Revision]
+) -> Iterator[ClusterChange]:
+    yield from (*change.errors(), *change.removals())
+    for old, new in change.pairs:
+        is_unchanged = _is_unchanged(old, new)
+        yield _unchecked(old, new) if is_unchanged else _change(revision(old), revision(new))
+    for new in change.added:
+        doubts = [*change.why_not_compared(new)]
+        if earlier := change.predecessor(new):
+            # The two may be unrelated, so nothing here can fail.
+            found = regressions(revision(earlier), revision(new))
+            preface = f"If it replaces {change.title_of(earlier)}, this is worse."
+            doubts += (
+                replace(one, mark=Mark.WARNING, text=f"{preface} {one.text}")
+                for one in found
+                if one.mark is Mark.FAIL
+            )
+        yield replace(_unchecked(None, new), regressions=doubts)
+
+
+def _unchecked(old: Loaded[Any] | None, new: Loaded[Any]) -> ClusterChange:
+    """Return a cluster's change without any verdicts."""
+    before = Place(old.source).relative() if old else None
+    after = Place(new.source).relative()
+    return ClusterChange(before, after, listed_as=new.listed_as, is_baseline=new.is_baseline)
 
 
 def _is_unchanged(old: Loaded[Any], new: Loaded[Any]) -> bool:
-    """Whether the files are the same, and so is what they include from elsewhere."""
-    return _reading(old) == _reading(new) and not any(hunks(old, new))
+    """Whether the files are the same for the cluster, and so is what they include."""
+    return _reading(old) == _reading(new) and cluster_contents(old) == cluster_contents(new)
 
 
 def _reading(loaded: Loaded[Any]) -> object:
     notes = [(note.id, note.about, bool(note.accepted)) for note in loaded.notes_as_accepted()]
     claims = [(c.title, c.expectation, c.given) for c in Selection.of(loaded).claims()]
-    return settings_text(loaded), notes, claims
+    return settings_text(loaded), notes, claims, loaded.family.safeguards(loaded.config)
 
 
 def _modelled(loaded: Loaded[Any]) -> list[str]:
@@ -134,7 +134,7 @@ def _modelled(loaded: Loaded[Any]) -> list[str]:
 
 def _change(before: Revision, after: Revision) -> ClusterChange:
     old, new = before.loaded, after.loaded
-    change = ClusterChange(_place(old), _place(new), verdicts_of(before, after))
+    change = replace(_unchecked(old, new), verdicts=verdicts_of(before, after))
     found = regressions(before, after)
     if _is_unchanged(old, new):
         found = [one for one in found if one.mark is not Mark.UNKNOWN]
@@ -157,7 +157,11 @@ def _located(found: Sequence[Regression], before: Revision, after: Revision) -> 
 
     If no single change explains a failure, it goes to the first change that may play a part.
     """
-    changes = [*islice(hunks(before.loaded, after.loaded), MOST_READINGS)]
+    renamed = renamings(before, after)
+    if renamed is None:
+        # Any changed line may be no more than a new name.
+        return [replace(one, place=Place(one.place.source)) for one in found]
+    changes = [*islice(hunks(before.loaded, after.loaded, renamed), MOST_READINGS)]
     open_titles = {one.title for one in found if one.mark is Mark.FAIL}
     causes, suspects, checks = dict[str, Hunk](), list[Hunk](), 0
     read_files = {*map(Path, filter(None, (after.loaded.source, after.loaded.supplement)))}

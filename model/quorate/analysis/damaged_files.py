@@ -58,11 +58,13 @@ def _yaml_mistake(path: Path, text: str) -> str | None:
         if not is_compose and re.search(r"\{[{%]", text):
             return None
         return "this is not valid YAML; check the indentation and the quotes"
-    for document in map(_entries, documents):
+    for document in map(entries_of, documents):
         sections = [
             key
             for key, section in document.items()
-            if any({"image", "build"} & {*_entries(entry)} for entry in _entries(section).values())
+            if any(
+                {"image", "build"} & {*entries_of(entry)} for entry in entries_of(section).values()
+            )
         ]
         has_unknown_key = not all(map(_COMPOSE_KEY.fullmatch, document))
         lacks_services = not re.search(r"(?m)^(?:services|include):", text)
@@ -80,10 +82,10 @@ def _is_misspelt_stateful_set(document: dict[str, yaml.Node]) -> bool:
     if kind != "StatefulSet":
         return bool(get_close_matches(kind.lower(), ["statefulset"], cutoff=0.85))
     for key in ("spec", "template", "spec"):
-        document = _entries(document.get(key))
+        document = entries_of(document.get(key))
     return not {"containers", "initContainers"} & {*document}
 
 
-def _entries(node: yaml.Node | None) -> dict[str, yaml.Node]:
+def entries_of(node: yaml.Node | None) -> dict[str, yaml.Node]:
     pairs = node.value if isinstance(node, yaml.MappingNode) else ()
     return {key.value: value for key, value in pairs if isinstance(key, yaml.ScalarNode)}

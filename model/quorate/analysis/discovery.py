@@ -8,196 +8,146 @@ are never run.
 import os
 import re
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from itertools import permutations
 from pathlib import Path
-from typing import Any, NoReturn
+from typing import Any
 
-from quorate.analysis.damaged_files import why_damaged
 from quorate.analysis.folders import is_cluster_file
+from quorate.analysis.found import Found, configuration_of, database_of, is_host
 from quorate.analysis.loading import load, read_config
-from quorate.checker.failures import what_and_where
+from quorate.analysis.tree import Tree
+from quorate.analysis.unclaimed import (
+    TEMPLATES,
+    is_saved_status,
+    is_status,
+    may_be_saved_output,
+    objection,
+    why_unchecked,
+)
+from quorate.checker.candidates import has_cluster_word, is_unrelated_name
 from quorate.checker.family import ConfigFile, Loaded
+from quorate.checker.files import own_names
 from quorate.checker.installed import families
-from quorate.checker.layout import Mappable
-from quorate.checker.notes import Note, NoteKind
+from quorate.checker.notes import NoteKind
 from quorate.checker.settings_files import is_settings_file, named_after, settings_of
 from quorate.errors import InputError, Place
-from quorate.families import BUILT_ON
+from quorate.families import BUILT_IN, BUILT_ON
 from quorate.families.corosync.saved_statuses import saved_statuses
 from quorate.families.deployment.ansible.recognition import is_playbook
 from quorate.families.deployment.compose.recognition import variants_among
 from quorate.families.deployment.recognition import (
-    COMPOSE,
-    PASTED,
+    MOST_FILES,
     DatabaseFiles,
-    all_below,
     files_below,
-    own_entries,
     text_of,
 )
 from quorate.families.deployment.sources import entry_points, source_of
 from quorate.families.kit.health.recognition import is_backup
 from quorate.families.pacemaker.recognition import cibs_in, statuses_in
-from quorate.text import LISTED, abridged, enumerated
 
-_TEMPLATES = {".j2", ".erb", ".tmpl"}
 _TOOL_FOLDERS = {"roles", "molecule", "tests", "sample"}
 """The folders in which a deployment tool keeps its own templates and tests."""
 _SCRIPTS = {".sh", ".ps1"}
 _CLUSTER_COMMAND = re.compile(r"(?i)\b(?:pcs |crm |(?:Add|Set|Remove)-Cluster)")
 
 
-@dataclass(frozen=True, eq=False)
-class Found:
-    """A cluster of the named `family`, which is read when it is first needed.
-
-    If a folder is read as one cluster, `whole` is that folder, and `parts` were found in it.
-    """
-
-    family: str
-    files: ConfigFile
-    read: Callable[[], Loaded[Any]]
-    parts: Sequence["Found"] = ()
-    whole: "Found | None" = None
-
-    @classmethod
-    def of(cls, family: str, files: ConfigFile) -> "Found":
-        return cls(family, files, partial(read_config, family, files))
-
-    @classmethod
-    def refused(cls, path: Path, reason: str) -> "Found":
-        def refuse() -> NoReturn:
-            raise InputError(reason, Place.of(path))
-
-        return cls("", ConfigFile(path), refuse)
-
-    @property
-    def path(self) -> Path:
-        return self.files.path
-
-    @property
-    def folder(self) -> Path:
-        """The folder that the cluster has to itself, or else its file."""
-        return self.path.parent if self.whole and self.path.is_file() else self.path
-
-    @cached_property
-    def outcome(self) -> Loaded[Any] | InputError:
-        """The cluster, or the reason why it cannot be read."""
-        try:
-            return self.whole.outcome if self.whole else self.read()
-        except InputError as error:
-            return error
-        except Exception as error:  # A bug in one reader must not hide the other clusters.
-            reason = f"reading failed ({what_and_where(error)}); please report this as a bug"
-            return InputError(reason, Place.of(self.path))
-
-    @property
-    def loaded(self) -> Loaded[Any] | None:
-        return self.outcome if isinstance(self.outcome, Loaded) else None
-
-    @property
-    def nodes(self) -> set[str]:
-        return nodes_of(self.loaded) if self.loaded else set()
-
-    @property
-    def is_deployment(self) -> bool:
-        """Whether Compose, Kubernetes or Ansible files describe the cluster."""
-        return any(source_of(text_of(path)) for path in self.files.inside or [self.path])
-
-    @property
-    def is_compose(self) -> bool:
-        sources = (source_of(text_of(path)) for path in self.files.inside or [self.path])
-        return any(source and source.kind == COMPOSE for source in sources)
-
-    @property
-    def innermost(self) -> "Found":
-        """The only part of a folder that adds nothing to it, or else this cluster."""
-        if len(self.parts) == 1 and _reading(self.parts[0]) == _reading(self):
-            return self.parts[0].innermost
-        return self
-
-    def warning_of(self, unchecked: Sequence[Path]) -> "Found":
-        """Return this cluster with a warning about other deployments, if there are any."""
-        if not unchecked:
-            return self
-        start = self.path if self.path.is_dir() else self.path.parent
-        names = [Path(os.path.relpath(path, start)).as_posix() for path in unchecked]
-        text = (
-            f"quorate did not check {enumerated(abridged(names, LISTED))}; name each further "
-            "deployment on the command line"
-        )
-        note = Note(NoteKind.WARNING, Place.of(unchecked[0]), text, id="other-services")
-
-        def read() -> Loaded[Any]:
-            loaded = self.read()
-            return replace(loaded, notes=(*loaded.notes, note))
-
-        return replace(self, read=read)
-
-    def is_at_top_of(self, folder: Path) -> bool:
-        return folder == (self.path if self.path.is_dir() else self.path.parent)
-
-    @cached_property
-    def stands_alone(self) -> bool:
-        """Whether the files describe a cluster, rather than one of its hosts."""
-        return not _is_host(self) and len(self.nodes) > (0 if self.is_deployment else 1)
-
-
 @dataclass
 class Scan:
-    """A search of the folder `root`, which skips hidden files and the folder `output`."""
+    """A search of the folder `root`.
+
+    It skips hidden files, what Git ignores, the folder `output` and each path that `is_excluded`.
+    """
 
     root: Path
     output: Path | None = None
-    _files: list[Path] = field(default_factory=list)
+    is_excluded: Callable[[Path], bool] = lambda _: False
+
+    @cached_property
+    def tree(self) -> Tree:
+        output = self.output and self.output.resolve()
+
+        def is_excluded(path: Path) -> bool:
+            is_output = output and path.name == output.name and path.resolve() == output
+            return bool(is_output) or self.is_excluded(path)
+
+        # Nothing is known about the files of a plugin.
+        return Tree(self.root, is_excluded, takes_every_file=len(families()) > len(BUILT_IN))
 
     @cached_property
     def clusters(self) -> list[Found]:
         """The clusters by path, and an unreadable entry for each file that may hide a mistake."""
         found = self._search(self.root)
-        files = dict.fromkeys((*self._files, *named_after(self.root))) if found else {}
-        objections = {path: _objection(path, found, self.root) for path in files}
+        files = {*self.tree.candidates, *named_after(self.root)} if found else set()
+        files -= self.tree.sizes.keys()
+        objections = {path: objection(path, found, self.root) for path in files}
         refused = [Found.refused(path, why) for path, why in objections.items() if why]
         return sorted(found + refused, key=lambda one: one.path)
+
+    @cached_property
+    def unchecked(self) -> dict[Path, str]:
+        """The other files that look like a cluster or its status, each with the way forward."""
+        paths = sorted(self.tree.candidates - {one.path for one in self.clusters})
+        return {path: why for path in paths if (why := why_unchecked(path, self.clusters))}
 
     @property
     def other_files(self) -> int:
         """The number of files that belong to no cluster."""
         parts = [part for one in self.clusters for part in (one, *one.parts)]
-        used = {p for part in parts for p in (part.path, *part.files.others, *part.files.inside)}
-        return sum(not (is_settings_file(p) or used & {p, p.parent}) for p in self._files)
+        paths = {p for part in parts for p in (part.path, *part.files.others, *part.files.inside)}
+        used = {file for path in paths for file in (path, *path.glob("[!.]*"))}
+        used.update(filter(is_settings_file, self.tree.candidates))
+        files = [path for path in used if path.is_file() and not path.name.startswith(".")]
+        return max(self.tree.sizes[self.root] - len(files), 0)
 
     def _search(self, folder: Path) -> list[Found]:
         try:
-            entries = own_entries(folder, is_top=folder == self.root)
+            entries = [folder / name for name in own_names(folder, is_top=folder == self.root)]
         except OSError:
             return [Found.refused(folder, "this folder cannot be read; check its permissions")]
-        files = [path for path in entries if not os.path.isdir(path)]
-        self._files += files
         whole = Found("", ConfigFile(folder), partial(load, folder))
         if (folder / "sos_commands").is_dir() and cibs_in(folder):
             return [replace(whole, family="pacemaker")]  # It has thousands of unrelated folders.
-        current = [p for p in files if not is_backup(p) and p.suffix.lower() not in _TEMPLATES]
-        own = [*_among(folder, current)]
+        current = [path for path in entries if self._is_current_file(path)]
+        own = [one for one in _among(folder, current) if not self.tree.skips(one.path)]
         # The folder of a database host may also be the folder of another cluster.
-        closed = [path for one in own if not _database(one) for path in one.files.subfolders]
-        self._files += (p for path in closed for p in all_below(path) if is_settings_file(p))
-        subfolders = (path for path in entries if path not in closed and self._is_new_folder(path))
+        closed = [path for one in own if not database_of(one) for path in one.files.subfolders]
+        subfolders = (path for path in entries if path in self.tree.sizes and path not in closed)
         below = [one for path in subfolders for one in self._search(path)]
         own, below = _with_statuses_below(folder, own, below)
         if (inventories := entry_points(folder)) and not any(map(entry_points, entries)):
             return _in_checkout(whole, inventories, own + below)
+        if not own and below and self._only_surrounds(whole, below):
+            return below
         return _combined(whole, own, below)
 
-    def _is_new_folder(self, path: Path) -> bool:
-        if not os.path.isdir(path):
+    def _is_current_file(self, path: Path) -> bool:
+        is_other = is_backup(path) or path.suffix.lower() in TEMPLATES
+        is_other |= is_unrelated_name(path.name) and not self.tree.takes_every_file
+        return not (is_other or os.path.isdir(path))
+
+    def _only_surrounds(self, whole: Found, below: Sequence[Found]) -> bool:
+        """Whether the clusters lie in one subfolder, and the rest of the folder is something else.
+
+        Reading such a folder as a cluster would be slow, or would doubt each of the other files.
+        """
+        folder, sizes = whole.path, self.tree.sizes
+        subfolder, *others = {folder / one.path.relative_to(folder).parts[0] for one in below}
+        if others or named_after(folder) or not all(one.stands_alone for one in below):
             return False
-        real = path.resolve()
-        above = (parent for parent in path.parents if parent.is_relative_to(self.root))
-        is_loop = any(parent.resolve().is_relative_to(real) for parent in above)
-        return not (is_loop or (self.output and real == self.output.resolve()))
+        rest = (
+            p for p in self.tree.candidates if folder in p.parents and subfolder not in p.parents
+        )
+        if any(has_cluster_word(path) or is_saved_status(path) for path in rest):
+            return False
+        if sizes[folder] - sizes[subfolder] > MOST_FILES:
+            return True
+        return _has_unread_files(whole) and not any(map(_has_unread_files, below))
+
+
+def _has_unread_files(found: Found) -> bool:
+    return bool(found.loaded and any(note.id == "not-read" for note in found.loaded.notes))
 
 
 def _with_statuses_below(
@@ -224,80 +174,10 @@ def _is_on_corosync(found: Found) -> bool:
     return "corosync" in {found.family, BUILT_ON.get(found.family)}
 
 
-def _objection(path: Path, clusters: Sequence[Found], root: Path) -> str | None:
-    """Return why a broken link, a damaged file or a settings file must not be passed over."""
-    if not os.path.exists(path):
-        # The database readers report such links, and copies of /etc/pve always have some.
-        folders = (one.folder if _database(one) else one.path for one in clusters)
-        is_inside = any(map(path.is_relative_to, folders))
-        return None if is_inside else "this link leads nowhere; correct it or remove it"
-    if not is_settings_file(path):
-        is_known = any(_accounts_for(cluster, path) for cluster in clusters)
-        if not is_known and any(_is_status_beside(cluster, path) for cluster in clusters):
-            return (
-                "this status is not part of any cluster that was checked; put it in a folder with "
-                "only its cluster's export or deployment, or remove it"
-            )
-        return None if is_known else why_damaged(path, root)
-    users = [one for one in clusters if _uses(one, path)]
-    if not users:
-        return "this settings file belongs to no cluster; give it the name of its cluster"
-    if len(users) > 1 and any(one.loaded and one.path == path.parent for one in users):
-        return "this settings file would apply to two clusters; give each cluster its own folder"
-    return None
-
-
-def _is_status_beside(cluster: Found, path: Path) -> bool:
-    """Whether a file beside a cluster file or deployment is a status of that kind of cluster."""
-    # The output for a single file's cluster may also be collected in a subfolder, such as out/.
-    folders = path.parents[: 2 if cluster.path.is_file() else 1]
-    if cluster.path.parent not in folders or not _may_be_saved_output(path) or is_backup(path):
-        return False
-    if recogniser := _database(cluster):
-        return _is_status(recogniser, path)
-    is_cluster_file = cluster.path.suffix == ".toml"
-    return is_cluster_file and bool(re.search(r"(?im)^PS .{0,260}> *Get-Cluster\w", text_of(path)))
-
-
-def _may_be_saved_output(path: Path) -> bool:
-    return path.suffix.lower() in {*PASTED, ".json"}
-
-
-def _is_status(recogniser: DatabaseFiles, path: Path) -> bool:
-    text = text_of(path)
-    if source_of(text):
-        # Of all that describes a deployment, only kubectl's tables are saved output.
-        return bool(re.search(r"(?m)^[ \t]*+NAME(?:SPACE)?\s", text))
-    configurations = {kind for kinds in recogniser.configurations.values() for kind in kinds}
-    return recogniser.kind_of(text) not in {"", *configurations}
-
-
-def _accounts_for(cluster: Found, path: Path) -> bool:
-    """Whether a file is left to the reader of a cluster."""
-    if path in (cluster.path, *cluster.files.others):
-        return True
-    if not path.is_relative_to(cluster.folder):
-        return False
-    if (recogniser := _database(cluster)) and cluster.loaded:
-        # A reader takes a deployment that it does not recognise for an unrelated one.
-        text = text_of(path)
-        if "kind: stateful" in text.lower():
-            return recogniser.recognises(path, b"")
-        return "compose" not in path.name or bool(source_of(text))
-    return cluster.path.is_dir() or any(_accounts_for(part, path) for part in cluster.parts)
-
-
-def _uses(cluster: Found, settings: Path) -> bool:
-    """Whether a cluster reads the settings file, or may read it once its errors are corrected."""
-    if cluster.loaded:
-        return cluster.loaded.supplement == Place.of(settings).source
-    return cluster.path in settings.parents or settings in named_after(cluster.path)
-
-
 def _in_checkout(whole: Found, inventories: Sequence[Path], parts: Sequence[Found]) -> list[Found]:
     """Return the clusters in a checkout of a deployment tool, without its templates and tests."""
     own = [one for one in parts if {one.path, *one.files.inside} & {*inventories}]
-    others = [p for p in parts if not _database(p) or (p.stands_alone and not p.is_deployment)]
+    others = [p for p in parts if not database_of(p) or (p.stands_alone and not p.is_deployment)]
     unchecked = [
         part.path
         for part in parts
@@ -354,11 +234,11 @@ def _combined(whole: Found, own: list[Found], below: list[Found]) -> list[Found]
         if all(copy.nodes & copies[0].nodes for copy in copies):
             parts = [joined, *(part for part in parts if part not in copies)]
     elif len(parts) == 1:
-        if not all(_uses(parts[0], settings) for settings in named_after(whole.path)):
+        if not all(map(parts[0].uses, named_after(whole.path))):
             return [whole]  # Read alone, the part would lack the folder's settings.
         if _has_faulty_status(whole, parts[0]):
             return [whole]
-    elif len({part.family for part in parts}) == 1 and _database(parts[0]):
+    elif len({part.family for part in parts}) == 1 and database_of(parts[0]):
         pairs = permutations(parts, 2)
         if not any(_are_apart(whole, *pair) for pair in pairs):
             return [whole]  # Checking the sites separately would hide their contradiction.
@@ -367,31 +247,31 @@ def _combined(whole: Found, own: list[Found], below: list[Found]) -> list[Found]
 
 def _has_faulty_status(whole: Found, part: Found) -> bool:
     """Whether a folder is refused because of saved output, which its only part would leave out."""
-    error, recogniser = whole.outcome, _database(part)
+    error, recogniser = whole.outcome, database_of(part)
     if not (recogniser and isinstance(error, InputError) and error.place):
         return False
     path = Path(error.place.source)
-    if path == part.path or not _is_status(recogniser, path):
+    if path == part.path or not is_status(recogniser, path):
         return False
     # YAML in a subfolder is more likely to belong to an application than to be saved output.
     is_at_top = os.path.abspath(path.parent) == os.path.abspath(whole.path)
-    return is_at_top or _may_be_saved_output(path)
+    return is_at_top or may_be_saved_output(path)
 
 
 def _with_hosts_joined(folder: Path, own: list[Found], below: list[Found]) -> list[Found]:
     """Replace a database's hosts and loose files by one part, without the clusters beside them."""
     own = [one for part in own for one in _without_clusters_below(part, below)]
-    claims = (one.family for one in own if one.path == folder and _database(one))
+    claims = (one.family for one in own if one.path == folder and database_of(one))
     if not (family := next(claims, None) or _family_of_hosts(below)):
         return own + below
-    joined = [one for one in (*own, *filter(_is_host, below)) if _is_read_by(family, one)]
+    joined = [one for one in (*own, *filter(is_host, below)) if _is_read_by(family, one)]
     others = [one for one in own + below if one not in joined]
-    nested = [one.path for one in others if one in below and _database(one)]
+    nested = [one.path for one in others if one in below and database_of(one)]
     files = [
         p for p in files_below(folder) if p.is_file() and not any(map(p.is_relative_to, nested))
     ]
     database = Found.of(family, ConfigFile(folder, inside=(*files,)))
-    if nested and (recogniser := _database(database)):
+    if nested and (recogniser := database_of(database)):
         paths = [*filter(recogniser.reads, files)] or [folder]
         database = replace(database, read=partial(_read_as_one, family, folder, *paths))
     return [database, *others]
@@ -410,10 +290,11 @@ def _is_copy_on_node(folder: Path, part: Found) -> bool:
 def _unless_continued(part: Found, neighbours: Sequence[Found]) -> Found:
     """Refuse a build script if another script in its folder may change the same cluster."""
     if part.path.suffix.lower() in _SCRIPTS:
-        others = {*part.path.parent.glob(f"*{part.path.suffix}")} - {one.path for one in neighbours}
+        known = {path for one in neighbours for path in (one.path, *one.files.others)}
+        others = {*part.path.parent.glob(f"*{part.path.suffix}")} - known
         if any(_CLUSTER_COMMAND.search(text_of(path)) for path in others):
-            reason = "this folder has several build scripts; list them in the order they run"
-            return Found.refused(part.path, reason)
+            reason = "this folder has several build scripts; number them in the order they run"
+            return Found.refused(part.path, f"{reason}, or list them in quorate.toml")
     return part
 
 
@@ -448,7 +329,7 @@ def _covers(whole: Found, part: Found, parts: Sequence[Found]) -> bool:
         return True
     if _is_on_corosync(part) and not is_at_top and _shows_fault(part) and not _shows_fault(whole):
         return False
-    if _database(part):
+    if database_of(part):
         others = (one for one in parts if one is not part and one.stands_alone)
         is_cluster = part.stands_alone or (part.is_deployment and part.family != family)
         return not (is_cluster and any(_are_apart(whole, part, one) for one in others))
@@ -461,7 +342,7 @@ def _covers(whole: Found, part: Found, parts: Sequence[Found]) -> bool:
     configurations = [one for one in rivals if one.path.suffix.lower() not in _SCRIPTS]
     if family in {"pacemaker", "corosync"} and part in configurations:
         # These readers take one file and skip the others.
-        return is_at_top and len({*map(_settings, configurations)}) == 1
+        return is_at_top and len({*map(configuration_of, configurations)}) == 1
     return is_at_top and part.nodes <= whole.nodes
 
 
@@ -477,8 +358,8 @@ def _are_apart(whole: Found, part: Found, other: Found) -> bool:
             return beside.is_deployment and not beside.is_at_top_of(whole.path)
     if part.family != other.family:
         is_nested_deployment = other.is_deployment and not other.is_at_top_of(whole.path)
-        return is_nested_deployment or _settings(other) == _settings(whole)
-    recogniser = _database(part)
+        return is_nested_deployment or configuration_of(other) == configuration_of(whole)
+    recogniser = database_of(part)
     assert recogniser
     if part.is_deployment and other.is_deployment:
         return True
@@ -491,40 +372,13 @@ def _are_apart(whole: Found, part: Found, other: Found) -> bool:
     return part.family != "patroni" or part.is_deployment or other.is_deployment
 
 
-def nodes_of(loaded: Loaded[Any]) -> set[str]:
-    family = loaded.family
-    nodes = family.layout(loaded.config).nodes if isinstance(family, Mappable) else ()
-    return {node.name.lower() for node in nodes}
-
-
-def settings_text(loaded: Loaded[Any]) -> str:
-    """Return the configuration as text, without a name that comes from the path."""
-    return loaded.family.dump(loaded.config).replace(loaded.config.name, "", 1)
-
-
-def _settings(found: Found) -> str | None:
-    return settings_text(found.loaded) if found.loaded else None
-
-
-def _reading(found: Found) -> object:
-    loaded = found.loaded
-    return loaded and (_settings(found), loaded.supplement, [note.id for note in loaded.notes])
-
-
 def _is_read_by(family: str, part: Found) -> bool:
     return part.family in {family, BUILT_ON.get(family)}
 
 
-def _database(found: Found) -> DatabaseFiles | None:
-    if not found.family:
-        return None
-    [(_, recogniser)] = families().recognisers([found.family])
-    return recogniser if isinstance(recogniser, DatabaseFiles) else None
-
-
 def _without_clusters_below(found: Found, below: Sequence[Found]) -> list[Found]:
     """Reduce a database folder to its deployment files, unless it has hosts."""
-    recogniser = _database(found)
+    recogniser = database_of(found)
     if not (recogniser and found.path.is_dir()):
         return [found]
     files = [p for p in found.files.inside if p.parent == found.path and _takes(recogniser, p)]
@@ -534,14 +388,9 @@ def _without_clusters_below(found: Found, below: Sequence[Found]) -> list[Found]
     return own if are_clusters and own + same else [found]
 
 
-def _is_host(found: Found) -> bool:
-    recogniser = _database(found)
-    return bool(recogniser and recogniser.are_of_one_host(found.files.inside))
-
-
 def _family_of_hosts(below: Sequence[Found]) -> str | None:
     """Return the family of the hosts in the subfolders, unless each is of a different cluster."""
-    hosts = [*filter(_is_host, below)]
+    hosts = [*filter(is_host, below)]
     for family in families():
         same = [host for host in hosts if host.family == family]
         if len(same) > 1:

@@ -27,13 +27,18 @@ def cluster_examples() -> Mapping[str, Example]:
     return {name: offered[name] for name in sorted(offered)}
 
 
+def gate_file(name: str) -> str:
+    """Return the Makefile or the workflow with which a repository runs `make verify`."""
+    return (Path(__file__).with_name("repository") / name).read_text(encoding="utf-8")
+
+
 def repository_example() -> Example:
     """Return a repository with two of the example clusters, a Makefile and a GitHub workflow."""
-    own, clusters = Path(__file__).with_name("repository"), cluster_examples()
+    clusters = cluster_examples()
     files = {
-        ".github/workflows/verify.yml": (own / "verify.yml").read_text(encoding="utf-8"),
+        ".github/workflows/verify.yml": gate_file("verify.yml"),
         ".gitignore": "/.quorate/\n",
-        "Makefile": (own / "Makefile").read_text(encoding="utf-8"),
+        "Makefile": gate_file("Makefile"),
         **files_of(clusters["stretched-cluster"], "clusters/hyper-v.toml"),
         **files_of(clusters["patroni-synchronous"], "clusters/postgres"),
     }

@@ -4,18 +4,20 @@ import difflib
 import os
 import re
 import shutil
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from types import MappingProxyType
 from typing import Any, TypeAlias
 
+from quorate.analysis.footprint import files_of, folder_of
 from quorate.analysis.loading import load_together
 from quorate.checker.family import Loaded
 from quorate.checker.files import read_text
 from quorate.errors import InputError, Place
-from quorate.families.deployment.recognition import all_below
 
 _MOST_LINES_PAIRED = 200
 """Finding the most similar old line for each new line takes quadratic time."""
@@ -38,15 +40,31 @@ class Hunk:
     is_deletion: bool = False
 
 
-def hunks(before: Loaded[Any], after: Loaded[Any]) -> Iterator[Hunk]:
-    """Yield the changes other than comments. In each file, single lines come before blocks."""
-    old, new = _files(before), _files(after)
+def hunks(
+    before: Loaded[Any], after: Loaded[Any], renamed: Mapping[str, str] = MappingProxyType({})
+) -> Iterator[Hunk]:
+    """Yield the changes other than comments and the `renamed` words.
+
+    In each file, single lines come before blocks.
+    """
+    new, rename = files_of(after), partial(with_new_names, renamed=renamed)
+    old = {
+        key if key in new or isinstance(key, str) else Path(rename(str(key))): file
+        for key, file in files_of(before).items()
+    }
     for key in {**new, **old}:
         if key in new:
-            yield from _in_file(old.get(key), new[key])
+            yield from _in_file(old.get(key), new[key], rename)
         elif lines := _lines(old[key]):
-            file = _folder(after) / (key if isinstance(key, Path) else old[key].name)
+            # A settings file may lie beside the cluster's folder or above it.
+            relative = os.path.relpath(old[key], folder_of(before))
+            file = Path(os.path.normpath(folder_of(after) / relative))
             yield Hunk(Place.of(file), None, file, lines, is_deletion=True)
+
+
+def with_new_names(text: str, renamed: Mapping[str, str]) -> str:
+    names = "|".join(map(re.escape, sorted(renamed, key=len, reverse=True))) or "(?!)"
+    return re.sub(rf"(?<!\w)(?:{names})(?!\w)", lambda name: renamed[name[0]], text)
 
 
 @contextmanager
@@ -59,7 +77,7 @@ def without(hunk: Hunk, after: Loaded[Any]) -> Iterator[Loaded[Any] | None]:
 
         loaded = None
         with suppress(InputError, OSError):
-            for file in (*_files(after).values(), hunk.file):
+            for file in (*files_of(after).values(), hunk.file):
                 copy_of(file).parent.mkdir(parents=True, exist_ok=True)
                 if file != hunk.file:
                     shutil.copyfile(file, copy_of(file))
@@ -71,28 +89,16 @@ def without(hunk: Hunk, after: Loaded[Any]) -> Iterator[Loaded[Any] | None]:
         yield loaded
 
 
-def _folder(loaded: Loaded[Any]) -> Path:
-    source = Path(loaded.source)
-    return source if source.is_dir() else source.parent
-
-
-def _files(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
-    """Return a cluster's files, by keys that stay the same if the cluster is renamed."""
-    source, folder = Path(loaded.source), _folder(loaded)
-    roles: dict[Path, str] = {source: "source", Path(loaded.supplement or folder): "settings"}
-    inside = all_below(source) if source.is_dir() else map(Path, loaded.others)
-    files = filter(os.path.isfile, (*roles, *inside, folder / ".env"))
-    return {roles.get(file) or Path(os.path.relpath(file, folder)): file for file in files}
-
-
 def _lines(path: Path | None) -> list[str]:
     with suppress(InputError):
         return [line.rstrip() for line in read_text(path).split("\n")] if path else []
     return []
 
 
-def _in_file(old_file: Path | None, file: Path) -> Iterator[Hunk]:
+def _in_file(old_file: Path | None, file: Path, rename: Callable[[str], str]) -> Iterator[Hunk]:
     old, new = _lines(old_file), _lines(file)
+    kept_lines = {*new}
+    old = [line if line in kept_lines else rename(line) for line in old]
     if old == new:
         return
 

@@ -1,34 +1,92 @@
 """Reads the arguments of every command, in which a folder may have many clusters."""
 
-from collections.abc import Mapping, Sequence
+import os
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from quorate.analysis import loading
-from quorate.analysis.loading import AnyPath, arguments_by_cluster, read_all
-from quorate.checker.family import Loaded
+from quorate.analysis.loading import (
+    AnyPath,
+    arguments_by_cluster,
+    load_with_settings,
+    project_file_for,
+    read_all,
+)
+from quorate.checker.claim_files import CLAIM_FILES
+from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.installed import families
 from quorate.checker.settings_files import is_settings_file
 from quorate.checker.specs.files import Settings
 from quorate.errors import InputError, Place
+from quorate.report.coverage import Gap
 from quorate.text import LISTED, abridged, enumerated, written
+
+if TYPE_CHECKING:
+    from quorate.analysis.survey import Survey
 
 
 @dataclass(frozen=True)
 class Inputs:
-    """The clusters and specs that were read, and the clusters in a repository that could not be."""
+    """The clusters and specs that were read, and the clusters in a repository that could not be.
+
+    `gaps` are the paths in a repository that are not checked.
+    """
 
     loaded: Sequence[Loaded[Any]]
     unreadable: Mapping[Place, InputError] = field(default_factory=dict)
     has_repository: bool = False
+    gaps: Sequence[Gap] = ()
+
+    @classmethod
+    def of(cls, survey: "Survey") -> "Inputs":
+        outcomes = [(Place.of(one.path).relative(), one.outcome) for one in survey.clusters]
+        return cls(
+            [outcome for _, outcome in outcomes if isinstance(outcome, Loaded)],
+            {place: outcome for place, outcome in outcomes if isinstance(outcome, InputError)},
+            survey.is_repository,
+            survey.gaps,
+        )
+
+    def __add__(self, other: "Inputs") -> "Inputs":
+        # Several arguments may lead to the same entry of quorate.toml.
+        known = {(os.path.abspath(one.source), one.listed_as) for one in self.loaded}
+        new = [
+            one
+            for one in other.loaded
+            if not one.listed_as or (os.path.abspath(one.source), one.listed_as) not in known
+        ]
+        return Inputs(
+            [*self.loaded, *new],
+            {**self.unreadable, **other.unreadable},
+            self.has_repository or other.has_repository,
+            [*dict.fromkeys((*self.gaps, *other.gaps))],
+        )
 
     def all_loaded(self) -> Sequence[Loaded[Any]]:
         """Return the clusters and specs, or raise `InputError` if any could not be read."""
-        if errors := [*self.unreadable.values()]:
-            raise errors[0].and_others([*errors[0].others, *errors[1:]])
+        _raise_all(self.unreadable.values())
         return self.loaded
+
+
+def _raise_all(errors: Iterable[InputError]) -> None:
+    if errors := [*errors]:
+        raise errors[0].and_others([*errors[0].others, *errors[1:]])
+
+
+def _all_of(readers: Iterable[Callable[[], Inputs]]) -> list[Inputs]:
+    """Call each reader, and report the errors of all of them together."""
+    inputs, errors = [], []
+    for read in readers:
+        try:
+            inputs.append(read())
+        except InputError as error:
+            errors.append(error)
+    _raise_all(errors)
+    return inputs
 
 
 def read_inputs(
@@ -36,40 +94,96 @@ def read_inputs(
     supplement: AnyPath | None = None,
     settings: Settings | None = None,
     output: Path | None = None,
+    *,
+    run_specs: bool = False,
 ) -> Inputs:
     """Read every cluster and spec, without searching the `output` folder.
 
     Raises `InputError` if an argument yields no cluster that can be read.
     """
-    loaded, errors, has_repository = list[Loaded[Any]](), list[InputError](), False
-    unreadable: dict[Place, InputError] = {}
-    for files, read in arguments_by_cluster(paths, supplement, settings):
-        found = []
-        if files.path.is_dir() and not (files.others or files.supplement or settings):
-            # Checking a spec must not import the cluster families.
-            from quorate.analysis.discovery import Scan  # noqa: PLC0415
 
-            found = Scan(files.path, output).clusters
-        try:
-            if not any(one.loaded for one in found):
-                loaded += read_all([one.read for one in found] or [read])
-        except InputError as error:
-            errors.append(error)
-        has_repository |= len(found) > 1
-        for one in found:
-            if isinstance(one.outcome, InputError):
-                unreadable[Place.of(one.path).relative()] = one.outcome
-            else:
-                loaded.append(one.outcome)
-    if errors:
-        raise errors[0].and_others([*errors[0].others, *errors[1:]])
-    return Inputs(loaded, unreadable, has_repository)
+    def read_group(files: ConfigFile, read: Callable[[], Loaded[Any]]) -> Inputs:
+        group = [files.path, *files.others]
+        if files.supplement or settings:
+            _refuse_project(files.path)
+            return Inputs([read()])
+        if files.path.is_dir() or project_file_for(files.path):
+            # Checking a spec must not import the cluster families.
+            from quorate.analysis.survey import Survey  # noqa: PLC0415
+
+            if survey := Survey.of(group, output, run_specs=run_specs):
+                return surveyed(survey)
+        if is_settings_file(files.path) and (owners := _read_owner(files.path)):
+            return owners
+        return Inputs([load_with_settings(group)])
+
+    groups = arguments_by_cluster(paths, supplement, settings)
+    return sum(_all_of(partial(read_group, *group) for group in groups), Inputs([]))
+
+
+def surveyed(survey: "Survey") -> Inputs:
+    """Return a survey's clusters. Without quorate.toml, at least one has to be readable."""
+    inputs = Inputs.of(survey)
+    if inputs.loaded or (survey.project and (survey.is_repository or not inputs.unreadable)):
+        return inputs
+    _raise_all(inputs.unreadable.values())
+    try:
+        return Inputs([loading.load(survey.root)])
+    except InputError as error:
+        if error.place != Place.of(survey.root) or not survey.gaps:
+            raise
+        raise InputError(survey.gaps[0].reason, survey.gaps[0].place) from None
+
+
+def read_surveyed(surveys: Iterable["Survey"]) -> list[Inputs]:
+    """Like `read_each`, for paths that have been surveyed."""
+    return _all_of(partial(surveyed, survey) for survey in surveys)
+
+
+def _refuse_project(path: Path) -> None:
+    file = project_file_for(path)
+    if file and os.path.samefile(path, file):
+        reason = "--with, --size and --const apply to one cluster or spec; name its files"
+        raise InputError(reason, Place.of(file))
+
+
+def _read_owner(settings: Path) -> Inputs | None:
+    """Read the cluster that a settings file belongs to, as a search of its folder finds it."""
+    from quorate.analysis.discovery import Scan  # noqa: PLC0415
+
+    owners = [one for one in Scan(settings.parent).clusters if one.family and one.uses(settings)]
+    return Inputs(read_all([one.read for one in owners])) if owners else None
+
+
+def read_changed(paths: Sequence[Path], *, run_specs: bool = False) -> Inputs:
+    """Read those clusters of the current folder that have one of these files."""
+    from quorate.analysis.footprint import relevant_paths  # noqa: PLC0415
+    from quorate.analysis.survey import Survey  # noqa: PLC0415
+
+    survey = Survey.of([Path()], run_specs=run_specs)
+    assert survey
+    changed = {Path(os.path.relpath(path)) for path in paths}
+    if survey.project and survey.project.file in changed:
+        return Inputs.of(survey)
+    gaps = [gap for gap in survey.gaps if gap.path in changed]
+    clusters = [one for one in survey.clusters if changed.intersection(relevant_paths(one))]
+    inputs = Inputs.of(replace(survey, clusters=clusters, gaps=gaps))
+    if survey.project:
+        return inputs
+    # Without quorate.toml, the hook's own settings select specs and put build scripts in order.
+    scripts = [path for path in paths if path.suffix == ".sh"]
+    if scripts[1:] and any(place.source.endswith(".sh") for place in inputs.unreadable):
+        return read_inputs(paths)
+    specs = [path for path in paths if CLAIM_FILES.recognises(path, b"")]
+    return inputs + read_inputs(specs) if specs else inputs
 
 
 def read_one(paths: Sequence[AnyPath], supplement: AnyPath | None = None) -> Loaded[Any]:
     """Read the only cluster that `check` finds in the paths. Raises `InputError` otherwise."""
     inputs = read_inputs(paths, supplement)
-    first, *others = inputs.all_loaded()
+    if not inputs.all_loaded():
+        raise InputError("no cluster is listed here; name a cluster's files", str(paths[0]))
+    first, *others = inputs.loaded
     if not others:
         return first
     if len(paths) > 1:
@@ -115,12 +229,4 @@ def load(
 
 def read_each(paths: Sequence[AnyPath]) -> list[Inputs]:
     """Read each path on its own, and report the errors of all of them together."""
-    inputs, errors = [], []
-    for path in paths:
-        try:
-            inputs.append(read_inputs([path]))
-        except InputError as error:
-            errors.append(error)
-    if errors:
-        raise errors[0].and_others([*errors[0].others, *errors[1:]])
-    return inputs
+    return _all_of(partial(read_inputs, [path]) for path in paths)

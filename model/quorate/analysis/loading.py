@@ -1,5 +1,6 @@
 """Reads the files that a command is given, each with the family that recognises it."""
 
+import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
@@ -11,11 +12,13 @@ from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.family import ConfigFile, Family, Loaded, head_of
 from quorate.checker.files import require_input
 from quorate.checker.installed import families
-from quorate.checker.settings_files import is_settings_file, named_after
+from quorate.checker.settings_files import is_settings_file, named_after, settings_of
 from quorate.checker.specs.files import Settings
 from quorate.errors import InputError, Place
 
 AnyPath: TypeAlias = str | PathLike[str]
+
+PROJECT_FILE = "quorate.toml"
 
 
 def optional_path(path: AnyPath | None) -> Path | None:
@@ -50,6 +53,25 @@ def load(
             if error := source.why_unusable(file, is_recognised=is_recognised):
                 raise error from None
         raise
+
+
+def project_file_for(path: Path) -> Path | None:
+    """Return the nearest quorate.toml in or above a path, within the same Git repository."""
+    if not os.path.exists(path) or CLAIM_FILES.recognises(path, b""):
+        return None
+    start = path if path.is_dir() else path.parent
+    absolute = Path(os.path.abspath(start))
+    for level, folder in enumerate((absolute, *absolute.parents)):
+        if os.path.lexists(folder / PROJECT_FILE):
+            # Checking a spec must not import the cluster families.
+            from quorate.analysis.folders import is_cluster_file  # noqa: PLC0415
+
+            # Earlier releases let a cluster file have this name.
+            if not is_cluster_file(folder / PROJECT_FILE):
+                return Path(os.path.normpath(Path(start, *[".."] * level, PROJECT_FILE)))
+        if os.path.exists(folder / ".git"):
+            break
+    return None
 
 
 def family_for(path: Path, head: bytes = b"") -> Family[Any]:
@@ -142,6 +164,15 @@ def load_together(paths: Sequence[AnyPath], supplement: AnyPath | None = None) -
             "this file describes a different cluster; specify one cluster at a time", more[0].source
         )
     return loaded
+
+
+def load_with_settings(paths: Sequence[Path], supplement: Path | None = None) -> Loaded[Any]:
+    """Like `load_together`, but the default for `supplement` is named after one of the files."""
+    loaded = load_together(paths, supplement)
+    if loaded.supplement or not any(note.id == "unused-supplement" for note in loaded.notes):
+        return loaded
+    settings = settings_of(*paths)
+    return load_together(paths, settings) if settings else loaded
 
 
 def _described_together(files: Sequence[Path]) -> Iterator[tuple[Family[Any], Sequence[Path]]]:

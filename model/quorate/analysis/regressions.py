@@ -9,9 +9,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import chain
 
-from quorate.analysis.revision import Revision, verdicts_of
-from quorate.checker.claim import Expectation
+from quorate.analysis.hunks import with_new_names
+from quorate.analysis.revision import Revision, renamings, verdicts_of
+from quorate.checker.claim import Acceptance, Expectation
 from quorate.checker.comparison import is_comparable
+from quorate.checker.fault_scope import SingleFault
 from quorate.checker.property_types import is_guarantee
 from quorate.checker.results import Mark, Result
 from quorate.checker.single_faults import fault_in
@@ -41,6 +43,7 @@ def regressions(before: Revision, after: Revision) -> list[Regression]:
         *_lost_properties(before, after),
         *_lost_safeguards(before, after),
         *(one for one in _newly_accepted(before, after) if one.title not in outages),
+        *_wider_acceptances(before, after),
         *_new_hazards(before, after),
         *_unknown_faults(before, after),
         *_new_doubts(before, after),
@@ -101,9 +104,13 @@ def _lost_properties(before: Revision, after: Revision) -> Iterator[Regression]:
     verdicts = verdicts_of(before, after)
     parts = {"", *(result.claim.about for result in after.results)}
     # A service that loses its properties may still exist, but without protection.
-    skips_more = before.loaded.family is not after.loaded.family or after.skipped - before.skipped
+    renamed = renamings(before, after) or {}
+    was_skipped = before.skipped | {with_new_names(text, renamed) for text in before.skipped}
+    skips_more = before.loaded.family is not after.loaded.family or after.skipped - was_skipped
     for title in verdicts.verdicts:
         old, new = verdicts.before.get(title), verdicts.after.get(title)
+        if old and not new and (name := renamed.get(old.claim.about)):
+            new = verdicts.after.get(name.join(title.rsplit(old.claim.about, 1)))
         if new and _widens_isolation(before, after) and _is_limit_of_isolation(new):
             continue
         if new and new.reason in _new_defects(before, after):
@@ -157,18 +164,19 @@ def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
         )
         if not (stopped := new.new_outage(old)):
             continue
+        is_split = Fate.SPLIT_BRAIN in new.fates
         namesakes = [one for one in gone if one.kind == new.kind and not new.new_outage(one)]
         if namesakes and not old:
             gone.remove(namesakes[0])  # The node or site was renamed or replaced.
         elif (new.kind in survived or (new.fault.takes_witness and not new.nodes)) and not (
             old and old.unknown
         ):
-            yield _of_fault(Mark.FAIL, new, f"{stopped} can now go down", after)
+            effect = _HAZARDS[Fate.SPLIT_BRAIN] if is_split else f"{stopped} can now go down"
+            yield _of_fault(Mark.FAIL, new, effect, after)
         else:
             # No such fault was known to be survived, as when sites are first described.
-            yield _of_fault(
-                Mark.WARNING, new, f"{stopped} can go down, which was not known before", after
-            )
+            effect = "a split brain is possible" if is_split else f"{stopped} can go down"
+            yield _of_fault(Mark.WARNING, new, f"{effect}, which was not known before", after)
 
 
 def _newly_accepted(before: Revision, after: Revision) -> Iterator[Regression]:
@@ -183,6 +191,30 @@ def _newly_accepted(before: Revision, after: Revision) -> Iterator[Regression]:
             if fault not in earlier and not is_renamed:
                 text = f'{title} no longer holds after "{fault}".'
                 yield Regression(Mark.FAIL, "", str(fault), text, place, is_fault=True)
+
+
+def _wider_acceptances(before: Revision, after: Revision) -> Iterator[Regression]:
+    """Yield the [[accept]] entries that would hide a failure which no earlier entry would."""
+    olds, news = (side.loaded.family.acceptances(side.loaded.config) for side in (before, after))
+    renamed = renamings(before, after) or {}
+
+    def covers(old: Acceptance, new: Acceptance) -> bool:
+        fault = old.fault
+        if fault:
+            targets = ([renamed.get(name, name) for name in names] for names in fault.targets)
+            fault = SingleFault.of(fault.kind, *targets)
+        has_group = renamed.get(old.group, old.group).casefold() in {"", new.group.casefold()}
+        is_same = (old.claim, old.note) == (new.claim, new.note)
+        return is_same and has_group and fault in {None, new.fault}
+
+    for new in (new for new in news if not any(covers(old, new) for old in olds)):
+        group = f" of {new.group}" if new.group else ""
+        scope = f'"{new.fault}"' if new.fault else "any fault"
+        what = (
+            f"the note {new.note}" if new.note else f"a failure of {new.claim}{group} after {scope}"
+        )
+        text = f"An [[accept]] entry now covers {what}."
+        yield Regression(Mark.WARNING, "", text, text, new.place, kind="acceptance")
 
 
 def _new_hazards(before: Revision, after: Revision) -> Iterator[Regression]:

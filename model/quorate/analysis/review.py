@@ -74,16 +74,18 @@ def review(
     progress: Show = ignore,
     sizes: Mapping[str, Sizes] | None = None,
     constants: Mapping[str, Any] | None = None,
+    run_specs: bool = False,
 ) -> ReviewReport:
     """Check the cluster or specs in each file, and write an HTML review page to `output`.
 
     The folder also receives diagrams, certificates, JSON, JUnit XML and SARIF. `sizes` and
-    `constants` override the values in specs. Raises `InputError` for invalid input.
+    `constants` override the values in specs, and `run_specs` is as for `check`. Raises `InputError`
+    for invalid input.
     """
     settings = Settings(sizes or {}, constants or {})
-    inputs = read_inputs(paths, supplement, settings, Path(output))
+    inputs = read_inputs(paths, supplement, settings, Path(output), run_specs=run_specs)
     reviews = [*review_each(inputs.loaded, Path(output), limits, progress)]
-    return replace(ReviewReport.of(reviews), unreadable=inputs.unreadable)
+    return replace(ReviewReport.of(reviews), unreadable=inputs.unreadable, gaps=inputs.gaps)
 
 
 def review_each(
@@ -156,7 +158,7 @@ def _review(
         write(
             data, json_text([{**checked.to_json(), **({} if isinstance(more, Failed) else more)}])
         )
-        for error in Formats(junit, sarif).write([checked.report]):
+        for error in Formats(junit, sarif, command=f"review-{path.stem}").write([checked.report]):
             raise error
 
     written = as_far_as_possible(write_page, write_data)

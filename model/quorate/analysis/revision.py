@@ -145,6 +145,31 @@ def _titled(results: Sequence[Result], beside: Sequence[Result] = ()) -> dict[st
     return {r.claim.whole_title if r.claim.fault else title: r for title, r in titled}
 
 
+def renamings(before: Revision, after: Revision) -> dict[str, str] | None:
+    """Pair the nodes, sites and services that a change removes with those that it adds, in order.
+
+    Return None if it replaces several nodes by a different number of others.
+    """
+    renamed: dict[str, str] = {}
+    for kind, (olds, news) in enumerate(zip(_names(before), _names(after), strict=True)):
+        gone, added = [n for n in olds if n not in news], [n for n in news if n not in olds]
+        if len(gone) == len(added):
+            renamed |= dict(zip(gone, added, strict=True))
+        elif kind == 0 and gone and added:
+            return None
+    return renamed
+
+
+def _names(revision: Revision) -> list[list[str]]:
+    nodes = revision.layout.nodes
+    kinds = (
+        (n.name for n in nodes),
+        (n.site for n in nodes),
+        (r.claim.about for r in revision.results),
+    )
+    return [[*dict.fromkeys(filter(None, names))] for names in kinds]
+
+
 def verdicts_of(before: Revision, after: Revision) -> Comparison:
     old, new = before.loaded, after.loaded
     return Comparison(

@@ -4,7 +4,7 @@ A family that is installed under the entry point group `quorate.families` gets e
 """
 
 from collections.abc import Hashable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any, Generic, Literal, Protocol, TypeVar
@@ -38,6 +38,10 @@ class Loaded(Generic[C]):
     notes: tuple[Note, ...] = ()
     supplement: str | None = None
     others: tuple[str, ...] = ()
+    listed_as: str = field(default="", kw_only=True)
+    """The name in quorate.toml, if that file lists the cluster."""
+    is_baseline: bool = field(default=False, kw_only=True)
+    """Whether quorate.toml lets the check fail, so that only a change for the worse counts."""
 
     @property
     def arguments(self) -> str:

@@ -1,9 +1,13 @@
 """Reads the bytes of files and decodes them."""
 
 import codecs
+import os
 import pathlib
 import re
 import sys
+from collections.abc import Callable
+from functools import wraps
+from typing import TypeVar
 from weakref import WeakKeyDictionary
 
 from quorate.errors import STANDARD_INPUT, InputError, Place
@@ -16,6 +20,8 @@ MOST_EXPORTED_BYTES = 64 * 1024 * 1024
 """An export of 64 nodes and 8,000 resources takes a third of this."""
 
 
+_T = TypeVar("_T")
+_DEPENDENCIES = {"node_modules", "site-packages", "__pycache__"}
 _BY_MARK = (
     (codecs.BOM_UTF32_LE, "utf-32"),
     (codecs.BOM_UTF32_BE, "utf-32"),
@@ -44,6 +50,20 @@ def printable(text: str) -> str:
     return "".join(sign if sign.isprintable() else repr(sign)[1:-1] for sign in text)
 
 
+def once_per_text(function: Callable[[str], _T]) -> Callable[[str], _T]:
+    """Remember a function's result for each text, without keeping the texts in memory."""
+    results: dict[tuple[int, int], _T] = {}
+
+    @wraps(function)
+    def remembered(text: str) -> _T:
+        key = hash(text), len(text)
+        if key not in results:
+            results[key] = function(text)
+        return results[key]
+
+    return remembered
+
+
 def is_standard_input(path: pathlib.Path | None) -> bool:
     return str(path) == "-"
 
@@ -64,6 +84,17 @@ def require_input(path: pathlib.Path) -> pathlib.Path:
     except (OSError, ValueError):
         pass  # The reader explains why it cannot open the path.
     return path
+
+
+def own_names(folder: pathlib.Path, *, is_top: bool) -> dict[str, os.DirEntry[str]]:
+    """List a folder without hidden files and an application's dependencies. Raises `OSError`."""
+    with os.scandir(folder) as listing:
+        entries = {entry.name: entry for entry in listing if entry.name[0] != "."}
+    if "pyvenv.cfg" in entries and not is_top:
+        return {}
+    has_vendor = "go.mod" in entries or "composer.json" in entries
+    ignored = _DEPENDENCIES | ({"vendor"} if has_vendor else set())
+    return {name: entries[name] for name in sorted(entries) if name not in ignored}
 
 
 def read_text(path: pathlib.Path) -> str:

@@ -7,23 +7,25 @@ from pathlib import Path
 import click
 
 from quorate.analysis.check import check_each, draw_first, read_for_check
-from quorate.analysis.inputs import Inputs
+from quorate.analysis.inputs import Inputs, read_changed
+from quorate.analysis.loading import project_file_for
 from quorate.checker.parallel.run import Limits
 from quorate.checker.specs.files import Settings
 from quorate.cli.diagrams import diagram_option, print_diagram, suggest_diagram
 from quorate.cli.publishing import is_annotated, publish, publishing_errors, with_formats
 from quorate.cli.shared import (
-    files_argument,
+    PATH,
     json_option,
     json_output,
     path_option,
     quiet_option,
+    run_specs_option,
     scheduler_option,
     supplement_option,
     with_limits,
     with_settings,
 )
-from quorate.cli.streams import Printer, StatusLine, complain_about
+from quorate.cli.streams import Printer, StatusLine, complain, complain_about
 from quorate.cli.watch import temporary_hints, watch
 from quorate.report.files.diagram import diagram_file
 from quorate.report.formats import Formats
@@ -42,6 +44,12 @@ def _refuse_conflicts(files: Sequence[Path], *, watched: bool, as_json: bool, le
         raise click.UsageError("--lemmas only applies to specs; give Python files, or remove it")
 
 
+def _default_files() -> list[Path]:
+    if file := project_file_for(Path()):
+        return [file.parent]
+    raise click.UsageError("there is no quorate.toml here; name a file or folder to check")
+
+
 def _conclude(
     report: CheckReport,
     read: Inputs,
@@ -51,14 +59,21 @@ def _conclude(
     as_json: bool,
     quiet: bool,
     detailed: bool,
+    annotate_failures: bool,
 ) -> None:
     """Print and publish what follows the reports about the single clusters."""
     if as_json:
         printer.lines(json_output(report.to_json()))
     elif read.has_repository and not quiet:
         printer.lines(summary.cluster_lines(report.reports))
+    coverage = summary.coverage_lines(report.reports, verbose=detailed)
+    if as_json:
+        for line in coverage:
+            complain(line)
+    else:
+        printer.lines(coverage)
     print_diagram(report.diagram, printer, is_data=as_json)
-    errors = [*report.errors, *publish(report.reports, formats)]
+    errors = [*report.errors, *publish(report.reports, formats, only_failures=annotate_failures)]
     # With errors the exit code is 2, which no verdict agrees with.
     if not (as_json or errors):
         printer.lines([summary.verdict_line(report.reports, quiet=quiet, detailed=detailed)])
@@ -66,7 +81,7 @@ def _conclude(
 
 
 @click.command()
-@files_argument
+@click.argument("files", nargs=-1, type=PATH, metavar="[FILE]...")
 @path_option("-o", "--output", text="Folder for counterexample diagrams and proof certificates.")
 @diagram_option("the first failure, or the selected property,")
 @click.option(
@@ -83,6 +98,12 @@ def _conclude(
     is_flag=True,
     help="Check again whenever a file is saved, and show which results changed.",
 )
+@click.option(
+    "--changed",
+    is_flag=True,
+    help="Check the clusters below the current folder that the FILEs belong to, as in a Git hook.",
+)
+@run_specs_option
 @supplement_option
 @with_settings
 @click.option("--mutants", is_flag=True, help="List the guards of a spec that no property needs.")
@@ -90,6 +111,11 @@ def _conclude(
 @with_limits
 @scheduler_option
 @with_formats
+@click.option(
+    "--annotate-failures",
+    is_flag=True,
+    help="In GitHub Actions, annotate only the clusters that do not pass.",
+)
 @json_option
 @quiet_option
 @click.option("-v", "--verbose", is_flag=True, help="Add every verdict, note and assumption.")
@@ -100,6 +126,9 @@ def check(
     diagram: Path | None,
     claims: Sequence[str],
     watched: bool,
+    changed: bool,
+    run_specs: bool,
+    annotate_failures: bool,
     supplement: Path | None,
     settings: Settings,
     mutants: bool,
@@ -121,12 +150,13 @@ def check(
     databases    a folder with the files of Patroni, etcd or Sentinel
     deployments  their Compose file, Kubernetes manifests or Ansible inventory
     protocols    a Python file with specs or CLAIMS, or a .vmt file
-    repository   a folder with many clusters
+    repository   a folder with many clusters, or its quorate.toml (the default)
 
     The report shows each failure with a counterexample, and then what was proved. Its last
     line begins with PASS, FAIL or UNKNOWN. Add --diagram FILE to draw the first failure, or
     -o FOLDER to draw every counterexample.
     """
+    files = files or _default_files()
     inputs = [*files, *filter(None, [supplement])]
     _refuse_conflicts(inputs, watched=watched, as_json=as_json, lemmas=lemmas)
     suggest_diagram(output)
@@ -160,7 +190,10 @@ def check(
         clusters = []
         status = StatusLine(shown=not (as_json or quiet)).write
         with publishing_errors(formats, as_json=as_json), diagram_file(diagram, inputs) as file:
-            read = read_for_check(files, supplement, settings, output)
+            if changed and not (supplement or settings):
+                read = read_changed(files, run_specs=run_specs)
+            else:
+                read = read_for_check(files, supplement, settings, output, run_specs=run_specs)
             complain_about(*read.unreadable.values())
             for checked in check_each(
                 read.loaded,
@@ -177,8 +210,17 @@ def check(
                 if not as_json:
                     printer.lines(lines(checked, read))
         drawn = draw_first(clusters, file) if file else None
-        report = CheckReport(clusters, unreadable=read.unreadable, diagram=drawn)
-        _conclude(report, read, printer, formats, as_json=as_json, quiet=quiet, detailed=detailed)
+        report = CheckReport(clusters, unreadable=read.unreadable, diagram=drawn, gaps=read.gaps)
+        _conclude(
+            report,
+            read,
+            printer,
+            formats,
+            as_json=as_json,
+            quiet=quiet,
+            detailed=detailed,
+            annotate_failures=annotate_failures,
+        )
         return report.exit_code
 
     if not watched:

@@ -23,6 +23,7 @@ from quorate.cli.shared import (
     json_option,
     json_output,
     path_option,
+    run_specs_option,
     supplement_option,
     with_limits,
 )
@@ -61,6 +62,7 @@ def advise(
 @click.argument("after", type=PATH, metavar="AFTER")
 @click.argument("others", type=PATH, nargs=-1, metavar="[OTHER]...")
 @path_option("-o", "--output", metavar="FILE", text="Also write the table as one HTML page.")
+@run_specs_option
 @with_limits
 @with_formats
 @json_option
@@ -73,12 +75,13 @@ def compare(
     *,
     as_json: bool,
     verbose: bool,
+    run_specs: bool,
     **options: Any,
 ) -> None:
     """Show what a change makes worse or better, or set designs side by side.
 
     BEFORE and AFTER can be anything that check accepts. The clusters of two folders are paired by
-    their paths, names and nodes.
+    their names in quorate.toml, or else by their paths, names and nodes.
 
     The exit code is 1 if a single fault that was survived now causes an outage, even an accepted
     one, or if a property that passed now fails or is unknown, even if it is no longer required.
@@ -97,7 +100,9 @@ def compare(
         finish(json_output(table.to_json()) if as_json else design_lines(table), table.exit_code)
     formats.ready([before, after])
     with publishing_errors(formats):
-        comparison = compare_clusters(before, after, progress=status, **options)
+        comparison = compare_clusters(
+            before, after, progress=status, run_specs=run_specs, **options
+        )
     printer = Printer(leaves_files=formats.wanted or is_annotated())
     lines = comparison_lines(comparison, verbose=verbose)
     printer.lines(json_output(comparison.to_json()) if as_json else lines)

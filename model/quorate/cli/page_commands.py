@@ -19,6 +19,7 @@ from quorate.cli.shared import (
     json_output,
     path_option,
     quiet_option,
+    run_specs_option,
     scheduler_option,
     supplement_option,
     with_limits,
@@ -40,11 +41,18 @@ from quorate.report.text import summary
     text="Folder for the pages, diagrams, certificates and JSON results.",
 )
 @supplement_option
+@run_specs_option
 @with_settings
 @with_limits
 @scheduler_option
 def review(
-    files: Sequence[Path], output: Path, supplement: Path | None, limits: Limits, settings: Settings
+    files: Sequence[Path],
+    output: Path,
+    supplement: Path | None,
+    limits: Limits,
+    settings: Settings,
+    *,
+    run_specs: bool,
 ) -> None:
     """Write an HTML page for the design review of a cluster or spec.
 
@@ -57,7 +65,7 @@ def review(
     """
     printer, reviews = Printer(leaves_files=True), []
     show = StatusLine().write
-    inputs = read_inputs(files, supplement, settings, output)
+    inputs = read_inputs(files, supplement, settings, output, run_specs=run_specs)
     complain_about(*inputs.unreadable.values())
     for reviewed in review_each(inputs.loaded, output, limits, show):
         reviews.append(reviewed)
@@ -72,7 +80,8 @@ def review(
             printer.lines([f"Page: {Place.of(reviewed.page)}"])
         if inputs.loaded[1:]:
             printer.lines([""])
-    report = replace(ReviewReport.of(reviews), unreadable=inputs.unreadable)
+    report = replace(ReviewReport.of(reviews), unreadable=inputs.unreadable, gaps=inputs.gaps)
+    printer.lines(summary.coverage_lines(report.reports))
     if not report.errors:
         # This command has no -v to suggest, because the page has the details.
         printer.lines([summary.verdict_line(report.reports, detailed=True)])

@@ -27,7 +27,8 @@ def with_formats(command: Callable[..., Any]) -> Callable[..., Any]:
     @path_option("--markdown", metavar="FILE", text="Also write the results as Markdown.")
     @wraps(command)
     def run(junit: Path | None, sarif: Path | None, markdown: Path | None, **rest: Any) -> Any:
-        return command(formats=Formats(junit, sarif, markdown), **rest)
+        name = click.get_current_context().command.name or ""
+        return command(formats=Formats(junit, sarif, markdown, name), **rest)
 
     return run
 
@@ -36,12 +37,14 @@ def is_annotated() -> bool:
     return os.environ.get("GITHUB_ACTIONS") == "true"
 
 
-def publish(reports: Sequence[Report], formats: Formats) -> list[InputError]:
+def publish(
+    reports: Sequence[Report], formats: Formats, *, only_failures: bool = False
+) -> list[InputError]:
     """Writes the files for other programs, and the annotations if quorate runs in GitHub Actions.
     Returns the errors of the files that could not be written."""
     errors = formats.write(reports) if formats.wanted else []
     if is_annotated():
-        for line in annotations(reports):
+        for line in annotations(reports, only_failures=only_failures):
             announce(line)
     return errors
 

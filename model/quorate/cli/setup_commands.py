@@ -2,21 +2,26 @@
 
 import os
 from pathlib import Path
-from typing import Literal
+from typing import Literal, NoReturn
 
 import click
 from click.shell_completion import get_completion_class
 
 from quorate.analysis.examples import cluster_examples, files_of, repository_example, spec_examples
+from quorate.analysis.project import SCHEMA
 from quorate.checker.installed import default_family, families
 from quorate.cli.completion import ASKS_FOR_COMPLETION
 from quorate.cli.shared import (
     finish,
     path_option,
 )
+from quorate.cli.streams import StatusLine
 from quorate.errors import InputError, Place, input_arguments
 from quorate.report.files.writing import json_text, write
 from quorate.report.formats.schema import results_schema
+from quorate.report.text import summary
+from quorate.report.text.table import flowing
+from quorate.text import enumerated, escaped
 
 SHELLS = ("bash", "zsh", "fish", "powershell")
 _FAILS = "Fails: "
@@ -30,20 +35,27 @@ def init(name: str | None, output: Path | None) -> None:
     """Write an example cluster, repository or spec that you can edit and check.
 
     Without NAME, the command lists the examples. It never replaces an existing file.
+
+    In a repository that already has clusters, run "quorate init ci". It checks them, and writes
+    quorate.toml, the target "make verify" and a GitHub workflow.
     """
+    if name in {"ci", "."}:
+        _adopt(output or Path())
     specs, clusters = spec_examples(), cluster_examples()
     examples = {"repository": repository_example(), **specs, **clusters}
     if name is None:
         width, lines = max(map(len, examples)), []
         failing = [key for key in clusters if clusters[key].summary.startswith(_FAILS)]
+        summaries = {key: examples[key].summary.removeprefix(_FAILS) for key in examples}
+        summaries["ci"] = "quorate.toml, make verify and a workflow for the repository you are in"
         groups = {
             "Clusters": [key for key in clusters if key not in failing],
             "Clusters that fail": failing,
-            "Continuous integration": ["repository"],
+            "Continuous integration": ["ci", "repository"],
             "Protocols": [*specs],
         }
         for heading, keys in groups.items():
-            listed = (f"  {k:{width}}  {examples[k].summary.removeprefix(_FAILS)}" for k in keys)
+            listed = (f"  {k:{width}}  {summaries[k]}" for k in keys)
             lines += [heading, *listed, ""]
         finish([*lines, "To write one of them: quorate init NAME"], 0)
     if name not in examples:
@@ -63,6 +75,24 @@ def init(name: str | None, output: Path | None) -> None:
     advice = "Edit it to match your cluster, then run:" if is_design else "To check it, run:"
     click.echo(f"Wrote {Place.of(path)}. {advice}")
     click.echo(f"quorate check {input_arguments(str(path), None)}")
+
+
+def _adopt(root: Path) -> NoReturn:
+    from quorate.analysis.adoption import adopt  # noqa: PLC0415 - the examples need no solver
+
+    adoption = adopt(root, StatusLine().write)
+    reports, gaps = adoption.report.reports, adoption.report.gaps
+    lines = [line for report in reports for line in summary.lines(report, quiet=True)]
+    lines += summary.cluster_lines(reports)
+    lines += (summary.line("unchecked", escaped(f"{gap.place}: {gap.reason}")) for gap in gaps)
+    if gaps:
+        lines.append("To check one of these, export or render it, and list that in quorate.toml.")
+    files = enumerated([escaped(Place.of(path).source) for path in adoption.written])
+    lines += ["", flowing(f"Wrote {files}."), *map(escaped, adoption.remarks)]
+    if not adoption.report.clusters:
+        lines.append("No cluster can be checked yet, so the gate only warns about changes.")
+    lines += ["Set the address of quorate in the workflow. To try the gate, run:", adoption.command]
+    finish(lines, 0)
 
 
 @click.command()
@@ -86,14 +116,16 @@ def export_script(kind: str | None, via: Literal["compose", "kubectl"] | None = 
 
 
 @click.command()
-@click.argument("what", type=click.Choice(["cluster", "results"]), default="cluster")
+@click.argument("what", type=click.Choice(["cluster", "project", "results"]), default="cluster")
 @click.option("--json", is_flag=True, expose_value=False, help="No effect: the output is JSON.")
 def schema(what: str) -> None:
     """Print the JSON Schema of cluster files or of results.
 
-    Choose cluster (the default) for the Windows cluster file, or results for the output of --json.
+    Choose cluster (the default) for the Windows cluster file, project for quorate.toml, or results
+    for the output of --json.
     """
-    document = results_schema() if what == "results" else default_family().config_schema()
+    schemas = {"results": results_schema, "project": SCHEMA.copy}
+    document = schemas[what]() if what in schemas else default_family().config_schema()
     click.echo(json_text(document), nl=False)
 
 

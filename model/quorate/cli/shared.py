@@ -92,6 +92,9 @@ json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON."
 quiet_option = click.option(
     "-q", "--quiet", is_flag=True, help="Print only failures and unknown results."
 )
+run_specs_option = click.option(
+    "--run-specs", is_flag=True, help="Also run and check the specs that quorate.toml lists."
+)
 scheduler_option = click.option(
     "--scheduler",
     metavar="ADDRESS",

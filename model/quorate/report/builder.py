@@ -79,6 +79,8 @@ class ReportBuilder:
             description=escaped(family.describe(config)),
             place=self._file,
             exit_code=check_exit_code(self.loaded, self.results),
+            listed_as=self.loaded.listed_as,
+            is_baseline=self.loaded.is_baseline,
             conditions=self._conditions(),
             notes=worst_first(self.loaded.notes),
             results=[result for result in self.results if not result.is_implied],

@@ -17,9 +17,10 @@ from quorate.errors import (
     InputError,
     Place,
 )
+from quorate.report.coverage import Gap, not_checked
 from quorate.report.designs import DesignTable
 from quorate.report.excerpts import Vocabulary, excerpt
-from quorate.report.findings import Change, Finding, Hint, Report
+from quorate.report.findings import Change, Finding, Hint, Report, titled
 from quorate.report.text.results import some
 from quorate.text import escaped, number_of, shell_word
 
@@ -61,6 +62,8 @@ class Regression:
     is_deletion: bool = False
     is_fault: bool = False
     was_read: bool = True
+    kind: str = ""
+    """Warnings without an id are reported together if they have the same kind."""
 
     def to_json(self) -> dict[str, Any]:
         texts = {"mark": self.mark.value, "id": self.id, "title": self.title, "text": self.text}
@@ -86,6 +89,8 @@ class ClusterChange:
     conditions: Sequence[str] = ()
     """What must be true for the change to be no worse than reported."""
     vocabulary: Vocabulary = field(default=Vocabulary(), compare=False, repr=False)
+    listed_as: str = field(default="", kw_only=True)
+    is_baseline: bool = field(default=False, kw_only=True)
 
     @property
     def place(self) -> Place:
@@ -108,7 +113,8 @@ class ClusterChange:
         findings, remarks = [*self._findings()], [*self.improvements]
         if count := sum(finding.mark is Mark.WARNING for finding in findings):
             remarks.append(f"({number_of(count, 'new warning')})")
-        text = escaped(f"{self.place}  {' '.join(remarks)}".rstrip())
+        remarks += ["(baseline)"] if self.is_baseline else []
+        text = escaped(f"{titled(self.listed_as, self.place)}  {' '.join(remarks)}".rstrip())
         return Change(self.status.value, self.place, text, findings)
 
     def _findings(self) -> Iterator[Finding]:
@@ -119,13 +125,13 @@ class ClusterChange:
         # A property's counterexample says more than the outcome of a fault.
         for one in sorted(self.regressions, key=lambda one: not one.id):
             groups.setdefault(
-                (one.mark, one.place if one.mark is Mark.FAIL else one.id), []
+                (one.mark, one.place if one.mark is Mark.FAIL else one.id or one.kind), []
             ).append(one)
         for first, *others in groups.values():
             vocabulary = self.vocabulary if first.was_read else Vocabulary()
             yield Finding(
                 first.mark,
-                escaped(f"{self.place}: {first.text}"),
+                escaped(f"{self.listed_as or self.place}: {first.text}"),
                 first.place.relative(),
                 remedies=[*_old_text(first, vocabulary), *self._details(first, others)],
                 regression=(first.id, f"{self.place}: {first.title}"),
@@ -149,6 +155,11 @@ class ClusterChange:
             "improvements": [*self.improvements],
             "conditions": [*self.conditions],
             "error": self.error and str(self.error),
+            **(
+                {"listed_as": self.listed_as, "baseline": self.is_baseline}
+                if self.listed_as
+                else {}
+            ),
         }
 
 
@@ -173,6 +184,10 @@ class CompareReport(Comparison):
     is_repository: bool = field(default=False, kw_only=True)
     unreadable_before: Sequence[Place] = field(default=(), kw_only=True)
     designs: DesignTable | None = field(default=None, kw_only=True)
+    gaps: Sequence[Gap] = field(default=(), kw_only=True)
+    """The paths that are not checked after the change."""
+    coverage: Sequence[Regression] = field(default=(), kw_only=True)
+    """The warnings about paths that the change adds to the gaps, or changes in them."""
 
     @classmethod
     def of_cluster(cls, change: ClusterChange) -> "CompareReport":
@@ -208,22 +223,28 @@ class CompareReport(Comparison):
 
     @property
     def exit_code(self) -> int:
-        return _EXIT_CODES.get(self.clusters[0].status, ALL_AS_EXPECTED)
+        worst = self.clusters[0].status if self.clusters else Status.SAME
+        return _EXIT_CODES.get(worst, ALL_AS_EXPECTED)
 
     @cached_property
     def report(self) -> Report:
         """The report for the output formats."""
         changes = [cluster.reported() for cluster in self.clusters]
         findings = [finding for change in changes for finding in change.findings]
+        findings += (
+            Finding(one.mark, escaped(one.text), one.place.relative(), regression=("", one.title))
+            for one in self.coverage
+        )
         counts = Counter(change.status.value for change in self.clusters)
         parts = [f"{count} {status}" for status, count in counts.items()]
+        parts = parts or ["there was no cluster to compare"]
         if warnings := sum(finding.mark is Mark.WARNING for finding in findings):
             parts.append(number_of(warnings, "warning"))
         caveats: dict[str, list[str]] = {}
         for cluster in (cluster for cluster in self.clusters if cluster.caveat):
             caveats.setdefault(cluster.caveat, []).append(str(cluster.place))
-        first = self.clusters[0]
-        old, new = self.names if self.is_repository else (first.before, first.after)
+        sides = [(change.before, change.after) for change in self.clusters]
+        old, new = self.names if self.is_repository else sides[0]
         return Report(
             name="compare",
             description=escaped(f"The changes from {old} to {new}"),
@@ -232,6 +253,7 @@ class CompareReport(Comparison):
             tally=", ".join(parts),
             findings=sorted(findings, key=lambda finding: finding.mark.rank),
             changes=changes,
+            not_checked=not_checked(self.gaps),
             conditions={
                 escaped(f"{text} (for {cluster.place})"): ""
                 for cluster in self.clusters
@@ -247,4 +269,7 @@ class CompareReport(Comparison):
     def to_json(self) -> dict[str, Any]:
         table = self.designs.to_json() if self.designs else {}
         clusters = [change.to_json() for change in self.clusters]
-        return {**super().to_json(), "clusters": clusters, **table}
+        gaps = [{"path": gap.place.source, "reason": gap.reason} for gap in self.gaps]
+        coverage = {"not_checked": gaps, "coverage": [one.to_json() for one in self.coverage]}
+        coverage = {key: entries for key, entries in coverage.items() if entries}
+        return {**super().to_json(), "clusters": clusters, **coverage, **table}

@@ -23,9 +23,11 @@ from quorate.checker.results import (
     object_schema,
     place_json,
 )
-from quorate.errors import NOT_USABLE, InputError, Place
+from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, InputError, Place
 from quorate.report.excerpts import WITHHELD, Vocabulary, excerpt
-from quorate.text import abridged, escaped, number_of
+from quorate.text import abridged, enumerated, escaped, number_of
+
+_LONGEST_LINE, _MOST_PATHS = 200, 8
 
 
 class Hint(str):
@@ -184,6 +186,12 @@ class Report:
     """Whether titles repeat for several subjects, such as the sizes of a spec."""
     changes: Sequence[Change] = ()
     """An entry for each cluster, if this is the report of `compare`."""
+    listed_as: str = ""
+    is_baseline: bool = False
+    not_checked: Mapping[str, str] = field(default_factory=dict)
+    """The paths of a repository that are not checked, each with the reason."""
+    is_coverage: bool = False
+    """Whether the report is about those paths alone."""
 
     @classmethod
     def of_error(cls, error: InputError, cluster: Place | None = None) -> "Report":
@@ -203,7 +211,20 @@ class Report:
     @property
     def verdict(self) -> str:
         """The overall result, as in "FAIL: 1 failure, 5 checks proved"."""
-        return f"{self.mark.name}: {self.tally}"
+        return f"{self.label.upper()}: {self.tally}"
+
+    @property
+    def label(self) -> str:
+        return "baseline" if self.is_baseline else self.mark.value
+
+    @property
+    def title(self) -> str:
+        return titled(self.listed_as, self.place)
+
+    @property
+    def required_exit_code(self) -> int:
+        """The exit code that counts for the command. A baseline does not have to pass."""
+        return ALL_AS_EXPECTED if self.is_baseline else self.exit_code
 
     @property
     def other_notes(self) -> list[Note]:
@@ -243,7 +264,8 @@ class Report:
             yield "only if", f"{condition} [{note_id}]" if note_id else condition
         yield from (("skipped", text) for text in self.skipped)
         yield from (("version", text) for text in self.versions)
-        yield from (("", text) for text in (*self.scope, self.caveat) if text)
+        texts = (*self.scope, self.caveat, not_checked_sentence(self.not_checked))
+        yield from (("", text) for text in texts if text)
 
     def to_json(self) -> dict[str, Any]:
         return {
@@ -257,6 +279,19 @@ class Report:
             "scope": [*self.scope],
             "caveat": self.caveat,
         }
+
+
+def titled(name: str, place: Place | None) -> str:
+    """Return a cluster's path, after its name in quorate.toml if that is different."""
+    return f"{name} ({place})" if name not in {"", str(place)} else str(place)
+
+
+def not_checked_sentence(reasons: Mapping[str, str]) -> str:
+    """Name the paths that are not checked, with the reasons if they fit a line."""
+    paths = [f"{path} ({reason})" for path, reason in reasons.items()]
+    if len("".join(paths)) > _LONGEST_LINE:
+        paths = abridged([*reasons], _MOST_PATHS)
+    return f"Not checked: {enumerated(paths)}." if paths else ""
 
 
 def report_schema() -> dict[str, Any]:

@@ -24,6 +24,7 @@ from quorate.checker.results import (
 )
 from quorate.errors import NOT_USABLE, InputError, Place, worst_exit_code
 from quorate.report.builder import ReportBuilder, check_exit_code
+from quorate.report.coverage import Gap, coverage_reports
 from quorate.report.findings import Report, report_schema
 from quorate.report.text.results import summary
 from quorate.report.text.specs import are_of_specs
@@ -99,10 +100,12 @@ class Checked:
 
     def to_json(self) -> dict[str, Any]:
         placement = placement_of(self.loaded.family, self.loaded.config)
+        listing = {"listed_as": self.loaded.listed_as, "baseline": self.loaded.is_baseline}
         return {
             "cluster": self.name,
             **self.loaded.family.json_keys(self.loaded.config),
             **({"placement": [*map(_placed, placement)]} if placement else {}),
+            **(listing if self.loaded.listed_as else {}),
             "report": self.report.to_json(),
             "notes": [*map(_note, self.loaded.notes)],
             "findings": [*map(self._result_json, self.results)],
@@ -176,6 +179,8 @@ def checked_schemas() -> dict[str, Any]:
             keys,
             report={"$ref": "#/$defs/report"},
             not_drawn=TEXTS,
+            listed_as=TEXT,
+            baseline={"type": "boolean"},
             placement=array("placed"),
             **own,
         ),
@@ -199,11 +204,13 @@ class CheckReport:
     """The result of `check`, with one entry in `clusters` for each configuration.
 
     `unreadable` has the error of each cluster that was found in a folder but could not be read.
+    `gaps` are the paths of a repository that are not checked, each with its `reason`.
     """
 
     clusters: Sequence[Checked]
     unreadable: Mapping[Place, InputError] = field(default_factory=dict, kw_only=True)
     diagram: Diagram | None = field(default=None, kw_only=True)
+    gaps: Sequence[Gap] = field(default=(), kw_only=True)
 
     def __bool__(self) -> bool:
         # `assert quorate.check(Spec)` is an easy mistake, but programs may rely on `if report:`.
@@ -226,13 +233,14 @@ class CheckReport:
     @property
     def exit_code(self) -> int:
         """The command's exit code. An unknown result counts only if the property is required."""
-        codes = (check_exit_code(checked.loaded, checked.results) for checked in self.clusters)
+        required = (checked for checked in self.clusters if not checked.loaded.is_baseline)
+        codes = (check_exit_code(checked.loaded, checked.results) for checked in required)
         return NOT_USABLE if self.errors or self.unreadable else worst_exit_code(codes)
 
     @property
     def reports(self) -> list[Report]:
         errors = [Report.of_error(error, place) for place, error in self.unreadable.items()]
-        return [checked.report for checked in self.clusters] + errors
+        return [checked.report for checked in self.clusters] + errors + coverage_reports(self.gaps)
 
     def to_json(self) -> list[dict[str, Any]]:
         return [checked.to_json() for checked in self.clusters]

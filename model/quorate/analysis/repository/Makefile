@@ -1,25 +1,33 @@
-# `make verify` checks every cluster, and compares it with the branch BASE.
+# `make verify` checks this repository with quorate, and compares it with the branch BASE.
 export BASE ?= main
 QUORATE ?= quorate
 
-.PHONY: verify check compare
+THIS := $(lastword $(MAKEFILE_LIST))
+REPORTS = --markdown .quorate/$@.md --sarif .quorate/sarif/$@.sarif
+
+.PHONY: verify check compare render prepare
 
 # Both steps run even if the first one fails, because only the comparison names the changed line.
 verify:
-	@$(MAKE) --no-print-directory --keep-going check compare
+	@$(MAKE) --no-print-directory -f "$(THIS)" --keep-going check compare
 
-check:
-	$(QUORATE) check clusters --markdown .quorate/check.md
+# Add the commands that render your templates, and list the results in quorate.toml.
+# The comparison also runs the base's own copy of this target.
+render:
+
+prepare:
+	@rm -rf .quorate && mkdir -p .quorate/base && echo '*' > .quorate/.gitignore
+
+check: prepare render
+	$(QUORATE) check . --run-specs --annotate-failures $(REPORTS)
 
 # Comparing with the merge base leaves out what others have added to BASE since then.
-compare:
-	@rm -rf .quorate/base .quorate/compare.md && mkdir -p .quorate/base
+# Unlike git archive, checkout-index also writes the files that are marked export-ignore.
+compare: prepare render
 	@commit=$$(git merge-base "$$BASE" HEAD) || { \
 		echo "Cannot compare with $$BASE; commit or fetch that branch, or set BASE." >&2; exit 2; }; \
-	if [ -z "$$(git ls-tree $$commit clusters)" ]; then \
-		echo "$$BASE has no clusters yet, so there is nothing to compare."; \
-	else \
-		git archive --output .quorate/base.tar $$commit && \
-		tar -xf .quorate/base.tar -C .quorate/base && set -x && \
-		$(QUORATE) compare .quorate/base/clusters clusters --markdown .quorate/compare.md; \
-	fi
+	export GIT_INDEX_FILE="$$PWD/.quorate/index" && git read-tree "$$commit:./" && \
+	git -C "./$$(git rev-parse --show-cdup)" checkout-index --all --prefix="$$PWD/.quorate/base/"
+	@if grep -qs '^render:' ".quorate/base/$(THIS)"; then \
+		$(MAKE) --silent -C .quorate/base -f "$(THIS)" render; fi
+	$(QUORATE) compare .quorate/base . --run-specs $(REPORTS)

@@ -2,6 +2,7 @@ name: verify
 on: pull_request
 permissions:
   contents: read
+  security-events: write # Only the upload to code scanning needs this.
 jobs:
   quorate:
     runs-on: ubuntu-latest
@@ -20,3 +21,9 @@ jobs:
       - name: Write the job summary
         if: ${{ !cancelled() && hashFiles('.quorate/*.md') != '' }}
         run: cat .quorate/*.md >> "$GITHUB_STEP_SUMMARY"
+      - name: Upload the findings to code scanning
+        if: ${{ !cancelled() && hashFiles('.quorate/sarif/*') != '' }}
+        continue-on-error: true # Not every private repository has code scanning.
+        uses: github/codeql-action/upload-sarif@v4
+        with:
+          sarif_file: .quorate/sarif

@@ -3,10 +3,13 @@
 import os
 import re
 from collections.abc import Callable, Iterator
+from contextlib import suppress
+from functools import cache
 from pathlib import Path
 
+from quorate.checker.candidates import is_candidate, is_unrelated_name
 from quorate.checker.family import head_of
-from quorate.checker.files import beginning
+from quorate.checker.files import beginning, own_names
 from quorate.checker.installed import families
 from quorate.families.corosync.recognition import (
     is_conf,
@@ -43,25 +46,41 @@ def saved_statuses(
     The reader then has to judge the file, or to say that it cannot. Subfolders are searched too,
     unless they list other nodes or the family says that they are separate.
     """
-    subfolders = [*_subfolders(folder)]
-    words = {w for path in texts_in(folder) if subfolders for w in _WORD.findall(_text(path))}
-    words |= {word.partition(".")[0] for word in words}
 
+    @cache
+    def words() -> set[str]:
+        found = {word for path in texts_in(folder) for word in _WORD.findall(_text(path))}
+        return found | {word.partition(".")[0] for word in found}
+
+    @cache
     def is_foreign(subfolder: Path) -> bool:
+        if subfolder == folder:
+            return False
         members = {member for path in texts_in(subfolder) for member in _members(path)}
-        return is_separate(subfolder) or not members <= words
+        return is_foreign(subfolder.parent) or is_separate(subfolder) or not members <= words()
 
-    files = texts_in(folder)
+    def is_saved_status(path: Path) -> bool:
+        return path.name != "corosync.conf" and (is_known(path) or _is_unknown_status(path))
+
+    statuses, level = [*filter(is_saved_status, texts_in(folder))], [folder]
     for _ in range(_MOST_LEVELS):
-        searched = [path for path in subfolders if not is_foreign(path)]
+        level = [subfolder for path in level for subfolder in _subfolders(path)]
+        files = (file for subfolder in level for file in _possible_output(subfolder))
         # A configuration is no status: the search for clusters decides what it belongs to.
-        files += (p for path in searched for p in texts_in(path) if not _has_conf(p))
-        subfolders = [below for path in searched for below in _subfolders(path)]
-    return [
-        path
-        for path in files
-        if path.name != "corosync.conf" and (is_known(path) or _is_unknown_status(path))
-    ]
+        statuses += (
+            p for p in files if is_saved_status(p) and not (is_foreign(p.parent) or _has_conf(p))
+        )
+    return statuses
+
+
+def _possible_output(subfolder: Path) -> Iterator[Path]:
+    """Leave out an application's files, of which a repository may have tens of thousands."""
+    with suppress(OSError):
+        for name, entry in own_names(subfolder, is_top=False).items():
+            is_bulk = is_unrelated_name(name) or name.endswith((".json", ".md", ".yml", ".yaml"))
+            if not is_bulk or is_candidate(entry.path):
+                path = subfolder / name
+                yield from [path] if path.suffix != ".toml" and os.path.isfile(path) else ()
 
 
 def _subfolders(folder: Path) -> Iterator[Path]:

@@ -5,7 +5,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from copy import copy
 from dataclasses import replace
-from functools import cached_property
+from functools import cache, cached_property
 from importlib import import_module
 from itertools import islice
 from pathlib import Path, PurePosixPath
@@ -90,6 +90,7 @@ class Reading(Doubts):
         """The name in the settings file, which chooses one of several clusters."""
         paths = entry_points(paths[0]) or paths
         self._supplement = supplement
+        self._real = cache(_real)
         self.family, self.programs = family.product, family.programs
         self._configurations = family.configurations
         self._folder = paths[0] if paths[0].is_dir() else None
@@ -281,8 +282,9 @@ class Reading(Doubts):
 
     def take_file(self, path: Path) -> Text:
         """Take a file that another file refers to."""
-        self._left = [text for text in self._left if _real(text.path) != _real(path)]
-        self._unused = [text for text in self._unused if _real(text.path) != _real(path)]
+        real = self._real(path)
+        self._left = [text for text in self._left if self._real(text.path) != real]
+        self._unused = [text for text in self._unused if self._real(text.path) != real]
         self._used.add(path.name)
         return Text("", _read(path), path, "")
 
@@ -298,7 +300,9 @@ class Reading(Doubts):
             nearest = next((p for p in (path, *path.parents) if p in skipped or p in kept), None)
             return nearest is not None and nearest not in kept
 
-        self._left = [text for text in self._left if text.kind or not is_skipped(_real(text.path))]
+        self._left = [
+            text for text in self._left if text.kind or not is_skipped(self._real(text.path))
+        ]
 
     def incomplete(self, reason: str) -> InputError:
         """Return the error for files that show no cluster, with the command that collects one."""

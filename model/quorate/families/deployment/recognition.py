@@ -4,14 +4,21 @@ host. Every command loads this module, so it imports no reader.
 
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import cache
 from itertools import filterfalse, islice
 from pathlib import Path
 from typing import ClassVar
 
 from quorate.checker.family import ConfigFile, Recogniser
-from quorate.checker.files import beginning, first_bytes, is_standard_input
+from quorate.checker.files import (
+    beginning,
+    first_bytes,
+    is_standard_input,
+    once_per_text,
+    own_names,
+)
 from quorate.errors import InputError
 from quorate.families.deployment.sources import Source, entry_points, source_of, sources
 
@@ -25,7 +32,6 @@ STATUS_PAGES = frozenset({"status.md", "health.md"})
 _SUFFIXES = {*PASTED, ".yml", ".yaml", ".json", ".conf", ".cfg", ".env", ".service"}
 """The suffixes of files that are read from folders. Others are backups, templates or documents."""
 _NEVER = {".toml", ".py", ".md", ".csv", ".xml", ".html", ".vmt"}
-_DEPENDENCIES = {"node_modules", "site-packages", "__pycache__"}
 _RECIPE = re.compile(r"(?i)(?:make|docker|vagrant|jenkins|just)file")
 _ETCD_COMMAND = re.compile(r"(?m)^(?:exec )?(?:[\w/.-]{0,200}/)?etcd\s.*--initial-cluster.*")
 _PLAYBOOK = re.compile(r"(?m)^- (?:name|hosts):")
@@ -54,7 +60,7 @@ def all_below(folder: Path, levels: int = MOST_LEVELS) -> Iterator[Path]:
     A folder that is not searched stands for its files.
     """
     try:
-        entries = own_entries(folder, is_top=levels == MOST_LEVELS)
+        entries = [folder / name for name in own_names(folder, is_top=levels == MOST_LEVELS)]
     except OSError:
         yield folder
         return
@@ -64,16 +70,6 @@ def all_below(folder: Path, levels: int = MOST_LEVELS) -> Iterator[Path]:
         is_link_below = subfolder.is_symlink() and levels < MOST_LEVELS
         is_skipped = levels == 1 or is_link_below or index >= MOST_FILES
         yield from [subfolder] if is_skipped else all_below(subfolder, levels - 1)
-
-
-def own_entries(folder: Path, *, is_top: bool) -> list[Path]:
-    """List a folder without hidden files and an application's dependencies. Raises `OSError`."""
-    entries = sorted(path for path in folder.iterdir() if path.name[0] != ".")
-    names = {path.name for path in entries}
-    if "pyvenv.cfg" in names and not is_top:
-        return []
-    ignored = _DEPENDENCIES | ({"vendor"} if names & {"go.mod", "composer.json"} else set())
-    return [path for path in entries if path.name not in ignored]
 
 
 def are_of_several_hosts(paths: Sequence[Path]) -> bool:
@@ -105,6 +101,8 @@ class DatabaseFiles(Recogniser):
     """The pattern for each kind of text that the family reads. The first match wins."""
     telling: ClassVar[Sequence[str]]
     """The kinds of text that are enough to identify a cluster of this family."""
+    statuses: ClassVar[Sequence[str]] = ()
+    """The kinds of text that only a health command prints."""
     configurations: ClassVar[Mapping[str, Sequence[str]]] = {}
     """For each program, the kinds of text that describe one of its processes on a host."""
     identities: ClassVar[Sequence[str]]
@@ -113,7 +111,7 @@ class DatabaseFiles(Recogniser):
     def kind_of(self, text: str) -> str:
         if (source := source_of(text)) and (self.product or source.kind == COMPOSE):
             return source.kind
-        return next((kind for kind, sign in self.signs.items() if _line(sign, text)), "")
+        return _first_sign(type(self))(text)
 
     def reads(self, path: Path) -> bool:
         """Whether a file is an input, rather than a recipe or a script that quotes one."""
@@ -139,7 +137,8 @@ class DatabaseFiles(Recogniser):
             return source.deploys(self.product, path, text)
         if not self.product and self.kind_of(text) == COMPOSE:
             return bool(re.search(self.in_compose, re.sub("#.*", "", text), re.IGNORECASE))
-        return any(_line(self.signs[kind], text) for kind in self.telling)
+        has_sign = _first_sign(type(self))(text)
+        return bool(has_sign) and any(_line(self.signs[kind], text) for kind in self.telling)
 
     def are_of_one(self, paths: Sequence[Path]) -> bool:
         texts = [*map(text_of, paths)]
@@ -193,4 +192,19 @@ class DatabaseFiles(Recogniser):
 
 
 def _line(pattern: str, text: str) -> re.Match[str] | None:
-    return re.search(rf"(?m)^[ \t]*+(?:{pattern})", text)
+    """Search at the start of each line. A pattern that begins with a line end is much faster."""
+    first, later = _line_patterns(pattern)
+    return first.match(text) or later.search(text)
+
+
+@cache
+def _line_patterns(pattern: str) -> tuple[re.Pattern[str], re.Pattern[str]]:
+    indented = rf"[ \t]*+(?:{pattern})"
+    return re.compile(indented, re.MULTILINE), re.compile(rf"\n{indented}", re.MULTILINE)
+
+
+@cache
+def _first_sign(recogniser: type[DatabaseFiles]) -> Callable[[str], str]:
+    """Return a function that finds the kind of a text, or an empty string."""
+    signs = recogniser.signs.items()
+    return once_per_text(lambda text: next((k for k, sign in signs if _line(sign, text)), ""))

@@ -5,7 +5,7 @@ import re
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-from quorate.checker.files import beginning, first_bytes
+from quorate.checker.files import beginning, first_bytes, once_per_text
 from quorate.families.deployment.recognition import MOST_BYTES, text_of
 from quorate.families.kit.empty_files import is_failed_output
 
@@ -59,7 +59,7 @@ _OTHER = re.compile(
     r"|requirements.*\.txt|package(?:-lock)?\.json|thumbs\.db|desktop\.ini"
     r"|.*\.(?:toml|smt2|vmt|sarif)|(?:junit|report).*\.xml"  # quorate's own
 )
-_SCRIPT = re.compile(r".*\.(?:sh|bash|ps1|bat|cmd|sql|service)|makefile|.*dockerfile.*")
+_SCRIPT = re.compile(r".*\.(?:sh|bash|ps1|bat|cmd|sql|service|mk)|(?:gnu)?makefile|.*dockerfile.*")
 _UNRELATED_TEXT = re.compile(
     r"(?m)^(?:scrape_configs:|rule_files:|[ \t]*+- alert:|# Exports what quorate reads"
     r"|(?:PASS|FAIL|UNKNOWN|UNDECIDED)[: ].{0,200}(?:prove|refute|question)"
@@ -100,7 +100,7 @@ _EXPERIMENT = re.compile(
     r"(?i)(?<![a-z])(?:test|chaos|simulat|bench|experiment)|[._]spec\.|(?-i:Tests?\.)"
 )
 _REMARK = re.compile(r"""(?m)^[ \t]*+(?:#.*|@?echo (?:-e )?"[^"`(\n]*+"[ \t\r]*+$)""")
-_PRODUCTS = re.compile("(?i)etcd|patroni|postgres|redis|valkey|sentinel")
+_PRODUCTS = ("etcd", "patroni", "postgres", "redis", "valkey", "sentinel")
 _HOSTS_LINE = re.compile(r"(?!127\.)(\d++(?:\.\d++){3})\s++([\w-]++)[\w.-]*+(?:\s++\2)?")
 _OPENS_PORT = re.compile(
     r"(?:\$ )?(?:sudo )?(?:ufw (?:allow [\w ./:,-]++|reload|status)|firewall-cmd(?: ++--(?:"
@@ -171,7 +171,7 @@ def may_change_deployment(path: Path, used: Collection[str]) -> bool:
     text = _REMARK.sub("", text_of(path))
     rewrites = re.findall(r"(?:sed -i|>|\btee |\bcp ).{0,300}", text)
     targets = {word for line in rewrites for word in re.findall(r"[\w.-]+", line)}
-    return bool(_CHANGES_DEPLOYMENT.search(text)) or not targets.isdisjoint(used)
+    return _changes_deployment(text) or not targets.isdisjoint(used)
 
 
 def only_opens_ports(path: Path) -> bool:
@@ -192,8 +192,14 @@ def family_mentioned(paths: Iterable[Path]) -> str:
 
 
 def mentions_database(path: Path) -> bool:
-    text = f"{path.name} {text_of(path)}"
-    return bool(_PRODUCTS.search(text) or _CHANGES_DEPLOYMENT.search(text))
+    text = text_of(path)
+    words = f"{path.name} {text}".lower()
+    return any(name in words for name in _PRODUCTS) or _changes_deployment(text)
+
+
+@once_per_text
+def _changes_deployment(text: str) -> bool:
+    return bool(_CHANGES_DEPLOYMENT.search(text))
 
 
 def _is_plain_network(text: str) -> bool:
@@ -205,6 +211,8 @@ def _is_plain_network(text: str) -> bool:
     keys = [line.split()[0] for line in lines]
     if {*keys} <= {"auto", "allow-hotplug", "iface", "address", "netmask", "gateway"}:
         return keys.count("address") <= 1
+    if not _HOSTS_LINE.search(text):
+        return False
     lines = [line for line in lines if not re.fullmatch(r"\S+(\s+(localhost|ip6-)\S*)+", line)]
     rows = [*filter(None, map(_HOSTS_LINE.fullmatch, lines))]
     return 0 < len(lines) == len({row[1] for row in rows}) == len({row[2] for row in rows})

@@ -10,6 +10,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, ClassVar, Protocol
 
+from quorate.checker.files import once_per_text
 from quorate.errors import InputError
 
 if TYPE_CHECKING:
@@ -85,5 +86,6 @@ def entry_points(path: Path) -> list[Path]:
     return [entry for source in sources() for entry in source.entry_points(path)]
 
 
+@once_per_text
 def source_of(text: str) -> Source | None:
     return next((source for source in sources() if source.recognises(text)), None)

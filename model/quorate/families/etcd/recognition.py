@@ -34,6 +34,7 @@ class EtcdFiles(DatabaseFiles):
     }
     configurations = {"etcd": ("etcd manifest", "etcd yaml", "etcd environment", "etcd arguments")}
     telling = ("member list", "etcd manifest", "etcd yaml", "etcd environment", "kubernetes nodes")
+    statuses = ("member list", "endpoint health")
     identities = (_ID,)
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:

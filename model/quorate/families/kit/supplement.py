@@ -53,6 +53,9 @@ class Table:
     values: Mapping[str, Any]
     origin: Origin
     path: KeyPath = ()
+    most_rows: int = MOST_ROWS
+    tolerated: Sequence[str] = ("availability",)
+    """Earlier releases accepted this key in every table, so `supplemented` only warns about it."""
 
     @classmethod
     def read(cls, path: Path) -> "Table":
@@ -63,12 +66,9 @@ class Table:
         return self.origin.place((*self.path, *keys))
 
     def only(self, *keys: str) -> "Table":
-        """Reject all keys except the given ones and `availability`.
-
-        Earlier releases accepted that key in every table, so `supplemented` only warns about it.
-        """
+        """Reject all keys except the given and the tolerated ones."""
         for key in self.values:
-            if key not in {*keys, "availability"}:
+            if key not in {*keys, *self.tolerated}:
                 near = nearest(key, keys)
                 remedy = f"did you mean {near!r}?" if near else f"use {enumerated(keys, 'or')}"
                 raise InputError(
@@ -80,8 +80,9 @@ class Table:
         value = self.values.get(key)
         if value is not None and type(value) is not kind:
             raise InputError(f"write {_KINDS.get(kind, 'a table')} here", self.place(key))
-        if isinstance(value, list) and len(value) > MOST_ROWS:
-            raise InputError(f"this has over {MOST_ROWS} entries; remove some", self.place(key))
+        if isinstance(value, list) and len(value) > self.most_rows:
+            reason = f"this has over {self.most_rows} entries; remove some"
+            raise InputError(reason, self.place(key))
         return value
 
     def percent(self, key: str) -> Decimal | None:
@@ -108,7 +109,7 @@ class Table:
             values = {"name": row} if isinstance(row, str) and "name" in keys else row
             if not isinstance(values, dict):
                 raise InputError("write a table here", self.place(key, index))
-            table = Table(values, self.origin, (*self.path, key, index)).only(*keys)
+            table = replace(self, values=values, path=(*self.path, key, index)).only(*keys)
             name = table.text("name").casefold() if "name" in keys else index
             if name in names:
                 raise InputError("this name is given twice; keep one", table.place())

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 ARRAYS_OF_TABLES = frozenset(
     {"accept", "group_sets", "groups", "groups.resources", "links", "nodes", "risks", "sites"}
     | {"notes", "storage", "survives.in_order", "survives.what_if", "unmodelled", "virtual_disks"}
+    | {"clusters", "specs", "unchecked"}
 )
 
 ONE_WITNESS = "a cluster has only one witness; keep one [witness] table, for the one that it uses"

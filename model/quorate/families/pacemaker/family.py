@@ -105,11 +105,20 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
 
     def safeguards(self, config: Config) -> dict[str, bool]:
         fencing = fencing_of(config)
-        return super().safeguards(config) | {
-            f"a way to fence {node} after it loses power": not fencing.needs_power(node)
-            for node, ways in fencing.ways.items()
-            if config.stonith_enabled and (ways or fencing.by_watchdog(node))
+        services = (m for r in config.resources for m in r.members if not m.is_fence_device)
+        monitors = {
+            f"a monitor operation that detects a failure of {name}": name not in config.unmonitored
+            for name in (member.name for member in services)
         }
+        return (
+            super().safeguards(config)
+            | monitors
+            | {
+                f"a way to fence {node} after it loses power": not fencing.needs_power(node)
+                for node, ways in fencing.ways.items()
+                if config.stonith_enabled and (ways or fencing.by_watchdog(node))
+            }
+        )
 
     def not_checked(self, config: Config) -> Iterable[str]:
         yield from super().not_checked(config)

@@ -117,6 +117,15 @@ def scripts_in(folder: Path) -> list[Path]:
     return [path for path, form in forms.items() if form == "commands"]
 
 
+def in_numbered_order(scripts: Sequence[Path]) -> list[Path]:
+    """Sort scripts such as 01-cluster.sh and 02-address.sh. Return none if the order is unclear."""
+    numbers = {int(n[0]): path for path in scripts if (n := re.match("[0-9]{1,9}", path.name))}
+    ordered = [numbers[number] for number in sorted(numbers)]
+    setups = [path for path in ordered if _SETUP.search(_script_text(path))]
+    is_clear = len(ordered) == len(scripts) and len({path.parent for path in scripts}) == 1
+    return ordered if is_clear and len(setups) == 1 else []
+
+
 def forms_of(paths: Iterable[Path]) -> dict[Path, Form]:
     return {path: form for path in paths if (form := form_of(path, head_of(path)))}
 
@@ -198,5 +207,7 @@ class PacemakerFiles(Recogniser):
 
     def find(self, folder: Path, files: Sequence[Path]) -> Iterable[ConfigFile]:
         found = [ConfigFile(first, others=(*others,)) for first, *others in _groups(files)]
-        scripts = (path for path in files if path.suffix.lower() == ".sh")
+        scripts = [*forms_of(path for path in files if path.suffix.lower() == ".sh")]
+        if ordered := in_numbered_order(scripts):
+            return [*found, ConfigFile(ordered[0], others=(*ordered[1:],))]
         return found + [ConfigFile(path) for path in scripts if _SETUP.search(_script_text(path))]

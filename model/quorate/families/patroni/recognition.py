@@ -33,4 +33,5 @@ class PatroniFiles(DatabaseFiles):
         **EtcdFiles.configurations,
     }
     telling = ("patroni list", "patroni.yml", "show-config")
+    statuses = ("patroni list", "postgresql state", *EtcdFiles.statuses)
     identities = (r"""(?:^scope: +["']?|\+ Cluster: )([\w.-]+)""", *EtcdFiles.identities)

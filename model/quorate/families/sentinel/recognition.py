@@ -38,6 +38,7 @@ class SentinelFiles(DatabaseFiles):
     }
     configurations = {"redis": ("redis.conf", "short redis.conf"), "sentinel": ("sentinel.conf",)}
     telling = ("sentinel.conf", "sentinel output", "redis.conf")
+    statuses = ("sentinel output", "ckquorum", "redis info", "redis role", "no connection")
     identities = (_MONITOR,)
 
     def recognises(self, path: Path, head: bytes) -> bool:

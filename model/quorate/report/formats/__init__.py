@@ -1,7 +1,8 @@
 """The formats of other programs: JUnit XML, SARIF, Markdown, GitHub annotations, JSON Schema."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from quorate.errors import InputError
@@ -17,6 +18,7 @@ class Formats:
     junit: Path | None = None
     sarif: Path | None = None
     markdown: Path | None = None
+    command: str = "check"
 
     @property
     def wanted(self) -> bool:
@@ -34,7 +36,11 @@ class Formats:
         from quorate.report.formats.markdown import markdown_text  # noqa: PLC0415
         from quorate.report.formats.sarif import sarif_text  # noqa: PLC0415
 
-        makers = (junit_text, sarif_text, markdown_text)
+        makers: Sequence[Callable[[Sequence[Report]], str]] = (
+            junit_text,
+            partial(sarif_text, command=self.command),
+            markdown_text,
+        )
         errors = []
         for path, make in zip((self.junit, self.sarif, self.markdown), makers, strict=True):
             try:

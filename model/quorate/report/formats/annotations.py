@@ -16,9 +16,12 @@ from quorate.report.text.summary import details, overview
 from quorate.text import escaped, inert
 
 
-def annotations(reports: Sequence[Report]) -> Iterator[str]:
-    """Yield a line for each finding that needs attention, and one for a report's conditions."""
-    for report in reports:
+def annotations(reports: Sequence[Report], *, only_failures: bool = False) -> Iterator[str]:
+    """Yield a line for each finding that needs attention, and one for a report's conditions.
+
+    With `only_failures`, a report that lets the command pass gets none.
+    """
+    for report in (one for one in reports if one.required_exit_code or not only_failures):
         for finding, level in alerts(report):
             title = f"{report.name}: {finding.mark.value}{finding.tag}"
             command = "notice" if level == "note" else level

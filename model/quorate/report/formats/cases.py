@@ -32,7 +32,9 @@ def numbered(names: Iterable[str]) -> Iterator[str]:
 
 def alerts(report: Report) -> Iterator[tuple[Finding, str]]:
     """Yield each finding that needs attention, with its level in SARIF."""
-    yield from ((finding, "error") for finding in report.marked(Mark.FAIL))
+    failure_level = "warning" if report.is_baseline else "error"
+    yield from ((finding, failure_level) for finding in report.marked(Mark.FAIL))
     yield from ((finding, "warning") for finding in report.marked(Mark.UNKNOWN))
     for finding in report.marked(Mark.WARNING, Mark.ACCEPTED):
-        yield finding, "warning" if finding.note and finding.note.is_warning else "note"
+        is_of_files = finding.regression or (finding.note and finding.note.is_warning)
+        yield finding, "warning" if is_of_files else "note"

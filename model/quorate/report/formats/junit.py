@@ -71,6 +71,12 @@ def _suite(name: str, report: Report, results: Sequence[Result]) -> ET.Element:
         case = add_case(title, error.place, 0.0)
         failure = ET.SubElement(case, "failure", message=error.text, type="verdict")
         failure.text = details(report, error)
+    for outcome in suite.iterfind("testcase/*") if report.is_baseline else ():
+        if outcome.tag in {"failure", "error"}:
+            outcome.tag, outcome.attrib = (
+                "skipped",
+                {"message": f"baseline: {outcome.get('message')}"},
+            )
     _add_counts(suite)
     return suite
 

@@ -34,10 +34,12 @@ def markdown_text(reports: Sequence[Report], most: int = MOST_CHARACTERS) -> str
 
 def _blocks(reports: Sequence[Report], *, folds: bool) -> Iterator[str]:
     yield f"## {_plain(verdict(reports))}"
-    for report in sorted(reports, key=lambda report: report.mark.rank):
-        if len(reports) > 1:
-            yield f"### {_code(str(report.place))} {_plain(report.verdict)}"
-        yield _plain(report.description)
+    # What is not checked comes first, so that it is never cut off.
+    for report in sorted(reports, key=lambda report: (not report.is_coverage, report.mark.rank)):
+        if len(reports) > 1 and not report.is_coverage:
+            yield f"### {_code(report.title)} {_plain(report.verdict)}"
+        if not report.is_coverage:
+            yield _plain(report.description)
         for group in by_fix(report.marked(Mark.FAIL, Mark.UNKNOWN)):
             yield from _group(group, folds=folds)
         if folds:
@@ -50,6 +52,11 @@ def _blocks(reports: Sequence[Report], *, folds: bool) -> Iterator[str]:
                 yield _folded(title, ["\n".join(statements)])
         for label, text in report.remarks():
             yield f"**{capital(label)}:** {_plain(text)}" if label else _plain(text)
+        if folds and report.not_checked:
+            reasons = (
+                f"- {_code(path)}: {_plain(why)}" for path, why in report.not_checked.items()
+            )
+            yield _folded("Reasons", ["\n".join(reasons)])
 
 
 def _group(group: Sequence[Finding], *, folds: bool) -> Iterator[str]:

@@ -47,8 +47,8 @@ _LONGEST_DESCRIPTION = 1024
 """GitHub's limit."""
 
 
-def sarif_text(reports: Sequence[Report]) -> str:
-    """Return the text of the file."""
+def sarif_text(reports: Sequence[Report], command: str = "check") -> str:
+    """Return the text of the file, in the category of the `command` that made the reports."""
     rules: dict[str, dict[str, Any]] = {}
     for rule in (rule for report in reports for rule in _rules(report)):
         rules.setdefault(rule["id"], rule)
@@ -62,6 +62,11 @@ def sarif_text(reports: Sequence[Report]) -> str:
         for report in reports
         for result in _results(report, [next(identities) for _ in subjects(report)])
     ]
+    # GitHub reads only this fingerprint. Without it, all alerts on one line would be the same.
+    digests = numbered(_digest(*result["partialFingerprints"].values())[:32] for result in results)
+    for result, digest in zip(results, digests, strict=True):
+        fingerprints = {**result["partialFingerprints"], "primaryLocationLineHash": digest}
+        result["partialFingerprints"] = fingerprints
     overviews = [{"level": "note", "message": _text(overview(report))} for report in reports]
     driver = {
         "name": "quorate",
@@ -71,6 +76,7 @@ def sarif_text(reports: Sequence[Report]) -> str:
     }
     run = {
         "tool": {"driver": driver},
+        "automationDetails": {"id": f"quorate-{command}/"},
         "invocations": [{"executionSuccessful": True, "toolExecutionNotifications": overviews}],
         "columnKind": "unicodeCodePoints",
         "results": results,
@@ -86,8 +92,8 @@ def _rules(report: Report) -> Iterator[dict[str, Any]]:
     for note in filter(None, (*report.notes, *(finding.note for finding in report.findings))):
         name, text = _NOTE_RULES[note.severity]
         yield _rule(name, text, text, _NOTE_HELP)
-    if report.changes:
-        why = "a change must not make a cluster less safe or less available"
+    if report.changes or report.not_checked or any(one.regression for one in report.findings):
+        why = "a change must not make a cluster less safe, less available or less checked"
         yield _rule(_CHANGE_RULE, _CHANGE_RULE, why, why)
     if report.exit_code == NOT_USABLE:
         why = "nothing can be checked until the input is readable"

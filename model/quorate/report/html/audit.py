@@ -13,7 +13,7 @@ from quorate.checker.installed import families
 from quorate.checker.notes import NoteKind
 from quorate.checker.results import TEXT, TEXTS, Mark, Outcome, object_schema
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, NOT_USABLE, SAYS_NOTHING, UNDECIDED
-from quorate.report.findings import report_schema
+from quorate.report.findings import not_checked_sentence, report_schema
 from quorate.report.html.pages import render_page, today
 from quorate.report.text.table import flowing, plain_columns
 from quorate.text import capital, number_of, written
@@ -84,6 +84,7 @@ class AuditedCluster:
     file_warning: str = ""
     conditions: str = ""
     report: Mapping[str, Any] | None = field(default=None, hash=False)
+    is_baseline: bool = False
 
     def to_json(self) -> dict[str, Any]:
         claims = [{**asdict(claim), "outcome": claim.outcome.value} for claim in self.claims]
@@ -109,6 +110,10 @@ class AuditedCluster:
             return ClusterStanding.FAILS
         standings = {_standing(claim.outcome) for claim in self.claims}
         return min(standings, key=list(ClusterStanding).index, default=ClusterStanding.HOLDS)
+
+    @property
+    def word(self) -> str:
+        return "BASELINE" if self.is_baseline else self.standing.word
 
     @cached_property
     def worst(self) -> tuple[AuditedClaim, ...]:
@@ -205,6 +210,7 @@ def audited_schema() -> dict[str, Any]:
         {**cluster, "standing": standing, "notes": TEXTS, "claims": claims},
         facts={"type": "object", "additionalProperties": TEXT},
         warnings=TEXTS,
+        is_baseline={"type": "boolean"},
         report={"anyOf": [report_schema(), {"type": "null"}]},
         **dict.fromkeys(("family", "file_warning", "conditions"), TEXT),
     )
@@ -224,12 +230,15 @@ class FleetAudit:
     folder: str
     clusters: tuple[AuditedCluster, ...]
     passed_over: int
+    not_checked: Mapping[str, str] = field(default_factory=dict, hash=False)
 
     @property
     def exit_code(self) -> int:
         """The exit code of `check` for the worst cluster."""
         codes = (NOT_AS_EXPECTED, NOT_USABLE, UNDECIDED, SAYS_NOTHING, ALL_AS_EXPECTED)
-        return dict(zip(ClusterStanding, codes, strict=True))[next(iter(self.standings()))]
+        standings = (cluster.standing for cluster in self.clusters if not cluster.is_baseline)
+        worst = min(standings, key=list(ClusterStanding).index, default=ClusterStanding.HOLDS)
+        return dict(zip(ClusterStanding, codes, strict=True))[worst]
 
     def to_json(self) -> list[dict[str, Any]]:
         return [cluster.to_json() for cluster in self.clusters]
@@ -241,10 +250,13 @@ class FleetAudit:
 
     def totals(self) -> Mapping[str, int]:
         """The same by the words that people read."""
-        totals = Counter[str]()
-        for standing, count in self.standings().items():
-            totals[standing.word] += count
-        return totals
+        clusters = sorted(self.clusters, key=lambda cluster: (cluster.is_baseline, cluster.urgency))
+        return Counter(cluster.word for cluster in clusters)
+
+    @property
+    def gaps(self) -> str:
+        """The sentence about the paths that are not checked, if there are any."""
+        return not_checked_sentence(self.not_checked)
 
 
 CLUSTERS = "clusters"
@@ -283,7 +295,7 @@ def lines(audit: FleetAudit, *, quiet: bool = False) -> Iterator[str]:
     is_short = quiet or len(audit.clusters) > FEW
     # An empty last column, because the last one is aligned to the right.
     rows = [
-        (c.standing.word, written(c.name), c.family, written(c.file), written(c.why), "")
+        (c.word, written(c.name), c.family, written(c.file), written(c.why), "")
         for c in audit.clusters
         if not is_short or c.standing is not ClusterStanding.HOLDS
     ]
@@ -300,5 +312,7 @@ def lines(audit: FleetAudit, *, quiet: bool = False) -> Iterator[str]:
         counts = [f"{count} {word}" for word, count in audit.totals().items()]
         yield ""
         yield flowing(f"{number_of(len(audit.clusters), 'cluster')}: {', '.join(counts)}.")
+        if audit.gaps:
+            yield flowing(audit.gaps)
         if audit.passed_over:
             yield f"{number_of(audit.passed_over, 'other file')} skipped."

@@ -138,8 +138,8 @@ def comparison_lines(comparison: CompareReport, *, verbose: bool = False) -> Ite
         report = replace(report, conditions={})  # The table has stated them.
     yield from summary.lines(report, verbose=True)
     if verbose:
-        yield from ("", *_verdict_lines(comparison), "")
-    yield summary.coloured(f"{comparison.report.verdict}.")
+        yield from (*summary.reason_lines(report), "", *_verdict_lines(comparison), "")
+    yield summary.coloured(f"{summary.verdict([comparison.report])}.")
 
 
 def design_lines(table: DesignTable) -> Iterator[str]:

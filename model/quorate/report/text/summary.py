@@ -25,6 +25,7 @@ from quorate.text import escaped, number_of, shell_word
 
 _MOST_FINDINGS, _MOST_COUNTEREXAMPLES, _MOST_STEPS = 10, 3, 12
 """The limits without -v. The first applies to each kind of finding."""
+_NOTHING_CHECKED = "PASS: there was no cluster to check"
 _COLOURS = {
     "fail": "1;31",
     "worse": "1;31",
@@ -32,6 +33,7 @@ _COLOURS = {
     "unknown": "33",
     "warning": "33",
     "accepted": "36",
+    "baseline": "33",
     "limit": "36",
     "better": "32",
     "pass": "32",
@@ -67,15 +69,29 @@ def diagrams(report: Report, *, verbose: bool) -> set[Path]:
 
 def cluster_lines(reports: Sequence[Report]) -> Iterator[str]:
     """Yield one line for each cluster of a repository, with the conditions of its proofs."""
-    width = max(len(escaped(str(report.place))) for report in reports)
+    reports = [report for report in reports if not report.is_coverage]
+    width = max((len(escaped(report.title)) for report in reports), default=0)
     for report in sorted(reports, key=lambda report: str(report.place)):
-        name = escaped(str(report.place))
-        yield coloured(labelled(report.mark.value, f"{name:{width}}  {report.tally}"))
+        yield coloured(labelled(report.label, f"{escaped(report.title):{width}}  {report.tally}"))
+        if report.is_baseline and not report.exit_code:
+            yield labelled("", "  Nothing fails any longer, so remove baseline from quorate.toml.")
         for label, text in replace(report, caveat="").remarks():
             yield flowing(labelled("", f"  {label} {text}" if label else f"  {text}"))
     for caveat in dict.fromkeys(report.caveat for report in reports if report.caveat):
         places = [str(report.place) for report in reports if report.caveat == caveat]
         yield flowing(escaped(f"For {some(places)}: {caveat}"))
+
+
+def coverage_lines(reports: Sequence[Report], *, verbose: bool = False) -> Iterator[str]:
+    """Yield the warnings about unlisted files, and the line with all that is not checked."""
+    for report in (report for report in reports if report.is_coverage):
+        yield from _findings(report.findings, verbose=verbose, steps=False)
+        yield from remark_lines(report)
+        yield from reason_lines(report) if verbose else ()
+
+
+def reason_lines(report: Report) -> Iterator[str]:
+    return (flowing(f"  {path}: {reason}") for path, reason in report.not_checked.items())
 
 
 def remark_lines(report: Report) -> Iterator[str]:
@@ -140,6 +156,19 @@ def _steps(failure: Finding, number: int, *, verbose: bool) -> list[str]:
 
 def verdict(reports: Sequence[Report]) -> str:
     """Return the overall result of one or more inputs, which agrees with the exit code."""
+    checked = [report for report in reports if not report.is_coverage]
+    required = [report for report in checked if not report.is_baseline]
+    parts = [_verdict_of(required)] if required else []
+    if baselines := [report for report in checked if report.is_baseline]:
+        failing = sum(bool(report.exit_code) for report in baselines)
+        more = f"{number_of(len(baselines), 'baseline')}, {failing} not passing"
+        parts.append(more if required else f"BASELINE: {_verdict_of(baselines).partition(' ')[2]}")
+    if count := sum(len(report.not_checked) for report in reports):
+        parts = [*(parts or [_NOTHING_CHECKED]), f"{number_of(count, 'path')} not checked"]
+    return "; ".join(parts) or _NOTHING_CHECKED
+
+
+def _verdict_of(reports: Sequence[Report]) -> str:
     if len(reports) == 1:
         return reports[0].verdict
     mark = Mark.of_exit_code(worst_exit_code(report.exit_code for report in reports))
@@ -156,7 +185,7 @@ def verdict_line(reports: Sequence[Report], *, quiet: bool = False, detailed: bo
 
     After `quiet` output, this line also has to state the conditions.
     """
-    if all(specs.are_of_specs(report.results) for report in reports):
+    if all(specs.are_of_specs(report.results) or report.is_coverage for report in reports):
         remark = ""
     elif quiet:
         remark = conditions_sentence(text for report in reports for text in report.conditions)
@@ -171,7 +200,8 @@ def overview(report: Report) -> str:
     """Return the report as plain text with one line for each finding, for other programs."""
     rows = [(f.mark.value, f"{f.text} ({f.place}){f.tag}") for f in report.findings]
     texts = (labelled(label, text) if label else text for label, text in (*rows, *report.remarks()))
-    return "\n".join(map(escaped, (report.description, *texts, f"{report.verdict}.")))
+    last = () if report.is_coverage else [f"{verdict([report])}."]
+    return "\n".join(map(escaped, (report.description, *texts, *last)))
 
 
 def details(report: Report, finding: Finding) -> str:

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from itertools import islice
 from pathlib import Path
 
+from quorate.checker.candidates import has_cluster_word
 from quorate.checker.files import exported_text, first_bytes, shown
 from quorate.errors import InputError
 from quorate.families.deployment.export import export_command
@@ -36,15 +37,15 @@ class Kubernetes(Source):
 
     def recognises(self, text: str) -> bool:
         """A static pod of kubeadm is the file of one host, which the etcd family reads itself."""
-        if not OBJECT.search(text):
-            return bool(HEADER.search(text))
+        if not ("apiVersion" in text and OBJECT.search(text)):
+            return "NAME" in text and bool(HEADER.search(text))
         is_static = _KIND.findall(text) == ["Pod"] and "etcd" in text
         return not is_static or bool(re.search(r"(?i)kind: (?:Stateful|Replica)Set|patroni", text))
 
     def deploys(self, family: str, path: Path, text: str) -> bool:
         from quorate.families.deployment.kubernetes import documents, selection  # noqa: PLC0415
 
-        if not OBJECT.search(text):
+        if not (OBJECT.search(text) and has_cluster_word(path)):
             return False
         try:
             objects = (

@@ -58,6 +58,7 @@ from quorate.families.pacemaker.recognition import (
     cibs_in,
     form_of,
     forms_of,
+    in_numbered_order,
     scripts_in,
     statuses_in,
 )
@@ -104,7 +105,10 @@ def read_files(paths: Sequence[Path], supplement: Path | None = None) -> tuple[C
 def _in_folder(folder: Path) -> tuple[Path, list[Path], list[Note]]:
     """The best CIB, and of the other files those that are nearest to it."""
     cibs = cibs_in(folder)
-    if not cibs and (cibs := scripts_in(folder))[1:]:
+    scripts: list[Path] = []
+    if not cibs and (cibs := scripts_in(folder))[1:] and (scripts := in_numbered_order(cibs)):
+        cibs = scripts[:1]
+    elif cibs[1:] and form_of(cibs[0], head_of(cibs[0])) == "commands":
         names = enumerated([written(path.name) for path in cibs[:5]])
         reason = f"this folder has several build scripts ({names}); list them in the order they run"
         raise InputError(reason, shown(folder))
@@ -138,7 +142,7 @@ def _in_folder(folder: Path) -> tuple[Path, list[Path], list[Note]]:
     nearest = [path for paths in chosen.values() for path in paths]
     # The model starts from the last status, so the nearest one comes last.
     others = [path for path in _health_files(folder, first.parent) if path not in (first, *nearest)]
-    return first, [*others, *nearest], notes
+    return first, [*scripts[1:], *others, *nearest], notes
 
 
 def _health_files(folder: Path, cib_folder: Path) -> list[Path]:

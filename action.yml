@@ -1,0 +1,41 @@
+name: quorate
+description: Fails if a cluster misses its requirements, or if a pull request makes it worse.
+inputs:
+  base:
+    description: The revision to compare with. Check out the repository with fetch-depth 0.
+    default: origin/${{ github.base_ref || github.event.repository.default_branch }}
+  makefile:
+    description: Your own copy of quorate's make targets, if you render templates in it.
+    default: ""
+  working-directory:
+    description: The folder that has quorate.toml or the clusters.
+    default: .
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-python@v5
+      id: python
+      with:
+        python-version: "3.12"
+        update-environment: false
+    - name: Install quorate
+      shell: bash
+      run: |
+        "$PYTHON" -m venv "$RUNNER_TEMP/quorate"
+        "$RUNNER_TEMP/quorate/bin/python" -m pip install --quiet "$GITHUB_ACTION_PATH"
+      env:
+        PYTHON: ${{ steps.python.outputs.python-path }}
+    - name: Check and compare
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      run: |
+        export PATH="$RUNNER_TEMP/quorate/bin:$PATH"
+        make -f "${MAKEFILE:-$GITHUB_ACTION_PATH/model/quorate/analysis/repository/Makefile}" verify
+      env:
+        BASE: ${{ inputs.base }}
+        MAKEFILE: ${{ inputs.makefile }}
+    - name: Write the job summary
+      if: ${{ !cancelled() }}
+      shell: bash
+      working-directory: ${{ inputs.working-directory }}
+      run: find .quorate -maxdepth 1 -name '*.md' -exec cat {} + >> "$GITHUB_STEP_SUMMARY"

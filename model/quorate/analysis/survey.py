@@ -1,0 +1,191 @@
+"""Lists what is checked in a folder and what is not, by quorate.toml or else by a search."""
+
+import os
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from quorate.analysis.discovery import Scan
+from quorate.analysis.footprint import mounted_by
+from quorate.analysis.found import Found, database_of
+from quorate.analysis.loading import (
+    PROJECT_FILE,
+    arguments_by_cluster,
+    load_with_settings,
+    project_file_for,
+)
+from quorate.analysis.project import Entry, Project
+from quorate.analysis.unclaimed import why_unchecked
+from quorate.checker.candidates import has_cluster_word
+from quorate.checker.family import ConfigFile, Loaded
+from quorate.checker.settings_files import is_settings_file
+from quorate.errors import InputError, Place
+from quorate.families.deployment.compose.recognition import variants_among
+from quorate.report.coverage import Gap
+
+_NOT_RUN = f"a spec runs only if you name {PROJECT_FILE} or add --run-specs"
+_LIST_IT = f"add it to {PROJECT_FILE}, as a cluster or under [[unchecked]]"
+
+
+class MissingFileError(InputError):
+    """Raised for a listed file that does not exist."""
+
+
+@dataclass(frozen=True)
+class Survey:
+    """The clusters and specs in the folder `root`, and the `gaps` that are not checked."""
+
+    root: Path
+    clusters: Sequence[Found]
+    gaps: Sequence[Gap] = ()
+    project: Project | None = None
+    scan: Scan | None = None
+
+    @classmethod
+    def of(
+        cls, paths: Sequence[Path], output: Path | None = None, *, run_specs: bool = False
+    ) -> "Survey | None":
+        """Survey the arguments that describe one input. Return None for unlisted files."""
+        first, *others = paths
+        if file := project_file_for(first):
+            project = Project.read(file)
+            if os.path.samefile(first, file) or os.path.samefile(first, file.parent):
+                return cls.of_project(project, output, run_specs=run_specs or first.is_file())
+            entries = [e for e in project.entries if all(_has_file_in(e, p) for p in paths)]
+            if entries:
+                part = replace(project, entries=entries)
+                return cls.of_project(part, output, run_specs=run_specs, within=first)
+        return cls.of_scan(Scan(first, output)) if first.is_dir() and not others else None
+
+    @classmethod
+    def of_scan(cls, scan: Scan) -> "Survey":
+        gaps = [Gap(path, reason) for path, reason in scan.unchecked.items()]
+        return cls(scan.root, scan.clusters, gaps, scan=scan)
+
+    @classmethod
+    def of_project(
+        cls,
+        project: Project,
+        output: Path | None = None,
+        *,
+        run_specs: bool = False,
+        within: Path | None = None,
+    ) -> "Survey":
+        """Survey a whole project, or only what lies `within` a file or folder."""
+        root = within or project.root
+        clusters = [listed(e) for e in project.entries if run_specs or not e.is_python]
+        gaps = [Gap(e.files[0], _NOT_RUN) for e in project.entries if e.is_python and not run_specs]
+        for omission in (*project.unchecked, *project.excluded):
+            path = project.root / omission.pattern
+            if _is_in(path, root):
+                gaps.append(Gap(path, omission.reason or "excluded from the search"))
+        scan = Scan(root, output, project.excludes) if root.is_dir() else None
+        for one in unlisted(scan, clusters) if scan else ():
+            if not project.leaves_unchecked(path := anchor_of(one, project.root)):
+                reason = f"this looks like a cluster or a part of one; {_LIST_IT}"
+                gaps.append(Gap(path, reason, is_unlisted=True))
+        return cls(root, clusters, [*dict.fromkeys(gaps)], project, scan)
+
+    @property
+    def is_repository(self) -> bool:
+        return len(self.clusters) > 1 or bool(self.project and self.root == self.project.root)
+
+
+def _is_in(path: Path, folder: Path) -> bool:
+    return Path(os.path.abspath(path)).is_relative_to(os.path.abspath(folder))
+
+
+def _has_file_in(entry: Entry, path: Path) -> bool:
+    return any(_is_in(own, path) for own in entry.paths)
+
+
+def listed(entry: Entry) -> Found:
+    first, *others = entry.files
+    files = ConfigFile(first, entry.supplement, (*others,))
+    return Found("", files, partial(_read_listed, entry), entry=entry)
+
+
+def _read_listed(entry: Entry) -> Loaded[Any]:
+    for path in (path for path in entry.paths if not os.path.exists(path)):
+        reason = f"{Place.of(path).relative()} does not exist; create it, or correct this entry"
+        raise MissingFileError(reason, entry.place)
+    first, *others = entry.files
+    if len([*arguments_by_cluster(entry.files, None, None)]) > 1:
+        reason = "these files do not describe one cluster; give each cluster its own entry"
+        raise InputError(reason, entry.place)
+    try:
+        loaded = load_with_settings(entry.files, entry.supplement)
+    except InputError:
+        # As on the command line, the cluster may lie deeper in its folder.
+        found = Scan(first).clusters if first.is_dir() and not (others or entry.supplement) else []
+        if len(found) != 1:
+            raise
+        loaded = found[0].read()
+    return replace(loaded, listed_as=entry.name, is_baseline=entry.is_baseline)
+
+
+def unlisted(scan: Scan, clusters: Sequence[Found]) -> list[Found]:
+    """Return what the search finds and the listed `clusters` leave out.
+
+    A file that is no cluster by itself is returned as an unreadable one, with the reason.
+    """
+    named = {os.path.abspath(p) for one in clusters if one.entry for p in one.entry.paths}
+    for one in clusters:
+        used = [*mounted_by((one.path, *one.files.others), one.nodes)]
+        if one.loaded:
+            used += map(Path, filter(None, (one.loaded.source, one.loaded.supplement)))
+        named.update(map(os.path.abspath, used))
+
+    def is_named(path: Path) -> bool:
+        return os.path.abspath(path) in named
+
+    def left_out(found: Found) -> Iterator[Found]:
+        if is_named((found.whole or found).path) and not found.files.others:
+            variants = variants_among([part.path for part in found.parts if part.is_compose])
+            yield from (p for p in found.parts if p.path in variants and not is_named(p.path))
+        elif found.parts:
+            yield from (one for part in found.parts for one in left_out(part))
+        elif not any(_is_part_of(found, cluster) for cluster in clusters):
+            inside = [*filter(has_cluster_word, found.files.inside)]
+            files = inside or [found.path, *found.files.others]
+            if not any(map(is_named, files)):
+                yield found
+            else:
+                reason = "this file is not listed with the other files of its cluster"
+                files = [p for p in files if not is_named(p) and (not inside or _is_read(found, p))]
+                yield from (Found.refused(path, reason) for path in files)
+
+    others = [one for found in scan.clusters for one in left_out(found)]
+    others = [one for one in others if not scan.tree.skips(one.path)]
+    known, paths = [*clusters, *others], {one.path for one in others}
+    for path in sorted(path for path in scan.tree.candidates - paths if not is_named(path)):
+        is_unused = is_settings_file(path) and not any(one.uses(path) for one in others)
+        reason = "no listed cluster has this settings file" if is_unused else None
+        if reason := reason or why_unchecked(path, known):
+            others.append(Found.refused(path, reason))
+    return others
+
+
+def _is_read(found: Found, path: Path) -> bool:
+    recogniser = database_of(found)
+    return not recogniser or recogniser.reads(path)
+
+
+def _is_part_of(found: Found, cluster: Found) -> bool:
+    """Whether something in the folder of a listed cluster is one of that cluster's hosts."""
+    is_inside = cluster.path.is_dir() and _is_in(found.path, cluster.path)
+    is_host = bool(found.loaded) and not found.stands_alone and found.nodes <= cluster.nodes
+    return is_inside and (is_host or not cluster.loaded)
+
+
+def anchor_of(found: Found, root: Path) -> Path:
+    """Return the path that stands for a cluster: its only file, its chart or its folder."""
+    files = [*filter(has_cluster_word, found.files.inside)]
+    if isinstance(found.outcome, InputError) and found.path.is_dir():
+        path = Path(found.outcome.place.source)
+        is_chart = path != root and path in found.path.parents
+        if is_chart or (found.path == root and path.exists()):
+            return path
+    return files[0] if len(files) == 1 else found.path

@@ -1,0 +1,156 @@
+"""Judges the files that belong to no cluster, so that none of them is dropped silently.
+
+A file that is damaged or was meant for a cluster is an error. Any other file that looks like a
+cluster or its status is listed as not checked.
+"""
+
+import os
+import re
+from collections.abc import Sequence
+from pathlib import Path
+
+from quorate.analysis.damaged_files import why_damaged
+from quorate.analysis.found import Found, database_of
+from quorate.checker.installed import families
+from quorate.checker.settings_files import is_settings_file
+from quorate.families.deployment.ansible.recognition import is_playbook
+from quorate.families.deployment.recognition import (
+    PASTED,
+    DatabaseFiles,
+    text_of,
+)
+from quorate.families.deployment.sources import entry_points, source_of
+from quorate.families.kit.health.recognition import has_status, is_backup, may_be_output, plain_text
+
+TEMPLATES = {".j2", ".jinja", ".jinja2", ".erb", ".epp", ".tmpl", ".tpl", ".tftpl"}
+
+_DATABASES = ("patroni", "sentinel", "etcd")
+_CHANGES_CLUSTER = re.compile(
+    r"\b(?:pcs (?:-f \S+ )?(?:resource|stonith|constraint|property|quorum|cluster (?:node|link))"
+    r" (?!status|show|config|list|cleanup)[a-z]"
+    r"|crm configure (?!show)|(?:Add|Set|Remove)-Cluster(?:Node|Quorum|Group|Resource|OwnerNode))"
+)
+_CLUSTER_TEMPLATE = re.compile(
+    r"(?im)^\s*+(?:(?:totem|nodelist) *+\{|<cib\b|primitive \S|restapi:|loop_wait:|\[quorum\]"
+    r"|quorum\.mode|sentinel monitor )|pcs cluster setup|crm cluster init|New-Cluster\b"
+    r"|initial[-_]cluster|(?:image|command)\b.{0,200}(?:etcd|patroni|spilo|sentinel)"
+)
+_RELEASE = re.compile(
+    r"(?m)^kind: *+[\"']?(?:HelmRelease|HelmChart|Application(?:Set)?)\b"
+    r'|^(?:helmCharts|releases):|^resource "helm_release"'
+)
+_CHART_NAME = r"""(?i)\b(?:chart|name|path|url)\b *+[:=] *+["']?(?:\S{0,200}/)?(?:%s)["']?\s"""
+_CLUSTER_CHART = re.compile(
+    _CHART_NAME % r"etcd|[\w-]*patroni[\w-]*|spilo|timescaledb-single|redis-ha|[\w-]*-sentinel"
+)
+_REDIS_CHART = re.compile(_CHART_NAME % "redis|valkey")
+_CLUSTER_VALUES = re.compile(r"(?m)^ {0,4}(?:sentinel|patroni):\s")
+_RENDER = "render it in the Makefile, and list the result in quorate.toml"
+
+
+def why_unchecked(path: Path, clusters: Sequence[Found]) -> str | None:
+    """Return what a file is and how to have it checked, if it is left out but looks relevant."""
+    if "priv" in Path(os.path.realpath(path)).parts[-3:]:
+        return None  # Proxmox VE's keys are never opened.
+    text = re.sub(r"(?m)^[ \t]*+#.*", "", text_of(path))
+    is_redis = _REDIS_CHART.search(text) and "sentinel" in text.lower()
+    if _RELEASE.search(text) and (is_redis or _CLUSTER_CHART.search(text)):
+        return f"this installs a Helm chart; {_RENDER}"
+    owners = [cluster for cluster in clusters if _accounts_for(cluster, path)]
+    if path.suffix.lower() in TEMPLATES or path.suffix == ".template":
+        # A deployment's reader judges the templates that its containers or roles may use.
+        is_judged = any(owner.is_deployment or entry_points(owner.path) for owner in owners)
+        is_cluster = _CLUSTER_TEMPLATE.search(text) or _CHANGES_CLUSTER.search(text)
+        return f"this is a template; {_RENDER}" if is_cluster and not is_judged else None
+    if owners or is_backup(path):
+        return None
+    if path.suffix in {".yml", ".yaml"} and "values" in path.name and _CLUSTER_VALUES.search(text):
+        is_of_known_chart = any(path.parent in cluster.path.parents for cluster in clusters)
+        return None if is_of_known_chart else f"these are values for a Helm chart; {_RENDER}"
+    if path.suffix.lower() in {".sh", ".ps1"} and _CHANGES_CLUSTER.search(text):
+        return "this script changes a cluster; list it after the script that builds the cluster"
+    if is_saved_status(path):
+        return "this looks like a saved status; put it in the folder of its cluster"
+    return None
+
+
+def is_saved_status(path: Path) -> bool:
+    """Whether a file has the output of any family's health command."""
+    if path.suffix.lower() not in {*PASTED, ".json", ".xml", ".yml", ".yaml"}:
+        return False
+    text = text_of(path)
+    if text.startswith("#!") or is_playbook(text):
+        return False
+    recognisers = (recogniser for _, recogniser in families().recognisers(_DATABASES))
+    databases = [one for one in recognisers if isinstance(one, DatabaseFiles)]
+    if any(database.kind_of(text) in database.statuses for database in databases):
+        return True
+    if re.search(r"(?m)^[- ] Member: .*\n(?:.*\n){0,4}  Role: ", text):
+        return True  # No reader takes the YAML of patronictl list.
+    return may_be_output(path) and (has_status(plain_text(text)) or _shows_windows_status(text))
+
+
+def _shows_windows_status(text: str) -> bool:
+    return bool(re.search(r"(?im)^PS .{0,260}> *Get-Cluster\w", text))
+
+
+def objection(path: Path, clusters: Sequence[Found], root: Path) -> str | None:
+    """Return why a broken link, a damaged file or a settings file must not be passed over."""
+    if not os.path.exists(path):
+        # The database readers report such links, and copies of /etc/pve always have some.
+        folders = (one.folder if database_of(one) else one.path for one in clusters)
+        is_inside = any(map(path.is_relative_to, folders))
+        return None if is_inside else "this link leads nowhere; correct it or remove it"
+    if not is_settings_file(path):
+        is_known = any(_accounts_for(cluster, path) for cluster in clusters)
+        if not is_known and any(_is_status_beside(cluster, path) for cluster in clusters):
+            return (
+                "this status is not part of any cluster that was checked; put it in a folder with "
+                "only its cluster's export or deployment, or remove it"
+            )
+        return None if is_known else why_damaged(path, root)
+    users = [one for one in clusters if one.uses(path)]
+    if not users:
+        return "this settings file belongs to no cluster; give it the name of its cluster"
+    if len(users) > 1 and any(one.loaded and one.path == path.parent for one in users):
+        return "this settings file would apply to two clusters; give each cluster its own folder"
+    return None
+
+
+def _is_status_beside(cluster: Found, path: Path) -> bool:
+    """Whether a file beside a cluster file or deployment is a status of that kind of cluster."""
+    # The output for a single file's cluster may also be collected in a subfolder, such as out/.
+    folders = path.parents[: 2 if cluster.path.is_file() else 1]
+    if cluster.path.parent not in folders or not may_be_saved_output(path) or is_backup(path):
+        return False
+    if recogniser := database_of(cluster):
+        return is_status(recogniser, path)
+    return cluster.path.suffix == ".toml" and _shows_windows_status(text_of(path))
+
+
+def may_be_saved_output(path: Path) -> bool:
+    return path.suffix.lower() in {*PASTED, ".json"}
+
+
+def is_status(recogniser: DatabaseFiles, path: Path) -> bool:
+    text = text_of(path)
+    if source_of(text):
+        # Of all that describes a deployment, only kubectl's tables are saved output.
+        return bool(re.search(r"(?m)^[ \t]*+NAME(?:SPACE)?\s", text))
+    configurations = {kind for kinds in recogniser.configurations.values() for kind in kinds}
+    return recogniser.kind_of(text) not in {"", *configurations}
+
+
+def _accounts_for(cluster: Found, path: Path) -> bool:
+    """Whether a file is left to the reader of a cluster."""
+    if path in (cluster.path, *cluster.files.others):
+        return True
+    if not path.is_relative_to(cluster.folder):
+        return False
+    if (recogniser := database_of(cluster)) and cluster.loaded:
+        # A reader takes a deployment that it does not recognise for an unrelated one.
+        text = text_of(path)
+        if "kind: stateful" in text.lower():
+            return recogniser.recognises(path, b"")
+        return "compose" not in path.name or bool(source_of(text))
+    return cluster.path.is_dir() or any(_accounts_for(part, path) for part in cluster.parts)

@@ -1,0 +1,62 @@
+"""Tells quickly whether a file may have to do with a cluster of any family.
+
+The families' recognisers are slow, so a search asks them only about the folders of such files.
+The pytest plugin uses this module too, so it imports nothing else.
+"""
+
+import os
+import re
+from pathlib import Path
+
+_WORDS = b"""
+    corosync totem nodelist quorum nodeid
+    pacemaker stonith primitive <cib cib. cib-bootstrap crm pcs ha-cluster
+    pve proxmox ha-manager lrm storage.cfg resources.cfg health_
+    get-cluster new-cluster nodeweight ownergroup ownernodes subnetdelay subnetthreshold
+    clusterfunctionallevel
+    etcd :2379 :2380 peerurls initial-cluster initial-advertise listen-client-urls force-new-cluster
+    "endpoint":
+    patroni spilo postgres percona stackgres restapi: bootstrap: member: "member": loop_wait
+    retry_timeout maximum_lag_on_failover synchronous_ failsafe_mode use_pg_rewind pg_settings
+    nofailover fsync kubegres pgcluster
+    redis valkey sentinel link-pending-commands replicaof slaveof appendonly min-replicas min-slaves
+    services: kube_control_plane pigsty pg_seq
+""".split()
+"""Every file by which a family finds a cluster has one of these, unless its name is telling."""
+_TELLING_NAME = re.compile(
+    r"[^.]*|.*\.(?:txt|log|out|conf|cfg|env|ini|service|crm|toml|zip|ps1)|.*(?:cib|status|health).*"
+)
+"""Settings and saved output take too many forms for a list of words."""
+_UNRELATED_NAME = re.compile(
+    r"(?:readme|licen[cs]e|copying|notice|changelog|authors|contributing|codeowners)"
+    r"(?:\.(?:md|txt|rst))?|(?:gnu)?makefile|quorate\.mk"
+    r"|.*\.(?:pyi?|pyc|ipynb|[cm]?[jt]sx?|vue|go|java|kts?|scala|cs|rb|rs|php|[ch]|cc|[ch]pp|swift"
+    r"|s?css|html?|rst|adoc|map|lock|png|jpe?g|gif|svg|ico|webp|pdf|mp4|woff2?|ttf|jar|class|exe"
+    r"|dll|so|[oa]|crt|key|pem|[1-9])"
+)
+"""Source code, media, keys and manual pages are never opened."""
+_LOOKED_AT = 1024 * 1024
+
+
+def is_unrelated_name(name: str) -> bool:
+    name = name.lower()
+    return bool(_UNRELATED_NAME.fullmatch(name)) and not re.search(r"\.conf\.\d$|^cib\.", name)
+
+
+def has_cluster_word(path: Path | str) -> bool:
+    """Whether a file's name or text has a word of some family, or the file cannot be read."""
+    text = os.fsencode(os.path.basename(path))
+    try:
+        with open(path, "rb") as file:
+            text += file.read(_LOOKED_AT).replace(b"\0", b"")  # PowerShell writes UTF-16.
+    except OSError:
+        return True
+    return any(map(text.lower().__contains__, _WORDS))
+
+
+def is_candidate(path: Path | str) -> bool:
+    """Whether a family has to look at a file. The name decides first."""
+    name = os.path.basename(path).lower()
+    if is_unrelated_name(name):
+        return False
+    return bool(_TELLING_NAME.fullmatch(name)) or (os.path.isfile(path) and has_cluster_word(path))

@@ -1,0 +1,131 @@
+"""After `quorate init ci`, `make verify` passes, and the next change for the worse fails."""
+
+import re
+import shutil
+import subprocess
+import tomllib
+from pathlib import Path
+
+import pytest
+import yaml
+
+from benchmarks.databases import written
+from benchmarks.pods import etcd_manifest
+from benchmarks.repositories import corosync_conf, etcd_compose
+from quorate.analysis.inputs import read_inputs
+from tests.cli.running import posix_only, quorate, refused
+from tests.cli.test_existing_repositories import RELEASE
+from tests.cli.test_gate import commit, git, make
+from tests.cli.test_project_file import OPERATOR, ROOT, TWO_CRASHES
+from tests.cli.test_repositories import add
+
+pytestmark = [pytest.mark.slow, posix_only, pytest.mark.usefixtures("asked_once", "without_fixes")]
+
+LAB = {"lab/corosync.conf": corosync_conf("lab")}
+
+
+@pytest.fixture(autouse=True)
+def repository(tmp_path, monkeypatch):
+    (tmp_path / "my app").mkdir()
+    monkeypatch.chdir(tmp_path / "my app")
+    git("init", "--quiet", "--initial-branch", "trunk")
+
+
+def adopt(files):
+    written(Path(), files)
+    commit([])
+    run = quorate("init", "ci")
+    assert run.returncode == 0, run.stderr
+    assert {name: Path(name).read_text() for name in files} == files
+    return run.stdout
+
+
+def test_the_gate_passes_and_then_stops_a_failing_cluster_from_getting_worse(golden):
+    files = {
+        **LAB,
+        "lab.with.toml": TWO_CRASHES,
+        "wiki/db.yaml": OPERATOR,
+        "cache/release.yaml": RELEASE,
+        ".gitattributes": "lab export-ignore\n",
+        "Makefile": "all:\n\t@echo built\n",
+    }
+    golden(adopt(files) + Path("quorate.toml").read_text())
+    assert make().stdout == "built\n"
+    run = make("verify")
+    assert run.returncode == 0, run.stdout + run.stderr
+    commit([])
+    git("switch", "--quiet", "--create", "change")
+    pair = re.sub(r"  node \{\n    nodeid: 3[^}]*\}\n", "", corosync_conf("lab"))
+    Path("lab/corosync.conf").write_text(pair)
+    run = make("verify")
+    assert (run.returncode != 0, "FAIL: 1 worse" in run.stdout) == (True, True)
+
+
+@pytest.mark.parametrize("makefile", ["verify: lint\n", "lint verify:\n"])
+def test_a_target_named_verify_is_left_alone(makefile):
+    assert adopt({**LAB, "Makefile": makefile}).endswith("\nmake -f quorate.mk verify\n")
+    assert not Path("GNUmakefile").exists()
+
+
+def test_nothing_is_written_twice_or_without_a_cluster():
+    assert "found no cluster" in refused(quorate("init", "ci"))
+    assert [path.name for path in Path().iterdir()] == [".git"]
+    adopt(LAB)
+    assert "quorate.toml: this file already exists" in refused(quorate("init", "ci"))
+
+
+def test_each_compose_file_is_listed_by_itself():
+    other = etcd_compose().replace(":v3.5.0", ":v3.6.0")
+    adopt({"compose.yml": etcd_compose(), "compose.prod.yml": other, "app/a.yml": "a: 1\n"})
+    entries = tomllib.loads(Path("quorate.toml").read_text())["clusters"]
+    assert sorted(entry["files"] for entry in entries) == [["compose.prod.yml"], ["compose.yml"]]
+
+
+@pytest.mark.parametrize("example", ["etcd-three-zones", "proxmox-pair"])
+def test_the_new_files_do_not_disturb_a_cluster_at_the_root(example, tmp_path):
+    shutil.copytree(add(example, tmp_path / example), ".", dirs_exist_ok=True)
+    [before] = read_inputs(["."]).loaded
+    adopt({"Makefile": "all:\n"})
+    inputs = read_inputs(["."])
+    assert [[note.id for note in one.notes] for one in (before, *inputs.loaded)] == [
+        [note.id for note in before.notes]
+    ] * 2
+    assert not inputs.gaps
+
+
+@pytest.mark.external
+@pytest.mark.skipif(not shutil.which("helm"), reason="needs Helm")
+def test_the_manual_renders_a_chart_in_both_revisions():
+    manifest = etcd_manifest(3).replace("replicas: 3", "replicas: {{ .Values.replicas }}")
+    chart = {
+        "charts/cache/Chart.yaml": "apiVersion: v2\nname: cache\nversion: 1.0.0\n",
+        "charts/cache/values.yaml": "replicas: 3\n",
+        "charts/cache/templates/pods.yaml": manifest,
+    }
+    assert "must be rendered first" in adopt({**chart, ".gitignore": "build/\n"})
+    [render] = re.findall(r"(?s)```make\n(.*?)```", (ROOT / "docs/ci.md").read_text("utf-8"))
+    Path("Makefile").write_text(Path("Makefile").read_text().replace("\nrender:\n", f"\n{render}"))
+    listing = '[[clusters]]\nname = "cache"\nfiles = ["build/rendered/cache.yaml"]\nbaseline = true'
+    Path("quorate.toml").write_text(f'exclude = ["charts"]\n{listing}\n')
+    commit([])
+    assert "PASS: 1 same" in make("verify").stdout
+    Path("charts/cache/values.yaml").write_text("replicas: 2\n")
+    assert "FAIL: 1 worse" in make("verify").stdout
+
+
+@pytest.mark.external
+@pytest.mark.skipif(not shutil.which("actionlint"), reason="needs actionlint")
+def test_the_action_is_valid_and_runs_the_gate():
+    adopt(LAB)
+    action = (ROOT / "action.yml").read_text(encoding="utf-8")
+    steps = yaml.safe_load(action)["runs"]["steps"]
+    uses = {"uses": "./.github/quorate", "with": {"base": "trunk"}}
+    # actionlint checks an action's steps only if they are part of a workflow.
+    inputs = {name: {"type": "string"} for name in yaml.safe_load(action)["inputs"]}
+    jobs = {"gate": {"runs-on": "ubuntu-latest", "steps": [uses, *steps]}}
+    workflow = yaml.safe_dump({"on": {"workflow_call": {"inputs": inputs}}, "jobs": jobs})
+    written(Path(".github"), {"quorate/action.yml": action, "workflows/action.yml": workflow})
+    assert subprocess.run(["actionlint"], check=False).returncode == 0
+    [makefile] = re.findall(r"GITHUB_ACTION_PATH/(\S+)\}", action)
+    shutil.copy(ROOT / makefile, "../Makefile")
+    assert "PASS: 1 same" in make("-f", "../Makefile", "verify", "BASE=trunk").stdout
