@@ -123,4 +123,5 @@ def explore(count, wanted):
 
 if __name__ == "__main__":
     logging.disable()
-    json.dump(explore(*map(int, sys.argv[1:])), sys.stdout)
+    # json.dump would encode these megabytes in Python, and write them token by token.
+    print(json.dumps(explore(*map(int, sys.argv[1:]))))
