@@ -8,6 +8,8 @@ import pkgutil
 import signal
 from collections.abc import Callable, Generator, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
+from hashlib import sha256
 from pathlib import Path
 
 import pytest
@@ -21,7 +23,8 @@ from quorate.checker.parallel.executor import Work
 from quorate.checker.parallel.local import LocalProcesses
 from quorate.checker.query import Query
 from quorate.checker.results import Result
-from quorate.evidence.obligation import Discharged
+from quorate.evidence.certificates.solvers import recheck
+from quorate.evidence.obligation import SAT, UNSAT, Discharged
 from tests.golden_files import Golden, golden_path
 from tests.sweeping import TIMES, swept
 
@@ -215,11 +218,28 @@ def _in_this_process(
     return enumerate(map(function, tasks))
 
 
+def _recheck_once(answers: Path, path: Path, solver: str, seconds: float, script: str) -> str:
+    """Stands in for `recheck`. That runs in workers, so the answers are kept in a folder."""
+    text = script.encode() or path.read_bytes()
+    for answer in (SAT, UNSAT):
+        if (answers / f"{solver}-{answer}-{sha256(text).hexdigest()}").exists():
+            return answer
+    answer = recheck(path, solver, seconds, script)
+    if answer in {SAT, UNSAT}:
+        (answers / f"{solver}-{answer}-{sha256(text).hexdigest()}").touch()
+    return answer
+
+
+@pytest.fixture(scope="session")
+def _rechecked(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return tmp_path_factory.mktemp("rechecked")
+
+
 @pytest.fixture(scope="module")
-def asked_once(_solved: tuple[Results, Discharged]) -> Iterator[None]:
+def asked_once(_solved: tuple[Results, Discharged], _rechecked: Path) -> Iterator[None]:
     """Answers queries and tries faults in this process, for tests that look only at results. A
-    repeated query gets its earlier result, and a discharged obligation is not checked again. Tests
-    of processes, of time limits and of patched models must not use it."""
+    repeated query gets its earlier result, and no solver is asked twice about the same obligation.
+    Tests of processes, of time limits and of patched models must not use it."""
     known, discharged = _solved
     earlier = EarlierEvidence()
 
@@ -251,6 +271,7 @@ def asked_once(_solved: tuple[Results, Discharged]) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(LocalProcesses, "results", results)
         patch.setattr("quorate.report.faults.map_unordered", _in_this_process)
+        patch.setattr("quorate.analysis.recheck.ask_solver", partial(_recheck_once, _rechecked))
         # A worker remembers the obligations of about 20 clusters, too few for a whole session.
         patch.setattr("quorate.evidence.obligation._KEPT", 20_000)
         yield

@@ -23,7 +23,7 @@ from quorate.system.traces import from_line, line_in, to_line
 from tests.cli.running import quorate, refused
 from tests.evidence.forging import list_contents, redigest
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 CLUSTER = """name = "Payroll"
 version = "2008"

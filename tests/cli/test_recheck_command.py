@@ -13,6 +13,7 @@ import pytest
 from quorate.analysis.recheck import Against, RecheckReport
 from quorate.evidence.certificates.confirmation import Confirmation, Gap
 from quorate.evidence.certificates.manifest import manifest_of
+from quorate.evidence.certificates.solvers import recheck
 from quorate.evidence.certificates.texts import json_text
 from tests.cli.running import CLUSTERS, quorate, refused
 from tests.evidence.forging import list_contents, redigest
@@ -68,7 +69,9 @@ def test_certificates_are_confirmed_by_every_solver_that_is_installed(certificat
     assert all(one["obligations"] > 10 for one in json.loads(run.stdout))
 
 
-def test_the_order_does_not_depend_on_who_was_faster(certificates, confirmed):
+def test_the_order_does_not_depend_on_who_was_faster(certificates, confirmed, monkeypatch):
+    # Remembered answers would all take the same time.
+    monkeypatch.setattr("quorate.analysis.recheck.ask_solver", recheck)
     assert quorate("recheck", certificates, "--jobs", 3).stdout == confirmed
     assert "2 certificates, checked with z3 and cvc5" in confirmed
 

@@ -9,6 +9,8 @@ from quorate.checker.selection import Selection
 from quorate.errors import InputError
 from tests.families.edited import example, file, fixture
 
+pytestmark = pytest.mark.usefixtures("asked_once")
+
 CLUSTERS = {
     "corosync": example("corosync-three-nodes.conf"),
     "pacemaker": example("pacemaker-drbd.crm"),

@@ -7,7 +7,7 @@ from tests.cli import running
 from tests.cli.test_reproduce_command import refutation
 from tests.families.databases.inputs import added, swapped
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("asked_once")]
 
 MODE = "synchronous_mode: quorum\n"
 THREE = patroni_files(3, MODE)

@@ -18,7 +18,7 @@ from tests.sweeping import one_in
 
 __all__ = ["browser"]
 
-pytestmark = pytest.mark.external
+pytestmark = [pytest.mark.external, pytest.mark.usefixtures("asked_once")]
 
 
 @pytest.fixture
