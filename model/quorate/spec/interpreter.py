@@ -319,7 +319,7 @@ class Interpreter:
 
     def _object(self, state: SpecState) -> Any:
         spec = object.__new__(self.instance.spec)
-        vars(spec).update((name, copied(value)) for name, value in state.items())
+        vars(spec).update(zip(state, map(copied, state.values()), strict=True))
         return spec
 
     @contextlib.contextmanager

@@ -315,23 +315,33 @@ def values_of(type_: Type, members: Members) -> Iterator[Any]:
 
 
 def has_type(value: Any, type_: Type, members: Members) -> bool:
+    # This runs for every part of every state, so the most frequent types come first.
     match type_:
-        case BoolType():
-            return isinstance(value, bool)
-        case NoneType():
-            return value is None
+        case SortType(sort):
+            return isinstance(value, sort) and value in members[sort][value.index : value.index + 1]
         case IntType(low, high):
             return (
                 type(value) is int
                 and (low is None or low <= value)
                 and (high is None or value <= high)
             )
+        case DictType(key_type, value_type):
+            return (
+                isinstance(value, dict)
+                and _all_have_type(value, key_type, members)
+                and _all_have_type(value.values(), value_type, members)
+            )
+        case SetType(item, frozen):
+            cls = frozenset if frozen else set
+            return isinstance(value, cls) and _all_have_type(value, item, members)
+        case BoolType():
+            return isinstance(value, bool)
+        case UnionType(options):
+            return any(has_type(value, option, members) for option in options)
+        case NoneType():
+            return value is None
         case EnumType(values):
             return any(type(value) is type(option) and value == option for option in values)
-        case SortType(sort):
-            return isinstance(value, sort) and value in members[sort][value.index : value.index + 1]
-        case OtherType():
-            return _has_other_type(value, type_, members)
         case RecordType(record, fields):
             return type(value) is record and all(
                 has_type(getattr(value, name), field, members) for name, field in fields
@@ -342,26 +352,21 @@ def has_type(value: Any, type_: Type, members: Members) -> bool:
                 and len(value) == len(items)
                 and all(has_type(*pair, members) for pair in zip(value, items, strict=True))
             )
-        case UnionType(options):
-            return any(has_type(value, option, members) for option in options)
-        case SetType(item, frozen):
-            return isinstance(value, frozenset if frozen else set) and all(
-                has_type(member, item, members) for member in value
-            )
-        case ListType(cls, item, longest):
+        case ListType(kind, item, longest):
             return (
                 isinstance(value, list | deque)
-                and isinstance(value, cls)
+                and isinstance(value, kind)
                 and (longest is None or len(value) <= longest)
-                and all(has_type(member, item, members) for member in value)
+                and _all_have_type(value, item, members)
             )
-        case DictType(key_type, value_type):
-            return isinstance(value, dict) and all(
-                has_type(key, key_type, members) and has_type(item, value_type, members)
-                for key, item in value.items()
-            )
+        case OtherType():
+            return _has_other_type(value, type_, members)
         case _:
             assert_never(type_)
+
+
+def _all_have_type(values: Iterable[Any], type_: Type, members: Members) -> bool:
+    return all(map(has_type, values, itertools.repeat(type_), itertools.repeat(members)))
 
 
 def _has_other_type(value: Any, type_: OtherType, members: Members) -> bool:
@@ -383,17 +388,19 @@ _SCALARS = {bool, int, str, frozenset, types.NoneType}
 def copied(value: Any) -> Any:
     """A value that shares nothing changeable with this one."""
     cls = type(value)
+    if cls in _SCALARS:
+        return value
     if cls is dict:
         return {key: copied(item) for key, item in value.items()}
     if cls is set:
         return set(value)
     if cls is list:
         return [*map(copied, value)]
-    return value if cls in _SCALARS or _is_fixed(value) else copy.deepcopy(value)
+    return value if _is_fixed(value) else copy.deepcopy(value)
 
 
 def _is_fixed(value: Any) -> bool:
-    if isinstance(value, Sort | enum.Enum):
+    if isinstance(value, (Sort, enum.Enum)):
         return True
     try:
         hash(value)
@@ -422,19 +429,22 @@ def exact(value: Any, *, keeps_order: bool = False) -> Hashable:
     """A hashable key for the value that, unlike `frozen`, distinguishes types, as in 1 and True.
     With `keeps_order`, the order of each dict counts."""
     cls: Any = type(value)
-    if cls in (bool, int, str) or isinstance(value, Sort):
+    if cls in (bool, int, str, types.NoneType) or isinstance(value, Sort):
         return cls, value
+    inner = _exact_in_order if keeps_order else exact
+    if isinstance(value, dict):
+        pairs = [(inner(key), inner(item)) for key, item in value.items()]
+        return cls, (tuple if keeps_order or cls is OrderedDict else frozenset)(pairs)
+    if isinstance(value, (set, frozenset)):
+        return cls, frozenset(map(inner, value))
     if cls is float:
         return cls, repr(value)  # 0.0 equals -0.0, and nan differs from itself.
-    inner = functools.partial(exact, keeps_order=keeps_order)
-    if isinstance(value, dict):
-        pairs = ((inner(key), inner(item)) for key, item in value.items())
-        return cls, (tuple if keeps_order or cls is OrderedDict else frozenset)(pairs)
-    if isinstance(value, set | frozenset):
-        return cls, frozenset(map(inner, value))
     if dataclasses.is_dataclass(value):
         value = [getattr(value, field.name) for field in dataclasses.fields(value)]
-    return cls, tuple(map(inner, value)) if isinstance(value, list | tuple | deque) else value
+    return cls, tuple(map(inner, value)) if isinstance(value, (list, tuple, deque)) else value
+
+
+_exact_in_order = functools.partial(exact, keeps_order=True)
 
 
 def is_same(first: Any, second: Any) -> bool:
