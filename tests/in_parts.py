@@ -23,9 +23,10 @@ COSTLIEST = 20
 
 
 def parts():
-    """Every test file except the oracles, folder by folder."""
+    """Every test file except the oracles, folder by folder. The families have the quickest parts,
+    and come last so that no core waits long for another at the end."""
     files = [path for path in TESTS.rglob("test_*.py") if TESTS / "oracles" not in path.parents]
-    files.sort(key=lambda path: (path.parent, path.name))
+    files.sort(key=lambda path: (TESTS / "families" in path.parents, path.parent, path.name))
     starts = range(0, len(files), FILES_IN_A_PART)
     return [files[start : start + FILES_IN_A_PART] for start in starts]
 
