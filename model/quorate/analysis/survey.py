@@ -98,7 +98,7 @@ def _is_in(path: Path, folder: Path) -> bool:
 
 
 def _has_file_in(entry: Entry, path: Path) -> bool:
-    return any(_is_in(own, path) for own in entry.paths)
+    return any(_is_in(file, path) for file in entry.paths)
 
 
 def listed(entry: Entry) -> Found:

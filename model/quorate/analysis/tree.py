@@ -55,7 +55,7 @@ class Tree:
                     self.candidates.add(folder / name)
             elif not self.skips(path := folder / name):
                 real = path.resolve() if entry.is_symlink() else above[-1] / name
-                is_loop = entry.is_symlink() and any(own.is_relative_to(real) for own in above)
+                is_loop = entry.is_symlink() and any(one.is_relative_to(real) for one in above)
                 size += 0 if is_loop else self._walk(path, [*above, real])
         if len(self.candidates) > known:
             self.sizes[folder] = size

@@ -93,6 +93,7 @@ _COMMAND_WORDS = frozenset(
         r"[a-z][a-z_-]+", f"{COMMANDS.pattern} {DIAGNOSTICS.pattern} {_WITHOUT_BEARING.pattern}"
     )
 ) | {"qm", "pct", "ha-manager", "pvesm", "pvesr", "set", "property", "constraint", "maintenance"}
+"""The words that a message may repeat. Taking them from the patterns keeps the two in step."""
 
 
 def files_in(folder: Path) -> list[Path]:
@@ -201,7 +202,7 @@ class Texts:
         elif not command and has_line(INTERFACES_SIGN, plain_text(output.text)):
             self._add_interfaces(output, source)
         elif DIAGNOSTICS.match(command) and is_one_program(command):
-            self.diagnostics.append((place, named(command)))
+            self.diagnostics.append((place, f"the output of {named(command)}"))
         elif _WITHOUT_BEARING.match(command) and is_one_program(command):
             self.skip(output, source)
         elif output == EMPTY_FILE:
@@ -216,7 +217,7 @@ class Texts:
         if has_any_status(plain_text(output.text)):
             self.unread.append((Place(source, output.line), _MIXED))
         elif not (interfaces.is_understood or "/etc/" in output.command):
-            self.diagnostics.append((Place(source, max(1, output.line - 1)), "ip"))
+            self.diagnostics.append((Place(source, max(1, output.line - 1)), "the output of ip"))
 
     def add_health(self, output: Output, source: str) -> bool:
         """Keep the output of a health command. Returns False for any other output."""
@@ -224,7 +225,7 @@ class Texts:
         if health:
             self.health.append(health)
             if place := health.log_place:
-                self.diagnostics.append((place, "journalctl within systemctl status"))
+                self.diagnostics.append((place, "the log in systemctl status"))
             if health.hides_other_status:
                 self.unread.append((Place(source, output.line), _MIXED))
         return health is not None
@@ -326,8 +327,8 @@ class Texts:
                 commands[3:] = [f"{len(commands) - 3} more commands"]
             text = f"the output of {enumerated(commands)} was skipped, which affects no result"
             notes.append(Note(NoteKind.DEFAULTED, self.skipped[0][0], text, id="output-not-read"))
-        for place, command in self.diagnostics[:1]:
-            text = f"quorate does not judge the output of {command}, and assumes it shows no fault"
+        for place, what in self.diagnostics[:1]:
+            text = f"quorate does not judge {what}, and assumes it shows no fault"
             notes.append(Note(NoteKind.ASSUMED, place, text, id="log-not-read"))
         return cluster, notes
 

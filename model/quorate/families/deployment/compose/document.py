@@ -87,7 +87,7 @@ def _check_invocation(file: Text, variables: Mapping[str, Value], reading: Readi
 
 def _loaded(file: Text, variables: Mapping[str, Value]) -> Value:
     written = from_yaml(file.text, file.source, allows_tabs=True)
-    document = _with_texts(written, lambda own: filled(own, variables))
+    document = _with_texts(written, lambda text: filled(text, variables))
     if document["include"]:
         raise InputError(f"quorate does not follow include; {RESOLVED}", document["include"].place)
     if not document.entries.keys() & {"services", "version", "networks", "volumes"}:

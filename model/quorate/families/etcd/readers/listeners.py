@@ -187,14 +187,14 @@ def _check_peer_address(reading: Reading, setup: Setup, row: Listed) -> None:
     key, state = "initial-advertise-peer-urls", "initial-cluster-state"
     if not setup.options[key].text or setup.values(state) != ["new"]:
         return
-    own, listed = ({*map(host_of, urls)} for urls in (setup.urls(key), row.urls))
-    # An invalid value has its own note, and may include a password from the next line.
+    advertised, listed = ({*map(host_of, urls)} for urls in (setup.urls(key), row.urls))
+    # An invalid value has its advertised note, and may include a password from the next line.
     is_invalid = setup.options[key].problem or setup.options["initial-cluster"].problem
-    if is_invalid or not setup.first_members or own == listed:
+    if is_invalid or not setup.first_members or advertised == listed:
         return
     # etcd resolves names before it compares, but no name resolves to the wildcard.
-    has_names = any(isinstance(host, str) for host in own | listed)
-    if not has_names or "0.0.0.0" in map(str, own - listed):
+    has_names = any(isinstance(host, str) for host in advertised | listed)
+    if not has_names or "0.0.0.0" in map(str, advertised - listed):
         reading.obstacle(
             setup.options[key].place,
             f"{key} differs from the member's entry in initial-cluster, so its first start fails",

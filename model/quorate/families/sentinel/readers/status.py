@@ -67,7 +67,7 @@ class Status:
                 else:
                     self.reading.unknown_status(line.place, "SENTINEL CKQUORUM", id="not-ready")
         for text in (*self.take("redis info"), *map(self._role_as_info, self.take("redis role"))):
-            fields, own = [*fields_in(self.reading, text)], _asked(text, setups)
+            fields, server = [*fields_in(self.reading, text)], _asked(text, setups)
             if sum(name == "role" for _, name, _ in fields) > 1:
                 reason = "this file has the INFO of several servers; save each in its host's folder"
                 raise InputError(reason, place_of(text))
@@ -75,19 +75,21 @@ class Status:
             if _is_whole_info(text) and not info.keys() & {"role", "sentinel_masters"}:
                 reason = "this INFO is truncated, since it shows no role; save the complete output"
                 raise InputError(reason, place_of(text))
-            infos.append((fields, own, place_of(text)))
-            if own:
-                running[own] = self._with_info(running[own], info, place_of(text))
+            infos.append((fields, server, place_of(text)))
+            if server:
+                running[server] = self._with_info(running[server], info, place_of(text))
             else:
                 self._compare_with_any(info, setups)
         for text in (*self.take("config get"), *self.take("no connection")):
-            if not (own := _asked(text, setups)):
+            if not (server := _asked(text, setups)):
                 self.reading.put_back(text)
             elif text.kind == "no connection":
-                running[own] = replace(running[own], is_down=True)
+                running[server] = replace(running[server], is_down=True)
             else:
-                running[own] = self._with_settings(running[own], text)
-        self.infos = [(fields, own and running[own], place) for fields, own, place in infos]
+                running[server] = self._with_settings(running[server], text)
+        self.infos = [
+            (fields, server and running[server], place) for fields, server, place in infos
+        ]
         return [*running.values()]
 
     def _role_as_info(self, text: Text) -> Text:
@@ -191,8 +193,8 @@ class Status:
 
     def compare_infos(self, members: Sequence[Setup], replicas: int, known: int) -> None:
         """Compare INFO with the number of running `replicas` and of `known` sentinels."""
-        for fields, own, place in self.infos:
-            if own and own not in members:
+        for fields, server, place in self.infos:
+            if server and server not in members:
                 continue
             check_fields(self.reading, fields)
             info = {name: value for _, name, value in fields}
