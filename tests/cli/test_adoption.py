@@ -129,3 +129,37 @@ def test_the_action_is_valid_and_runs_the_gate():
     [makefile] = re.findall(r"GITHUB_ACTION_PATH/(\S+)\}", action)
     shutil.copy(ROOT / makefile, "../Makefile")
     assert "PASS: 1 same" in make("-f", "../Makefile", "verify", "BASE=trunk").stdout
+
+
+def test_a_compose_file_at_the_root_is_listed_instead_of_the_root():
+    web = "  web:\n    build: .\n"
+    adopt({"compose.yml": etcd_compose() + web, "Dockerfile": "FROM python:3.12\n"})
+    assert 'files = ["compose.yml"]' in Path("quorate.toml").read_text()
+
+
+def test_init_names_an_ignored_file_that_the_result_depends_on():
+    compose = etcd_compose().replace("v3.5.0", "${TAG}")
+    output = adopt({"compose.yml": compose, ".env": "TAG=v3.5.0\n", ".gitignore": ".env\n"})
+    assert "Git ignores .env, so the result will differ in CI." in output
+
+
+def test_a_submodule_is_excluded():
+    written(Path("shared"), {"corosync.conf": corosync_conf("shared")})
+    git("-C", "shared", "init", "--quiet")
+    git("-C", "shared", "commit", "--quiet", "--allow-empty", "--message", "Start")
+    adopt(LAB)
+    project = tomllib.loads(Path("quorate.toml").read_text())
+    assert (project["exclude"], len(project["clusters"])) == (["shared"], 1)
+
+
+def test_a_subfolder_gets_its_workflow_at_the_top_and_renders_each_revision_itself():
+    written(Path("infra"), LAB)
+    commit([])
+    assert quorate("init", "ci", "-o", "infra").returncode == 0
+    assert "run: make -C infra/ verify" in Path(".github/workflows/quorate-infra.yml").read_text()
+    render = '\nrender:\n\techo "$(PWD)" > where\n'
+    makefile = Path("infra/Makefile")
+    makefile.write_text(makefile.read_text().replace("\nrender:\n", render))
+    commit([])
+    assert "PASS: 1 same" in make("-C", "infra", "compare").stdout
+    assert Path("infra/.quorate/base/where").read_text().endswith("/infra/.quorate/base\n")

@@ -1,6 +1,7 @@
 """Without quorate.toml, the gate judges only the change, and no cluster leaves it silently."""
 
 import json
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -9,10 +10,14 @@ import pytest
 
 import quorate as api
 from benchmarks.databases import written
+from benchmarks.pods import etcd_manifest, patroni_manifest
 from benchmarks.repositories import corosync_conf, etcd_compose, with_sources
 from quorate.analysis.discovery import Scan
+from quorate.analysis.footprint import cluster_contents, relevant_paths
+from quorate.analysis.found import Found
 from quorate.analysis.inputs import read_changed, read_inputs
 from quorate.checker.candidates import has_cluster_word
+from quorate.checker.family import ConfigFile
 from quorate.families.deployment.kubernetes.profiles.unsupported import UNSUPPORTED
 from tests.cli.running import posix_only, quorate
 from tests.cli.test_project_file import ADDRESS, OPERATOR, SETUP, TWO_CRASHES, warnings_of
@@ -50,6 +55,13 @@ witness.name = "blob"
 name = "Sales"
 automatic_failover_set = ["S1", "S2"]
 resources = [{ name = "Sales", kind = "SQL Server Availability Group" }]
+"""
+AUTOSCALER = """\
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: scaler}
+spec: {scaleTargetRef: {kind: StatefulSet, name: db}, minReplicas: OLD, maxReplicas: 3}
 """
 UNKNOWN_ETCD = etcd_compose().replace("etcd --name", "etcd --no-such-flag=1 --name")
 WEB = "  site:\n    image: nginx:1.26\n    environment: [ETCD=a:2379]\n    depends_on: [a]\n"
@@ -267,3 +279,107 @@ def test_an_empty_base_is_still_an_error():
     shutil.rmtree("base")
     Path("base").mkdir()
     assert quorate("compare", "base", "head").returncode == 2
+
+
+def with_start_script(mount):
+    return UNKNOWN_ETCD.replace("    image", f"    {mount}\n    image", 1)
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"compose.yml": with_start_script('volumes: ["./conf/start.sh:/start.sh"]')},
+        {"compose.yml": with_start_script("volumes: ['${PWD}/conf/start.sh:/start.sh']")},
+        {"compose.yml": with_start_script("volumes: ['${CONF:-./conf}/start.sh:/start.sh']")},
+        {"compose.yml": with_start_script("volumes: [{source: ./conf, target: /c, type: bind}]")},
+        {"compose.yml": with_start_script("build: ."), "Dockerfile": "COPY conf/start.sh /\n"},
+        {
+            "compose.yml": UNKNOWN_ETCD,
+            "compose.override.yml": "services:\n  a:\n    volumes: [./conf/start.sh:/start.sh]\n",
+        },
+    ],
+    ids=range(6),
+)
+def test_a_script_that_a_container_may_run_is_part_of_its_cluster(files):
+    written(Path(), {**files, "conf/start.sh": 'exec "$@"\n', "web/index.json": "{}"})
+    found = Found.of("etcd", ConfigFile(Path("compose.yml")))
+    paths = {path.as_posix() for path in relevant_paths(found)}
+    assert paths == {*files, "conf/start.sh"}
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        (
+            "compose.yml",
+            UNKNOWN_ETCD + "  job:\n    image: curl\n    command: curl a:2379/v3/OLD\n",
+        ),
+        ("kv.yaml", etcd_manifest() + AUTOSCALER),
+    ],
+    ids=["job", "autoscaler"],
+)
+def test_what_acts_on_a_cluster_is_part_of_it(name, text):
+    old, new = (
+        api.load(written(Path(side), {name: text.replace("OLD", value)}) / name)
+        for side, value in (("base", "3"), ("head", "1"))
+    )
+    assert cluster_contents(old) != cluster_contents(new)
+
+
+def test_a_plain_postgresql_server_does_not_put_etcd_in_doubt():
+    file = written(Path(), {"a.yml": etcd_compose() + "  db:\n    image: postgres:16\n"}) / "a.yml"
+    assert "skipped-service" not in [note.id for note in api.load(file).notes]
+
+
+@pytest.mark.parametrize("name", ["kustomization.yaml", "prod/kustomization.yaml"])
+def test_a_kustomization_that_changes_a_cluster_is_listed_as_not_checked(name):
+    plain = "resources: [kv.yaml]\n"
+    base = {"k8s/kv.yaml": etcd_manifest(), "k8s/kustomization.yaml": plain}
+    text = (
+        plain if "/" not in name else "resources: [..]\n"
+    ) + "replicas: [{name: kv, count: 1}]\n"
+    report = compared(base, {f"k8s/{name}": text})
+    assert [gap.place.source for gap in report.gaps] == [f"head/k8s/{name}"]
+    assert (len(warnings_of(report)), read_inputs(["base"]).gaps) == (1, [])
+
+
+def test_a_manifest_is_read_with_its_budget_although_the_folder_has_another_cluster():
+    budget = (
+        "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: budget}\n"
+        "spec: {maxUnavailable: 3, selector: {matchLabels: {app: db}}}\n"
+    )
+    other = re.sub(r"\bdb\b", "pg", patroni_manifest())
+    files = {"kv.yaml": etcd_manifest(), "budget.yaml": budget, "pg.yaml": other}
+    first, *_ = read_inputs([written(Path("k8s"), files)]).loaded
+    assert [Path(file).name for file in (first.source, *first.others)] == ["kv.yaml", "budget.yaml"]
+
+
+@pytest.mark.parametrize("name", ["corosync-192.0.2.1", "site.a"])
+def test_an_odd_suffix_hides_no_cluster(name):
+    written(Path(), {f"saved/{name}": corosync_conf("lab")})
+    assert len(Scan(Path()).clusters) == 1
+
+
+def test_a_status_with_an_odd_suffix_is_not_dropped():
+    status = "a:2379 is unhealthy: failed to commit proposal: timed out\n"
+    [loaded] = read_inputs(
+        [written(Path("kv"), {"compose.yml": etcd_compose(), "a.status": status})]
+    ).loaded
+    assert "not-read" in [note.id for note in loaded.notes]
+
+
+def test_an_archive_does_not_hide_a_tracked_cluster_behind_gitignore():
+    compared({".gitignore": "lab/\n"}, {})
+    for command in ("init --quiet", "add --force lab"):
+        subprocess.run(["git", "-C", "head", *command.split()], check=True)
+    assert api.compare("base", "head").report.verdict == "PASS: 2 same"
+
+
+@pytest.mark.slow
+def test_a_property_that_disappears_with_its_constraints_gets_a_warning():
+    script = SETUP + ADDRESS + "pcs resource create site ocf:heartbeat:apache\n"
+    constraints = (
+        "pcs constraint order vip then site\npcs constraint colocation add site with vip\n"
+    )
+    report = compared({"web.sh": script + constraints}, {"web.sh": script})
+    assert [text for text in warnings_of(report) if "is no longer checked" in text]

@@ -45,6 +45,12 @@ class Switch(q.Spec):
     def is_on_or_off(self):
         return self.is_on or not self.is_on
 """
+RULED_SPEC = f"""from lib.rules import IS_ALLOWED
+{SPEC}
+    @q.always
+    def is_allowed(self):
+        return IS_ALLOWED or not self.is_on
+"""
 
 
 def entry(name, *files, more=""):
@@ -159,7 +165,7 @@ def test_an_unchanged_cluster_is_not_solved(monkeypatch):
     monkeypatch.setattr("quorate.analysis.revision.solve", None)
     change({"lab/corosync.conf": f"# Reviewed in May.\n{corosync_conf('lab')}", "lab/README": "."})
     report = api.compare("../base", ".")
-    assert (report.report.verdict, warnings_of(report)) == ("PASS: 2 same", [])
+    assert report.report.verdict == "PASS: 2 same (1 baseline among them)"
 
 
 @pytest.mark.parametrize(
@@ -174,7 +180,7 @@ def test_an_unchanged_cluster_is_not_solved(monkeypatch):
             "leaves k8s unchecked",
         ),
         ({"kv/compose.yml": etcd_compose()}, "kv/compose.yml is not checked"),
-        ({"wiki/cluster.yaml": OPERATOR + "spec:\n  instances: 1\n"}, "edits an unchecked file"),
+        ({"wiki/cluster.yaml": OPERATOR + "spec:\n  instances: 1\n"}, "edits wiki/cluster.yaml"),
         ({"wiki/cluster.yaml": OPERATOR + "# A comment.\n", "app/web.yaml": "a: 1\n"}, None),
     ],
     ids=range(8),
@@ -204,6 +210,9 @@ def test_a_change_may_add_or_repair_the_file(text):
         {"lab/sites.with.toml": TWO_CRASHES},
         {"lab/status.txt": "Votequorum information\nQuorate: No\n"},
         {"tools/address.sh": ADDRESS},
+        {"lab/fence": "#!/bin/sh\npcs --force property set stonith-enabled=false\n"},
+        {"lab/drain.bash": "crm_attribute --node lab1 --name standby --update on\n"},
+        {"saved/crm_mon.xml": '<crm_mon version="2.1.5">\n</crm_mon>\n'},
         {"saved/health.txt": "http://a:2379 is unhealthy: failed to commit proposal\n"},
     ],
     ids=lambda files: next(iter(files)),
@@ -270,3 +279,85 @@ def test_the_schema_agrees_with_the_reader_and_the_manual():
 def test_a_cluster_file_may_still_have_this_name():
     change({"quorate.toml": 'nodes = ["A", "B", "C"]\nquorum.mode = "node-majority"\n'})
     assert [loaded.family.name for loaded in read_inputs(["quorate.toml"]).loaded] == ["windows"]
+
+
+def test_a_file_without_entries_only_narrows_the_search():
+    change({"quorate.toml": 'exclude = ["old"]\n' + UNCHECKED})
+    inputs = read_inputs(["."])
+    assert [Path(loaded.source).parts[0] for loaded in inputs.all_loaded()] == ["lab"]
+    assert [gap.place.source for gap in inputs.gaps] == ["wiki", "old"]
+    assert api.compare("../base", ".").exit_code == 0
+
+
+def test_the_last_cluster_can_be_retired():
+    for folder in ("lab", "old", "wiki"):
+        shutil.rmtree(folder)
+    change({"quorate.toml": "# Nothing is left.\n"})
+    assert quorate("check").stdout.startswith("PASS: there was no cluster to check")
+    assert api.compare("../base", ".").report.verdict == "PASS: 2 removed, 2 warnings"
+
+
+def test_a_search_from_above_does_not_pass_over_the_file(monkeypatch):
+    monkeypatch.chdir("..")
+    assert {place.source for place in read_inputs(["."]).unreadable} >= {"head/quorate.toml"}
+    [loaded] = read_changed([Path("head/old/needs.toml")]).loaded
+    assert loaded.is_baseline
+
+
+@pytest.mark.slow
+def test_two_subfolders_are_compared_by_the_files_above_them():
+    files = {"ha/web/setup.sh": SETUP, "ha/web/address.sh": ADDRESS, "ha/specs/a.py": SPEC}
+    files["quorate.toml"] = entry("web", *[*files][:2]) + entry("spec", "ha/specs/a.py")
+    written(Path("../base"), files)
+    change(files | {"ha/web/address.sh": ADDRESS + "pcs property set stonith-enabled=false\n"})
+    assert api.compare("../base/ha", "ha").exit_code == 1
+    assert api.compare("../base/ha/specs", "ha/specs").exit_code == 0
+
+
+@pytest.mark.parametrize("text", ["replicaCount: 1\n", None])
+def test_any_edit_of_an_unchecked_folder_gets_a_warning(text):
+    written(Path("../base"), {"wiki/values.yaml": "replicaCount: 3\n"})
+    change({"wiki/values.yaml": text} if text else {})
+    [warning] = warnings_of(api.compare("../base", "."))
+    assert warning.startswith("The change edits wiki/values.yaml, which is not checked")
+
+
+def test_a_name_in_a_compose_file_hides_no_folder():
+    compose = etcd_compose().replace("    image", "    networks:\n      - lab\n    image")
+    change({"compose.yml": compose, "quorate.toml": entry("kv", "compose.yml")})
+    assert "lab/corosync.conf" in unlisted()
+
+
+def test_a_status_that_the_listed_folder_reads_is_not_called_unchecked():
+    change({"lab/status.txt": "Votequorum information\nQuorate: No\n"})
+    change({"quorate.toml": entry("lab", "lab") + BASELINE + UNCHECKED})
+    assert unlisted() == []
+    Path("lab/status.txt").unlink()
+    change({"lab/a/b/c/d/status.txt": "Votequorum information\nQuorate: No\n"})
+    assert unlisted() == ["lab/a/b/c/d/status.txt"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("files", "code", "warning"),
+    [
+        ({"lib/rules.py": "IS_ALLOWED = False\n"}, 1, None),
+        ({"switch.py": RULED_SPEC.partition("    @q.always\n    def is_allowed")[0]}, 0, "longer"),
+    ],
+    ids=["helper", "property"],
+)
+def test_a_baseline_spec_cannot_lose_a_property_silently(files, code, warning):
+    listing = '[[specs]]\nname = "switch"\nfiles = ["switch.py"]\nbaseline = true\n'
+    base = {"switch.py": RULED_SPEC, "lib/rules.py": "IS_ALLOWED = True\n", "quorate.toml": listing}
+    written(Path("../base"), base)
+    change(base | files)
+    report = api.compare("../base", ".", run_specs=True)
+    assert report.exit_code == code
+    assert not warning or [text for text in warnings_of(report) if warning in text]
+
+
+def test_annotations_have_paths_from_the_top_of_the_checkout():
+    change({"new/corosync.conf": corosync_conf("new")})
+    environment = {"GITHUB_ACTIONS": "true", "GITHUB_WORKSPACE": str(Path.cwd().parent)}
+    run = quorate("compare", "../base", ".", env=environment)
+    assert run.stderr.startswith("::warning file=head/new/corosync.conf,")

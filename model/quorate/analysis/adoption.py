@@ -13,19 +13,27 @@ from quorate.analysis.discovery import Scan
 from quorate.analysis.examples import gate_file
 from quorate.analysis.found import Found, configuration_of
 from quorate.analysis.loading import PROJECT_FILE
-from quorate.analysis.project import Entry, Project
+from quorate.analysis.project import Entry, Omission, Project
 from quorate.analysis.survey import anchor_of, listed, unlisted
 from quorate.analysis.tree import git
+from quorate.checker.results import Mark
 from quorate.errors import InputError, Place
+from quorate.families.deployment.recognition import text_of
+from quorate.families.deployment.sources import source_of
 from quorate.families.kit.toml import MOST_IN_A_NAME
 from quorate.report.coverage import Gap
 from quorate.report.files.writing import refuse_unwritable, write
 from quorate.report.reports import CheckReport
+from quorate.report.text.results import some
 
 _HEADING = """\
 # What quorate checks in this repository. Paths begin at this folder.
 # `quorate schema project` prints the schema of this file.
 """
+_WHY_BASELINE = {
+    Mark.FAIL: "It fails today, so only a change for the worse is stopped.",
+    Mark.UNKNOWN: "It is UNKNOWN, so no change to it can be shown to be safe.",
+}
 _OWN_MAKEFILE = "quorate.mk"
 _MAKEFILES = ("GNUmakefile", "makefile", "Makefile", "Makefile.am", "Makefile.in")
 _WRAPPER = f"""\
@@ -57,7 +65,11 @@ def adopt(root: Path, progress: Show) -> Adoption:
         reason = "this file already exists; edit it, or remove it to start again"
         raise InputError(reason, Place.of(root / name))
     refuse_unwritable(root)
-    clusters, gaps = _sorted_out(Scan(root))
+    # A pull request changes only a submodule's commit, so there would be nothing to compare.
+    staged = (git(root, "ls-files", "-z", "--stage") or "").split("\0")
+    submodules = [Omission(line.partition("\t")[2], "") for line in staged if line[:6] == "160000"]
+    project = Project(root / PROJECT_FILE, root, excluded=submodules)
+    clusters, gaps = _sorted_out(Scan(root, is_excluded=project.excludes))
     if not (clusters or gaps):
         reason = "quorate found no cluster here; to start a repository, run quorate init repository"
         raise InputError(reason, Place.of(Path(os.path.abspath(root))))
@@ -66,15 +78,18 @@ def adopt(root: Path, progress: Show) -> Adoption:
         replace(one, loaded=replace(one.loaded, is_baseline=bool(one.report.exit_code)))
         for one in check_each(loaded, (), None, None, progress, plain=True)
     ]
-    baselines = {one.loaded.listed_as for one in checked if one.loaded.is_baseline}
+    baselines = {one.loaded.listed_as: one.report.mark for one in checked if one.report.exit_code}
     entries = [replace(e, is_baseline=e.name in baselines) for c in clusters if (e := c.entry)]
     gate, command = _gate_files(root)
-    files = {**gate, PROJECT_FILE: _text(Project(root / PROJECT_FILE, root, entries), gaps)}
+    files = {**gate, PROJECT_FILE: _text(replace(project, entries=entries), gaps, baselines)}
     kept = [root / name for name in files if os.path.lexists(root / name)]
     new = {root / name: text for name, text in files.items() if root / name not in kept}
     for path, text in new.items():
         write(path, text)
     remarks = [f"{Place.of(path)} already exists, so add `{command}` to it." for path in kept]
+    used = sorted(str(project.relative(path)) for one in clusters for path in one.files_read)
+    if ignored := (git(root, "check-ignore", "--", *used) or "").splitlines():
+        remarks.append(f"Git ignores {some(ignored)}, so the result will differ in CI.")
     if git(root, "rev-parse", "--verify", "HEAD") is None:
         remarks.append("The comparison needs a Git commit, so commit your files first.")
     return Adoption(CheckReport(checked, gaps=gaps), sorted(new), command, remarks)
@@ -86,8 +101,8 @@ def _sorted_out(scan: Scan) -> tuple[list[Found], list[Gap]]:
     names: set[str] = set()
 
     def add(found: Found) -> None:
-        for option in _readings(found, scan.root):
-            if (one := listed(_entry(option, names))).loaded and _is_faithful(one, found):
+        for files in _readings(found, scan.root):
+            if (one := listed(_entry(found, files, names))).loaded and _is_faithful(one, found):
                 clusters.append(one)
                 names.add(one.loaded.listed_as.casefold())
                 return
@@ -102,12 +117,16 @@ def _sorted_out(scan: Scan) -> tuple[list[Found], list[Gap]]:
     return clusters, [Gap(path, reasons[path]) for path in sorted(outermost)]
 
 
-def _readings(found: Found, root: Path) -> Iterator[Found]:
+def _readings(found: Found, root: Path) -> Iterator[Sequence[Path]]:
     """Yield the ways to list a cluster. The root would take in each file that is added later."""
-    if found.whole and found.whole.path == root:
-        for part in (part for part in found.parts if part.loaded):
+    loaded = found.innermost.loaded
+    assert loaded
+    if Path(loaded.source) == root:
+        files = sorted(loaded.files_read)
+        yield from ([path] for path in files if path.parent == root and source_of(text_of(path)))
+        for part in (part for part in found.parts if part.loaded and part.path != root):
             yield from _readings(part, root)
-    yield found.innermost
+    yield [*map(Path, (loaded.source, *loaded.others))]
 
 
 def _is_faithful(one: Found, found: Found) -> bool:
@@ -120,10 +139,9 @@ def _is_faithful(one: Found, found: Found) -> bool:
     return has_settings and has_doubts and configuration_of(one) == configuration_of(found)
 
 
-def _entry(found: Found, taken: set[str]) -> Entry:
+def _entry(found: Found, files: Sequence[Path], taken: set[str]) -> Entry:
     assert found.loaded
     loaded = found.loaded
-    files = [*map(Path, (loaded.source, *loaded.others))]
     name = re.sub(r"[^\w.-]+", "-", str(loaded.config.name))[:60]
     numbered = (f"{name}-{number}" for number in range(2, len(taken) + 3))
     names = (name, f"{name}-{files[0].stem}"[:120], *numbered)
@@ -137,19 +155,21 @@ def _reason(found: Found) -> str:
     return "these files are mixed with another cluster's; move them to a folder of their own"
 
 
-def _text(project: Project, gaps: Sequence[Gap]) -> str:
+def _text(project: Project, gaps: Sequence[Gap], baselines: Mapping[str, Mark]) -> str:
     def quoted(value: Path | str) -> str:
         text = str(project.relative(value) if isinstance(value, Path) else value)
         return tomlkit.string(text.encode(errors="replace").decode()).as_string()
 
     lines = [_HEADING]
+    if patterns := ", ".join(quoted(omission.pattern) for omission in project.excluded):
+        lines += [f"exclude = [{patterns}] # submodules", ""]
     for entry in project.entries:
         lines += ["[[clusters]]", f"name = {quoted(entry.name)}"]
         lines.append(f"files = [{', '.join(map(quoted, entry.files))}]")
         if entry.supplement:
             lines.append(f"with = {quoted(entry.supplement)}")
         if entry.is_baseline:
-            lines.append("baseline = true # It does not pass yet, so only a worse change fails.")
+            lines.append(f"baseline = true # {_WHY_BASELINE[baselines[entry.name]]}")
         lines.append("")
     for gap in gaps:
         lines += [
@@ -166,8 +186,7 @@ def _gate_files(root: Path) -> tuple[Mapping[str, str], str]:
     targets = gate_file("Makefile").replace("BASE ?= main", f"BASE ?= {_default_branch(root)}")
     existing = [name for name in _MAKEFILES if name in os.listdir(root)]
     own_command = f"make -f {_OWN_MAKEFILE} verify" if existing else "make verify"
-    workflow = gate_file("verify.yml").replace("run: make verify", f"run: {own_command}")
-    files = {".github/workflows/quorate.yml": workflow.replace("name: verify", "name: quorate")}
+    files = dict([_workflow(root, own_command)])
     if not existing:
         return {**files, "Makefile": targets}, own_command
     files[_OWN_MAKEFILE] = targets
@@ -175,6 +194,19 @@ def _gate_files(root: Path) -> tuple[Mapping[str, str], str]:
         return files, own_command
     wrapper = _WRAPPER.format(makefile=existing[0].partition(".")[0])
     return {**files, "GNUmakefile": wrapper}, "make verify"
+
+
+def _workflow(root: Path, command: str) -> tuple[str, str]:
+    """Return the path and text of the workflow, which GitHub finds only at the checkout's top."""
+    folder = (git(root, "rev-parse", "--show-prefix") or "").strip()
+    if not re.fullmatch(r"(?:\w[\w.-]*/)*", folder):
+        reason = "a workflow cannot name this folder; run the command at the top of the repository"
+        raise InputError(reason, Place.of(root))
+    name = "-".join(("quorate", *folder.split("/")[:-1]))
+    command = command.replace("make", f"make -C {folder}") if folder else command
+    text = gate_file("verify.yml").replace("run: make verify", f"run: {command}")
+    text = text.replace("name: verify", f"name: {name}").replace(".quorate/", f"{folder}.quorate/")
+    return f"{'../' * folder.count('/')}.github/workflows/{name}.yml", text
 
 
 def _has_verify_target(root: Path, makefile: str) -> bool:

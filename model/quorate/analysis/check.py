@@ -187,10 +187,13 @@ def check_titles(loaded: Loaded[Any], titles: Set[str]) -> Checked:
 
 
 def with_fix(checked: Checked, limits: Limits | None = None, progress: Show = ignore) -> Checked:
-    """If a cluster fails, add the first verified fix as `advice`, or why none was found."""
+    """If a cluster fails, add the first verified fix as `advice`, or why none was found.
+
+    A baseline fails in every run of the gate, which should not wait for the same search each time.
+    """
     loaded, results = checked.loaded, checked.results
     fails = any(result.is_claim and result.as_expected is False for result in results)
-    if not fails or loaded.family is CLAIM_FILES or are_of_specs(results):
+    if not fails or loaded.is_baseline or loaded.family is CLAIM_FILES or are_of_specs(results):
         return checked
     from quorate.checker.advice import first_fix  # noqa: PLC0415 - a pass needs no advice
 

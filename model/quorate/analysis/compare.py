@@ -1,8 +1,7 @@
 """Compares two revisions of a cluster, a spec or a repository."""
 
-import os
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from itertools import islice
@@ -10,14 +9,15 @@ from pathlib import Path
 from typing import Any
 
 from quorate.analysis.check import Show, ignore
+from quorate.analysis.coverage_change import CoverageChange
 from quorate.analysis.designs import not_a_design, tabulated
 from quorate.analysis.footprint import cluster_contents
 from quorate.analysis.found import Found, settings_text
 from quorate.analysis.hunks import Hunk, hunks, without
 from quorate.analysis.inputs import read_one, read_surveyed
-from quorate.analysis.loading import PROJECT_FILE, AnyPath, project_file_for
+from quorate.analysis.loading import PROJECT_FILE, AnyPath
 from quorate.analysis.regressions import improvements, path_conditions, regressions
-from quorate.analysis.repository_change import RepositoryChange, as_adopted
+from quorate.analysis.repository_change import RepositoryChange, as_adopted, with_ignored
 from quorate.analysis.revision import Revision, renamings, verdicts_of
 from quorate.analysis.survey import Survey
 from quorate.checker.claim_files import CLAIM_FILES
@@ -69,23 +69,23 @@ def compare(
     return replace(report, gaps=change.gaps, coverage=[*change.warnings()])
 
 
-def _surveyed(before: Path, after: Path, *, run_specs: bool) -> RepositoryChange:
+def _surveyed(before: Path, after: Path, *, run_specs: bool) -> CoverageChange:
     run_specs |= any(path.name == PROJECT_FILE and path.is_file() for path in (before, after))
 
     def survey(path: Path) -> Survey:
         alone = Found("", ConfigFile(path), partial(read_one, [path]))
         return Survey.of([path], run_specs=run_specs) or Survey(path, [alone])
 
-    head = survey(after)
-    if not (head.project and head.is_repository and before.is_dir()):
-        return RepositoryChange(survey(before), head)
+    head, base = survey(after), None
+    may_adopt = head.project and head.root.is_dir() and before.is_dir()
     # A change may add quorate.toml, or correct a mistake in it.
-    with suppress(InputError):
-        if project_file_for(before) == Path(os.path.normpath(before / PROJECT_FILE)):
-            return RepositoryChange(survey(before), head)
+    with suppress(InputError) if may_adopt else nullcontext():
+        base = survey(before)
+    if base and (base.project or not may_adopt):
+        return CoverageChange(with_ignored(base, head), head)
     if not any(before.iterdir()):
         raise InputError("this folder is empty; check out the base revision in it", str(before))
-    return RepositoryChange(as_adopted(before, head.project, run_specs=run_specs), head)
+    return CoverageChange(as_adopted(before, head), head)
 
 
 def _changes(

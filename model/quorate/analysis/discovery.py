@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.analysis.folders import is_cluster_file
+from quorate.analysis.footprint import companions_of
 from quorate.analysis.found import Found, configuration_of, database_of, is_host
 from quorate.analysis.loading import load, read_config
 from quorate.analysis.tree import Tree
@@ -78,7 +79,7 @@ class Scan:
     @cached_property
     def clusters(self) -> list[Found]:
         """The clusters by path, and an unreadable entry for each file that may hide a mistake."""
-        found = self._search(self.root)
+        found = [*map(_with_companions, self._search(self.root))]
         files = {*self.tree.candidates, *named_after(self.root)} if found else set()
         files -= self.tree.sizes.keys()
         objections = {path: objection(path, found, self.root) for path in files}
@@ -144,6 +145,13 @@ class Scan:
         if sizes[folder] - sizes[subfolder] > MOST_FILES:
             return True
         return _has_unread_files(whole) and not any(map(_has_unread_files, below))
+
+
+def _with_companions(found: Found) -> Found:
+    """Read a manifest that shares its folder with another cluster's together with its own."""
+    is_alone = database_of(found) and not (found.whole or found.files.others)
+    others = companions_of(found.path) if is_alone and found.loaded else ()
+    return Found.of(found.family, replace(found.files, others=(*others,))) if others else found
 
 
 def _has_unread_files(found: Found) -> bool:

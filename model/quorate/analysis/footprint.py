@@ -2,8 +2,9 @@
 
 import os
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -17,15 +18,22 @@ from quorate.checker.family import Loaded
 from quorate.checker.files import MOST_EXPORTED_BYTES, exported_text, read_bytes
 from quorate.checker.settings_files import named_after
 from quorate.errors import InputError
+from quorate.families.deployment.kubernetes.formats import OBJECT, is_template
 from quorate.families.deployment.recognition import COMPOSE, MOST_FILES, PASTED, all_below, text_of
 from quorate.families.deployment.relevance import is_document
 from quorate.families.deployment.sources import source_of
 
+_KUBERNETES = "kubernetes"
 _PRODUCT = re.compile("(?i)etcd|patroni|spilo|postgres|redis|valkey|sentinel|consul|zookeeper")
 _MEMBER_VARIABLE = re.compile("PATRONI_|ETCD_(?:NAME|INITIAL)")
 _CLIENT_KEYS = {"environment", "env", "envFrom", "depends_on", "links"}
 """A mere client of the cluster mentions it under these keys."""
-_RELATIVE_PATH = re.compile(r"(?<![\w./-])\.[\w./-]*|(?<![\w./:-])\w[\w./-]*")
+_COMPANION_KINDS = {
+    *("Service", "ConfigMap", "Secret", "PodDisruptionBudget", "NetworkPolicy"),
+    *("HorizontalPodAutoscaler", "PersistentVolumeClaim", "PersistentVolume", "StorageClass"),
+}
+_OBJECT_NAME = re.compile(r"""(?:[nN]ame|\bapp|/instance|\bcomponent): *["']?([\w.-]++)""")
+_PATH = re.compile(r"(?<=build: )[\w.-]++|(?<=context: )[\w.-]++|[\w-]*+[./][\w./-]*+")
 
 
 def files_of(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
@@ -36,13 +44,26 @@ def files_of(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
     inside = [file for path in named for file in (all_below(path) if path.is_dir() else [path])]
     if inside[MOST_FILES:]:
         inside = [*filter(is_candidate, inside)]
-    # A spec can import the modules beside it.
-    modules = folder.glob("*.py") if source.suffix == ".py" else ()
-    files = (*roles, *inside, *mounted_by(inside, nodes_of(loaded)), *modules, folder / ".env")
     return {
         roles.get(file) or Path(os.path.relpath(file, folder)): file
-        for file in filter(os.path.isfile, files)
+        for file in filter(os.path.isfile, (*roles, *inside, *_used_by(loaded)))
     }
+
+
+def _used_by(loaded: Loaded[Any]) -> list[Path]:
+    """Return the files that were read, and those that the cluster may use unbeknown to quorate."""
+    folder = folder_of(loaded)
+    read = [Path(loaded.source), *map(Path, loaded.others), *sorted(loaded.files_read)]
+    if loaded.family is not CLAIM_FILES:
+        return [*read, *mounted_by(read, nodes_of(loaded)), folder / ".env"]
+    # A spec can import the modules and packages beside it.
+    modules = [Path(loaded.source)]
+    for module in modules:
+        imports = re.findall(rb"(?m)^\s*(?:from|import) (.*)", module.read_bytes())
+        for name in map(os.fsdecode, re.findall(rb"\w+", b" ".join(imports))):
+            files = {folder / f"{name}.py", *(folder / name).rglob("*.py")}
+            modules += sorted(filter(os.path.isfile, files - {*modules}))
+    return modules
 
 
 def relevant_paths(found: Found) -> list[Path]:
@@ -63,17 +84,20 @@ def folder_of(loaded: Loaded[Any]) -> Path:
 def cluster_contents(loaded: Loaded[Any]) -> Mapping[Path | str, object]:
     """Return everything in the files that can affect the cluster, whether it is modelled or not."""
     nodes = nodes_of(loaded)
-    return {key: contents(file, nodes) for key, file in _relevant_files(loaded).items()}
+    files = _relevant_files(loaded)
+    # The objects of a Kubernetes deployment refer to each other across files.
+    manifests = [file for file in files.values() if _kind_of(file) == _KUBERNETES]
+    objects = _cluster_part(manifests, nodes) if manifests else ""
+    others = {key: file for key, file in files.items() if not (objects and file in manifests)}
+    return {"objects": objects} | {key: contents(file, nodes) for key, file in others.items()}
 
 
 def _relevant_files(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
-    files, nodes = files_of(loaded), nodes_of(loaded)
-    named = {*map(Path, loaded.others), *mounted_by(files.values(), nodes)}
-    named.add(folder_of(loaded) / ".env")
+    files, used = files_of(loaded), {*_used_by(loaded)}
     is_deployment = any(_kind_of(file) for file in files.values())
 
     def matters(key: Path | str, file: Path) -> bool:
-        if file in named or isinstance(key, str) or loaded.family is CLAIM_FILES:
+        if file in used or isinstance(key, str):
             return True
         may_matter = is_candidate(file) and not is_document(file)
         return may_matter and (has_cluster_word(file) or not is_deployment)
@@ -89,7 +113,8 @@ def contents(file: Path, nodes: Collection[str] = ()) -> object:
         return error.reason, os.path.islink(file) and os.readlink(file)
     with suppress(InputError):
         text = exported_text(content, "")
-        lines = (line.rstrip() for line in (_cluster_part(file, text, nodes) or text).split("\n"))
+        part = _cluster_part([file], nodes) if _kind_of(file) == COMPOSE else ""
+        lines = (line.rstrip() for line in (part or text).split("\n"))
         # In a saved terminal, a command can follow a #.
         is_pasted = file.suffix in PASTED
         return [line for line in lines if line and (is_pasted or line.lstrip()[0] != "#")]
@@ -97,39 +122,92 @@ def contents(file: Path, nodes: Collection[str] = ()) -> object:
 
 
 def mounted_by(files: Iterable[Path], nodes: Collection[str] = ()) -> Iterator[Path]:
-    """Yield the files that the database services of Compose files mount, build or include."""
+    """Yield the files that the database services of Compose files may mount, build or include."""
     for file in (file for file in files if _kind_of(file) == COMPOSE):
-        text = _cluster_part(file, text_of(file), nodes) or text_of(file)
-        keys = r"(?m)^ *(?:build|context|dockerfile|env_file|file|source|path): (.*)|^ *- (.*)"
-        for value in {key or item for key, item in re.findall(keys, text)}:
-            for name in _RELATIVE_PATH.findall(value.partition(":")[0]):
-                path = Path(os.path.normpath(file.parent / name))
-                if name.strip("./") and os.path.isdir(path):
-                    yield from all_below(path)
-                elif os.path.isdir(path):
-                    yield from path.glob("Dockerfile*")  # The rest is the whole repository.
-                elif os.path.isfile(path):
-                    yield path
+        for path in _mentioned(_cluster_part([file], nodes) or text_of(file), file.parent):
+            yield path
+            if path.name.startswith("Dockerfile"):
+                yield from _mentioned(text_of(path), path.parent)
+
+
+def companions_of(manifest: Path) -> list[Path]:
+    """Return the files beside a Kubernetes manifest that have its services, budgets and so on."""
+    if _kind_of(manifest) != _KUBERNETES:
+        return []
+    names = {*_OBJECT_NAME.findall(text_of(manifest))}
+    siblings = sorted(manifest.parent.glob("[!.]*.y*ml"))
+    texts = {
+        path: text_of(path) for path in siblings if _kind_of(path) and OBJECT.search(text_of(path))
+    }
+    return [
+        path
+        for path, text in texts.items()
+        if path != manifest
+        and {*re.findall(r"(?m)^kind: *(\w+)", text)} <= _COMPANION_KINDS
+        and not (names.isdisjoint(_OBJECT_NAME.findall(text)) or is_template(path, text))
+    ]
+
+
+def _mentioned(text: str, folder: Path) -> Iterator[Path]:
+    """Yield the files at each word that looks like a path, even after a variable."""
+    words = {word.lstrip("-/") for word in _PATH.findall(text)}
+    for name in sorted({*words, *map(os.path.basename, words)} - {""}):
+        path = Path(os.path.normpath(folder / name))
+        if os.path.isfile(path):
+            yield path
+        elif os.path.isdir(path):
+            # The folder itself is the whole repository, of which a build uses little.
+            yield from all_below(path) if name.strip("./") else path.glob("Dockerfile*")
 
 
 def _kind_of(file: Path) -> str:
     source = source_of(text_of(file)) if file.suffix in {".yml", ".yaml"} else None
-    return source.kind if source and source.kind in {COMPOSE, "kubernetes"} else ""
+    return source.kind if source and source.kind in {COMPOSE, _KUBERNETES} else ""
 
 
-def _cluster_part(file: Path, text: str, nodes: Collection[str]) -> str:
-    """Return the database's services or objects with all that they refer to, if that is clear."""
-    with suppress(yaml.YAMLError, RecursionError):
-        if kind := _kind_of(file):
-            documents = filter(None, yaml.compose_all(text, yaml.SafeLoader))
-            parts = [part for one in documents for part in _parts(one, kind)]
-            texts = {id(node): f"{name}:\n{yaml.serialize(node)}" for name, node in parts}
-            related = [id(node) for name, node in parts if _is_of_cluster(name, node, nodes)]
-            for referring in related:
-                words = {*re.findall(r"[\w.-]+", texts[referring])}
-                related += (id(n) for name, n in parts if name in words and id(n) not in related)
-            return "".join(sorted(texts[part] for part in related))
+def _cluster_part(files: Sequence[Path], nodes: Collection[str]) -> str:
+    """Return the database's services or objects, all that acts on them and all that they use.
+
+    The text is empty if the files cannot be parsed or have no such part.
+    """
+    with suppress(InputError, yaml.YAMLError, RecursionError):
+        parts = [
+            _Part(name, yaml.serialize(node), " ".join(_scalars(node, _CLIENT_KEYS)), file.parent)
+            for file in files
+            for document in yaml.compose_all(_text(file), yaml.SafeLoader)
+            for name, node in _parts(document, _kind_of(file))
+        ]
+        names = {part.name for part in parts if part.is_member(nodes)}
+        related = [p for p in parts if p.name in {*names, "", "default"} or p.acts_on(names)]
+        for referring in related:
+            words = {*re.findall(r"[\w.-]+", referring.text)}
+            related += (part for part in parts if part.name in words and part not in related)
+        return "".join(sorted(f"{part.name}:\n{part.text}" for part in related)) if names else ""
     return ""
+
+
+def _text(file: Path) -> str:
+    return exported_text(read_bytes(file, MOST_EXPORTED_BYTES), "")
+
+
+@dataclass(frozen=True)
+class _Part:
+    """A service or an object. Its `definition` leaves out what a mere client would have too."""
+
+    name: str
+    text: str
+    definition: str
+    folder: Path
+
+    def is_member(self, nodes: Collection[str]) -> bool:
+        is_product = _PRODUCT.search(f"{self.name} {self.definition}")
+        return self.name.lower() in nodes or bool(is_product or _MEMBER_VARIABLE.search(self.text))
+
+    def acts_on(self, names: Set[str]) -> bool:
+        """Whether the part names a member, as an autoscaler does, or has a script about one."""
+        scripts = (p for p in _mentioned(self.definition, self.folder) if p.suffix == ".sh")
+        words = re.findall(r"[\w-]+", self.definition)
+        return not names.isdisjoint(words) or any(map(has_cluster_word, scripts))
 
 
 def _parts(document: yaml.Node, kind: str) -> Iterator[tuple[str, yaml.Node]]:
@@ -142,13 +220,6 @@ def _parts(document: yaml.Node, kind: str) -> Iterator[tuple[str, yaml.Node]]:
     for key, section in sections.items():
         if not key.startswith("x-"):
             yield from entries_of(section).items() or [("", section)]
-
-
-def _is_of_cluster(name: str, part: yaml.Node, nodes: Collection[str]) -> bool:
-    if name in {"", "default"} or name.lower() in nodes:
-        return True
-    words = " ".join((name, *_scalars(part, _CLIENT_KEYS)))
-    return bool(_PRODUCT.search(words) or _MEMBER_VARIABLE.search(" ".join(_scalars(part, ()))))
 
 
 def _scalars(top: yaml.Node, skipped_keys: Collection[str]) -> Iterator[str]:

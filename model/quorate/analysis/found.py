@@ -11,6 +11,7 @@ from quorate.analysis.loading import read_config
 from quorate.analysis.project import Entry
 from quorate.checker.failures import what_and_where
 from quorate.checker.family import ConfigFile, Loaded
+from quorate.checker.files import recording_reads
 from quorate.checker.installed import families
 from quorate.checker.layout import Mappable
 from quorate.checker.notes import Note, NoteKind
@@ -64,7 +65,12 @@ class Found:
     def outcome(self) -> Loaded[Any] | InputError:
         """The cluster, or the reason why it cannot be read."""
         try:
-            return self.whole.outcome if self.whole else self.read()
+            if self.whole:
+                return self.whole.outcome
+            with recording_reads() as paths:
+                loaded = self.read()
+            files = loaded.files_read or frozenset(Path(os.path.normpath(p)) for p in paths)
+            return replace(loaded, files_read=files)
         except InputError as error:
             return error
         except Exception as error:  # A bug in one reader must not hide the other clusters.
@@ -74,6 +80,12 @@ class Found:
     @property
     def loaded(self) -> Loaded[Any] | None:
         return self.outcome if isinstance(self.outcome, Loaded) else None
+
+    @cached_property
+    def files_read(self) -> set[Path]:
+        """The files that were named or that the reader opened."""
+        paths = {self.path, *self.files.others, *filter(None, [self.files.supplement])}
+        return paths | (self.loaded.files_read if self.loaded else set())
 
     @property
     def nodes(self) -> set[str]:

@@ -156,13 +156,21 @@ def _read_owner(settings: Path) -> Inputs | None:
 
 
 def read_changed(paths: Sequence[Path], *, run_specs: bool = False) -> Inputs:
-    """Read those clusters of the current folder that have one of these files."""
+    """Read the clusters that have one of these files, by quorate.toml or the current folder."""
+    by_root: dict[Path, list[Path]] = {}
+    for path in (Path(os.path.relpath(path)) for path in paths):
+        file = project_file_for(path.parent)
+        by_root.setdefault(file.parent if file else Path(), []).append(path)
+    return sum((_changed_in(*pair, run_specs=run_specs) for pair in by_root.items()), Inputs([]))
+
+
+def _changed_in(root: Path, paths: Sequence[Path], *, run_specs: bool) -> Inputs:
     from quorate.analysis.footprint import relevant_paths  # noqa: PLC0415
     from quorate.analysis.survey import Survey  # noqa: PLC0415
 
-    survey = Survey.of([Path()], run_specs=run_specs)
+    survey = Survey.of([root], run_specs=run_specs)
     assert survey
-    changed = {Path(os.path.relpath(path)) for path in paths}
+    changed = {*paths}
     if survey.project and survey.project.file in changed:
         return Inputs.of(survey)
     gaps = [gap for gap in survey.gaps if gap.path in changed]

@@ -115,7 +115,7 @@ class Project:
         """Read the file for its own folder, or for another `root`. Raises `InputError`."""
         source, text = shown(file), read_text(file).removeprefix("\ufeff")
         keys = {*_KEYS, *_CLUSTER_KEYS, *_UNCHECKED_KEYS}
-        values = parse_toml(text, source, keys, "list a cluster in it, or remove it")
+        values = parse_toml(text, source, keys) if re.sub("#.*", "", text).strip() else {}
         table = Table(values, Origin(source, text), most_rows=MOST_ENTRIES, tolerated=())
         table, root = table.only(*_KEYS), root or file.parent
         excluded = [Omission(pattern, "", at) for pattern, at in _paths_in(table, "exclude")]
@@ -128,8 +128,6 @@ class Project:
             entry = _entry(row, root)
             if entries.setdefault(entry.name.casefold(), entry) is not entry:
                 raise InputError("a cluster has this name too; rename one of them", entry.place)
-        if not (entries or unchecked):
-            raise InputError("this file lists nothing; add [[clusters]], or remove it", source)
         return cls(file, root, [*entries.values()], excluded, unchecked)
 
     def relative(self, path: Path) -> PurePosixPath:

@@ -123,9 +123,9 @@ def _lost_properties(before: Revision, after: Revision) -> Iterator[Regression]:
             if now and (now.counterexample is not None or (_holds(old) and now.is_undecided)):
                 is_tolerated = now.accepted and not must_stay
                 yield _lost(Mark.WARNING if is_tolerated else Mark.FAIL, title, now, after)
-            elif not new and must_stay:
+            elif not new and (must_stay or (_holds(old) and not now)):
                 is_retired = old.claim.about not in parts and not skips_more
-                is_harmless = is_retired or (now and _holds(now))
+                is_harmless = is_retired or not must_stay or (now and _holds(now))
                 mark = Mark.WARNING if is_harmless else Mark.FAIL
                 text = f"{title} is no longer checked."
                 yield Regression(mark, old.claim.name, title, text, Place(after.loaded.source))

@@ -1,9 +1,9 @@
-"""Pairs the clusters in two revisions of a repository, and finds where the coverage shrinks."""
+"""Pairs the clusters in two revisions of a repository, without a solver."""
 
 import os
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import product
 from pathlib import Path
 from typing import Any
@@ -11,11 +11,11 @@ from typing import Any
 from quorate.analysis.discovery import Scan
 from quorate.analysis.footprint import contents, relevant_paths
 from quorate.analysis.found import Found, nodes_of
-from quorate.analysis.loading import PROJECT_FILE
+from quorate.analysis.loading import load_with_settings
 from quorate.analysis.project import Project
 from quorate.analysis.survey import MissingFileError, Survey, anchor_of, listed, unlisted
 from quorate.checker.candidates import has_cluster_word
-from quorate.checker.family import Loaded
+from quorate.checker.family import ConfigFile, Loaded
 from quorate.checker.results import Mark
 from quorate.errors import InputError, Place
 from quorate.families.deployment.relevance import is_document
@@ -25,14 +25,28 @@ from quorate.report.coverage import Gap
 Pair = tuple[Loaded[Any], Loaded[Any]]
 
 
-def as_adopted(folder: Path, project: Project, *, run_specs: bool) -> Survey:
+def as_adopted(folder: Path, head: Survey) -> Survey:
     """Survey a revision that has no usable quorate.toml by the entries of a later one."""
-    entries = Project.read(project.file, folder).entries
-    clusters = [
-        listed(replace(e, is_baseline=False)) for e in entries if run_specs or not e.is_python
-    ]
-    clusters, scan = [one for one in clusters if one.loaded], Scan(folder)
+    assert head.project
+    root = Path(os.path.normpath(folder / os.path.relpath(head.project.root, head.root)))
+    names = {one.entry.name for one in head.clusters if one.entry}
+    entries = (e for e in Project.read(head.project.file, root).entries if e.name in names)
+    clusters, scan = [listed(replace(e, is_baseline=False)) for e in entries], Scan(folder)
+    clusters = [one for one in clusters if not isinstance(one.outcome, MissingFileError)]
     return Survey(folder, clusters + unlisted(scan, clusters), scan=scan)
+
+
+def with_ignored(base: Survey, head: Survey) -> Survey:
+    """Add the clusters that the head tracks despite .gitignore. An archive does not show that."""
+    if base.project or not base.scan:
+        return base
+    tree = base.scan.tree
+    paths = (base.root / os.path.relpath(one.source, head.root) for one in _loaded(head))
+    ignored = (
+        path for path in paths if path.exists() and any(map(tree.skips, (path, *path.parents)))
+    )
+    found = (Found("", ConfigFile(path), partial(load_with_settings, [path])) for path in ignored)
+    return replace(base, clusters=[*base.clusters, *found])
 
 
 @dataclass(frozen=True)
@@ -46,10 +60,11 @@ class RepositoryChange:
     def is_of_repository(self) -> bool:
         """Whether there are several clusters, or a repository gains its first or loses its last."""
         sides = self.base, self.head
-        if any(side.is_repository for side in sides):
+        if any(side.is_repository or (side.project and not side.clusters) for side in sides):
             return all(side.project or _loaded(side) for side in sides) or self._is_one_tree
         is_cluster = any(one.is_at_top_of(side.root) for side in sides for one in side.clusters)
-        return sum(bool(_loaded(side)) for side in sides) == 1 and self._is_one_tree > is_cluster
+        has_empty_side = not all(map(_loaded, sides))
+        return has_empty_side and self._is_one_tree and not is_cluster
 
     @property
     def _is_one_tree(self) -> bool:
@@ -73,7 +88,7 @@ class RepositoryChange:
             old, new = pair
             was, now = nodes[id(old)], nodes[id(new)]
             has_name = (old.family.name, old.config.name) == (new.family.name, new.config.name)
-            has_path = self._in_head(old.source) == Path(new.source)
+            has_path = self.in_head(old.source) == Path(new.source)
             is_listed = bool(old.listed_as) and old.listed_as == new.listed_as
             return (
                 is_listed,
@@ -107,7 +122,7 @@ class RepositoryChange:
             for one in _loaded(self.base)
             if all(one is not old for old, _ in self.pairs)
             and one.listed_as not in names
-            and self._in_head(one.source) not in paths
+            and self.in_head(one.source) not in paths
         ]
 
     def predecessor(self, new: Loaded[Any]) -> Loaded[Any] | None:
@@ -118,16 +133,22 @@ class RepositoryChange:
         return olds[0] if len(olds) == len(news) == 1 and nodes_of(new) else None
 
     def title_of(self, old: Loaded[Any]) -> str:
-        return old.listed_as or Place.of(self._in_head(old.source)).relative().source
+        return old.listed_as or Place.of(self.in_head(old.source)).relative().source
 
-    def _in_head(self, path: str | Path) -> Path:
+    def in_head(self, path: str | Path) -> Path:
         return Path(os.path.normpath(self.head.root / os.path.relpath(path, self.base.root)))
+
+    def in_base(self, path: Path) -> Path:
+        return Path(os.path.normpath(self.base.root / os.path.relpath(path, self.head.root)))
 
     def removals(self) -> Iterator[ClusterChange]:
         for old in self._gone:
-            path, project = self._in_head(old.source), self.head.project
+            path, project = self.in_head(old.source), self.head.project
             place = Place.of(path).relative()
-            if not project and (error := self._why_not_retired(old, path)):
+            is_declared = project and (
+                project.entries or project.excludes(path) or project.leaves_unchecked(path)
+            )
+            if not is_declared and (error := self._why_not_retired(old, path)):
                 yield ClusterChange(place, error.place.relative(), error=error)
                 continue
             text = "The change removes this cluster, so it is no longer checked."
@@ -141,13 +162,13 @@ class RepositoryChange:
             return None
         found = next(one for one in self.base.clusters if one.innermost.loaded is old)
         files = [p for p in relevant_paths(found) if p == Path(old.source) or has_cluster_word(p)]
-        for file in map(self._in_head, files):
+        for file in map(self.in_head, files):
             if file.is_file() and not is_document(file):
                 reason = "this is no longer recognised as a separate cluster; correct or remove it"
                 return InputError(reason, Place.of(path if path.exists() else file))
             for gap in self.head.gaps:
-                is_renamed = gap.path.name.startswith(f"{file.name}.") and self._is_new(gap.path)
-                if is_renamed:
+                is_new = not os.path.lexists(self.in_base(gap.path))
+                if is_new and gap.path.name.startswith(f"{file.name}."):
                     return InputError(f"a cluster has left the check: {gap.reason}", gap.place)
         return None
 
@@ -175,7 +196,7 @@ class RepositoryChange:
         for old in self.base.clusters:
             if old.entry and old.entry.name == new.listed_as and not old.loaded:
                 is_missing = isinstance(old.outcome, MissingFileError)
-                if is_missing and [*map(self._in_head, old.entry.paths)] == self._paths_of(new):
+                if is_missing and [*map(self.in_head, old.entry.paths)] == self._paths_of(new):
                     text = "The base lacks a listed file, so render the templates there too."
                     yield Regression(Mark.UNKNOWN, "", "not compared", text, Place(new.source))
                 else:
@@ -192,49 +213,6 @@ class RepositoryChange:
         unreadable = [Gap(path, e.reason) for path, e in errors if isinstance(e, InputError)]
         return [*unreadable, *self.head.gaps]
 
-    def warnings(self) -> Iterator[Regression]:
-        """Yield each way in which the change goes unchecked, or lets later changes do so."""
-        old, new = self.base.project, self.head.project
-        if old and not new:
-            text = f"The change removes {PROJECT_FILE}, so clusters are now found by a search."
-            yield _warning(text, Place.of(self._in_head(old.file)))
-        if new:
-            yield from _narrowed(old or Project(new.file, new.root), new)
-        for gap in self.head.gaps:
-            if self._is_changed(gap.path) and not (new and new.leaves_unchecked(gap.path)):
-                yield _warning(gap.warning, gap.place)
-        candidates = sorted(self.head.scan.tree.candidates) if new and self.head.scan else ()
-        for omission in new.unchecked if new else ():
-            files = (p for p in candidates if new and omission.matches(new.relative(p)))
-            checked = (p for p in files if p not in self._checked and has_cluster_word(p))
-            if changed := next(filter(self._is_changed, checked), None):
-                gap = Gap(changed, omission.reason)
-                yield _warning(f"The change edits an unchecked file: {gap.warning}", gap.place)
-
-    @cached_property
-    def _checked(self) -> set[Path]:
-        return {path for one in self.head.clusters if one.loaded for path in relevant_paths(one)}
-
-    def _is_new(self, path: Path) -> bool:
-        return not os.path.lexists(self.base.root / os.path.relpath(path, self.head.root))
-
-    def _is_changed(self, path: Path) -> bool:
-        """Whether a gap is new or has other contents. Excluded paths are never looked at."""
-        project, scan = self.head.project, self.head.scan
-        if not os.path.lexists(path) or (project and project.excludes(path)):
-            return False
-        earlier = self.base.root / os.path.relpath(path, self.head.root)
-        was_checked = path in self._was_checked and path not in self._checked
-        if path.is_dir():
-            below = (p for p in (scan.tree.candidates if scan else ()) if path in p.parents)
-            return was_checked or any(map(self._is_changed, filter(has_cluster_word, below)))
-        return was_checked or contents(path) != contents(earlier)
-
-    @cached_property
-    def _was_checked(self) -> set[Path]:
-        olds = [one for one in self.base.clusters if one.loaded]
-        return {self._in_head(p) for one in olds for p in (one.path, *relevant_paths(one))}
-
 
 def _loaded(survey: Survey) -> list[Loaded[Any]]:
     """A cluster keeps its own path, whether or not it is the only one in the repository."""
@@ -249,21 +227,3 @@ def _unreadable_contents(survey: Survey) -> dict[Found, Sequence[str]]:
         one: sorted(repr(contents(p)) for p in {one.path, *{*relevant_paths(one)} - others})
         for one in unreadable
     }
-
-
-def _narrowed(old: Project, new: Project) -> Iterator[Regression]:
-    for verb, olds, news in (
-        ("excludes {} from the search", old.excluded, new.excluded),
-        ("leaves {} unchecked", old.unchecked, new.unchecked),
-    ):
-        patterns = {omission.pattern for omission in olds}
-        for omission in (omission for omission in news if omission.pattern not in patterns):
-            yield _warning(f"The change {verb.format(omission.pattern)}.", omission.place)
-    baselines = {entry.name for entry in old.entries if entry.is_baseline}
-    for entry in (e for e in new.entries if e.is_baseline and e.name not in baselines):
-        text = f"The change makes {entry.name} a baseline, which does not have to pass."
-        yield _warning(text, entry.place)
-
-
-def _warning(text: str, place: Place) -> Regression:
-    return Regression(Mark.WARNING, "", text, text, place)

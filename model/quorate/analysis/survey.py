@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from quorate.analysis.discovery import Scan
-from quorate.analysis.footprint import mounted_by
+from quorate.analysis.footprint import companions_of
 from quorate.analysis.found import Found, database_of
 from quorate.analysis.loading import (
     PROJECT_FILE,
@@ -26,7 +26,8 @@ from quorate.families.deployment.compose.recognition import variants_among
 from quorate.report.coverage import Gap
 
 _NOT_RUN = f"a spec runs only if you name {PROJECT_FILE} or add --run-specs"
-_LIST_IT = f"add it to {PROJECT_FILE}, as a cluster or under [[unchecked]]"
+_UNLISTED = f"{PROJECT_FILE} does not list this cluster; add it under [[clusters]]"
+_ADD_IT = "this file belongs to a listed cluster; add it to that cluster's files"
 
 
 class MissingFileError(InputError):
@@ -73,7 +74,10 @@ class Survey:
         run_specs: bool = False,
         within: Path | None = None,
     ) -> "Survey":
-        """Survey a whole project, or only what lies `within` a file or folder."""
+        """Survey a whole project, or only what lies `within` a file or folder.
+
+        If the project lists no cluster, they are found by a search.
+        """
         root = within or project.root
         clusters = [listed(e) for e in project.entries if run_specs or not e.is_python]
         gaps = [Gap(e.files[0], _NOT_RUN) for e in project.entries if e.is_python and not run_specs]
@@ -82,9 +86,14 @@ class Survey:
             if _is_in(path, root):
                 gaps.append(Gap(path, omission.reason or "excluded from the search"))
         scan = Scan(root, output, project.excludes) if root.is_dir() else None
-        for one in unlisted(scan, clusters) if scan else ():
+        if scan and not project.entries:
+            found = cls.of_scan(scan)
+            paths = {one: anchor_of(one, root) for one in found.clusters}
+            clusters = [one for one in paths if not project.leaves_unchecked(paths[one])]
+            gaps += (gap for gap in found.gaps if not project.leaves_unchecked(gap.path))
+        for one in unlisted(scan, clusters) if scan and project.entries else ():
             if not project.leaves_unchecked(path := anchor_of(one, project.root)):
-                reason = f"this looks like a cluster or a part of one; {_LIST_IT}"
+                reason = one.outcome.reason if isinstance(one.outcome, InputError) else _UNLISTED
                 gaps.append(Gap(path, reason, is_unlisted=True))
         return cls(root, clusters, [*dict.fromkeys(gaps)], project, scan)
 
@@ -109,8 +118,8 @@ def listed(entry: Entry) -> Found:
 
 def _read_listed(entry: Entry) -> Loaded[Any]:
     for path in (path for path in entry.paths if not os.path.exists(path)):
-        reason = f"{Place.of(path).relative()} does not exist; create it, or correct this entry"
-        raise MissingFileError(reason, entry.place)
+        remedy = "create it, or correct or remove this entry"
+        raise MissingFileError(f"{Place.of(path).relative()} does not exist; {remedy}", entry.place)
     first, *others = entry.files
     if len([*arguments_by_cluster(entry.files, None, None)]) > 1:
         reason = "these files do not describe one cluster; give each cluster its own entry"
@@ -122,7 +131,9 @@ def _read_listed(entry: Entry) -> Loaded[Any]:
         found = Scan(first).clusters if first.is_dir() and not (others or entry.supplement) else []
         if len(found) != 1:
             raise
-        loaded = found[0].read()
+        if isinstance(outcome := found[0].outcome, InputError):
+            raise outcome from None
+        loaded = outcome
     return replace(loaded, listed_as=entry.name, is_baseline=entry.is_baseline)
 
 
@@ -131,18 +142,14 @@ def unlisted(scan: Scan, clusters: Sequence[Found]) -> list[Found]:
 
     A file that is no cluster by itself is returned as an unreadable one, with the reason.
     """
-    named = {os.path.abspath(p) for one in clusters if one.entry for p in one.entry.paths}
-    for one in clusters:
-        used = [*mounted_by((one.path, *one.files.others), one.nodes)]
-        if one.loaded:
-            used += map(Path, filter(None, (one.loaded.source, one.loaded.supplement)))
-        named.update(map(os.path.abspath, used))
+    named = {os.path.abspath(path) for one in clusters for path in one.files_read}
+    named.update(os.path.abspath(one.loaded.source) for one in clusters if one.loaded)
 
     def is_named(path: Path) -> bool:
         return os.path.abspath(path) in named
 
     def left_out(found: Found) -> Iterator[Found]:
-        if is_named((found.whole or found).path) and not found.files.others:
+        if is_named((found.whole or found).path) and (found.whole or not found.files.others):
             variants = variants_among([part.path for part in found.parts if part.is_compose])
             yield from (p for p in found.parts if p.path in variants and not is_named(p.path))
         elif found.parts:
@@ -153,16 +160,21 @@ def unlisted(scan: Scan, clusters: Sequence[Found]) -> list[Found]:
             if not any(map(is_named, files)):
                 yield found
             else:
-                reason = "this file is not listed with the other files of its cluster"
                 files = [p for p in files if not is_named(p) and (not inside or _is_read(found, p))]
-                yield from (Found.refused(path, reason) for path in files)
+                yield from (Found.refused(path, _ADD_IT) for path in files)
 
     others = [one for found in scan.clusters for one in left_out(found)]
+    companions = (p for one in clusters if one.loaded for p in companions_of(one.path))
+    others += (Found.refused(path, _ADD_IT) for path in companions if not is_named(path))
     others = [one for one in others if not scan.tree.skips(one.path)]
     known, paths = [*clusters, *others], {one.path for one in others}
     for path in sorted(path for path in scan.tree.candidates - paths if not is_named(path)):
         is_unused = is_settings_file(path) and not any(one.uses(path) for one in others)
-        reason = "no listed cluster has this settings file" if is_unused else None
+        reason = (
+            'no listed cluster has this settings file; add it as with = "PATH"'
+            if is_unused
+            else None
+        )
         if reason := reason or why_unchecked(path, known):
             others.append(Found.refused(path, reason))
     return others

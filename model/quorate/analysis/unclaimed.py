@@ -6,19 +6,26 @@ cluster or its status is listed as not checked.
 
 import os
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from quorate.analysis.damaged_files import why_damaged
 from quorate.analysis.found import Found, database_of
+from quorate.analysis.loading import project_file_for
+from quorate.checker.candidates import has_cluster_word
+from quorate.checker.family import HEAD, head_of
+from quorate.checker.files import beginning
 from quorate.checker.installed import families
 from quorate.checker.settings_files import is_settings_file
+from quorate.families import RECOGNISERS
 from quorate.families.deployment.ansible.recognition import is_playbook
 from quorate.families.deployment.recognition import (
     PASTED,
+    STATUS_PAGES,
     DatabaseFiles,
     text_of,
 )
+from quorate.families.deployment.relevance import may_change_deployment
 from quorate.families.deployment.sources import entry_points, source_of
 from quorate.families.kit.health.recognition import has_status, is_backup, may_be_output, plain_text
 
@@ -26,9 +33,13 @@ TEMPLATES = {".j2", ".jinja", ".jinja2", ".erb", ".epp", ".tmpl", ".tpl", ".tftp
 
 _DATABASES = ("patroni", "sentinel", "etcd")
 _CHANGES_CLUSTER = re.compile(
-    r"\b(?:pcs (?:-f \S+ )?(?:resource|stonith|constraint|property|quorum|cluster (?:node|link))"
-    r" (?!status|show|config|list|cleanup)[a-z]"
-    r"|crm configure (?!show)|(?:Add|Set|Remove)-Cluster(?:Node|Quorum|Group|Resource|OwnerNode))"
+    r"(?m)(?:^|[\s;&|(\"'])(?:pcs|crm|crm_(?:attribute|resource|standby)|cibadmin|pvecm|ha-manager)"
+    r" (?=[a-z-])(?![^;&|\n]{0,200}?(?:\b(?:status|show|config|list|nodes|query|cleanup|version"
+    r"|help|locate)\b|-Q\b))|\b(?:Add|Set|Remove)-Cluster[A-Z]"
+)
+"""A call of a cluster tool counts as a change, unless it is known to be harmless."""
+_OVERLAY_KEY = re.compile(
+    r"(?m)^(?!(?:apiVersion|kind|metadata|resources|bases|namespace|labels|common\w+):)\w+:"
 )
 _CLUSTER_TEMPLATE = re.compile(
     r"(?im)^\s*+(?:(?:totem|nodelist) *+\{|<cib\b|primitive \S|restapi:|loop_wait:|\[quorum\]"
@@ -57,37 +68,76 @@ def why_unchecked(path: Path, clusters: Sequence[Found]) -> str | None:
     if _RELEASE.search(text) and (is_redis or _CLUSTER_CHART.search(text)):
         return f"this installs a Helm chart; {_RENDER}"
     owners = [cluster for cluster in clusters if _accounts_for(cluster, path)]
+    if is_backup(path) or any(path in cluster.files_read for cluster in clusters):
+        return None
+    if path.stem == "kustomization":
+        files = {file for cluster in clusters if cluster.loaded for file in cluster.files_read}
+        is_relevant = _OVERLAY_KEY.search(text) and any(
+            file in files and has_cluster_word(file) for file in _resources(path, set())
+        )
+        return f"this kustomization changes a cluster; {_RENDER}" if is_relevant else None
     if path.suffix.lower() in TEMPLATES or path.suffix == ".template":
         # A deployment's reader judges the templates that its containers or roles may use.
         is_judged = any(owner.is_deployment or entry_points(owner.path) for owner in owners)
         is_cluster = _CLUSTER_TEMPLATE.search(text) or _CHANGES_CLUSTER.search(text)
         return f"this is a template; {_RENDER}" if is_cluster and not is_judged else None
-    if owners or is_backup(path):
+    if any(_doubts_unread(owner, path) for owner in owners):
         return None
-    if path.suffix in {".yml", ".yaml"} and "values" in path.name and _CLUSTER_VALUES.search(text):
+    if is_saved_status(path):
+        return "this looks like a saved status; put it beside its cluster's files, as a .txt file"
+    if _may_change_cluster(path, text, clusters):
+        return "this script may change a cluster; list it after the cluster's own build script"
+    is_values = path.suffix in {".yml", ".yaml"} and "values" in path.name
+    if is_values and _CLUSTER_VALUES.search(text) and not owners:
         is_of_known_chart = any(path.parent in cluster.path.parents for cluster in clusters)
         return None if is_of_known_chart else f"these are values for a Helm chart; {_RENDER}"
-    if path.suffix.lower() in {".sh", ".ps1"} and _CHANGES_CLUSTER.search(text):
-        return "this script changes a cluster; list it after the script that builds the cluster"
-    if is_saved_status(path):
-        return "this looks like a saved status; put it in the folder of its cluster"
     return None
+
+
+def _doubts_unread(cluster: Found, path: Path) -> bool:
+    """Whether a cluster's own verdict deals with a file that its reader has not opened."""
+    if not cluster.loaded or cluster.loaded.family.name not in RECOGNISERS:
+        return True
+    if entry_points(cluster.path) or (cluster.path / "sos_commands").is_dir():
+        return True
+    notes = cluster.loaded.notes
+    return any(note.id == "not-read" or Path(note.place.source) == path for note in notes)
+
+
+def _may_change_cluster(path: Path, text: str, clusters: Sequence[Found]) -> bool:
+    if path.suffix.lower() not in {".sh", ".bash", ".ps1"} and not text_of(path).startswith("#!"):
+        return False
+    # Applications have many scripts that talk to a database, so only those nearby count.
+    databases = (one for one in clusters if one.path.is_file() and one.loaded and database_of(one))
+    is_near = any(one.path.parent in path.parents[:2] for one in databases)
+    return bool(_CHANGES_CLUSTER.search(text)) or (is_near and may_change_deployment(path, ()))
+
+
+def _resources(kustomization: Path, seen: set[Path]) -> Iterator[Path]:
+    """Yield the files that a kustomization names, also through the folders that it names."""
+    seen.add(kustomization)
+    for name in re.findall(r"[\w./-]+", text_of(kustomization)):
+        path = Path(os.path.normpath(kustomization.parent / name))
+        yield path
+        for other in {*path.glob("kustomization.y*ml")} - seen if os.path.isdir(path) else ():
+            yield from _resources(other, seen)
 
 
 def is_saved_status(path: Path) -> bool:
     """Whether a file has the output of any family's health command."""
-    if path.suffix.lower() not in {*PASTED, ".json", ".xml", ".yml", ".yaml"}:
+    if not (may_be_output(path) or path.name in STATUS_PAGES or path.suffix in {".yml", ".yaml"}):
         return False
-    text = text_of(path)
+    text = beginning(head_of(path), HEAD)
     if text.startswith("#!") or is_playbook(text):
         return False
     recognisers = (recogniser for _, recogniser in families().recognisers(_DATABASES))
     databases = [one for one in recognisers if isinstance(one, DatabaseFiles)]
-    if any(database.kind_of(text) in database.statuses for database in databases):
+    if any(database.is_status(text) for database in databases):
         return True
-    if re.search(r"(?m)^[- ] Member: .*\n(?:.*\n){0,4}  Role: ", text):
-        return True  # No reader takes the YAML of patronictl list.
-    return may_be_output(path) and (has_status(plain_text(text)) or _shows_windows_status(text))
+    if path.suffix in {".yml", ".yaml"}:
+        # No reader takes the YAML of patronictl list.
+        return bool(re.search(r"(?m)^[- ] Member: .*\n(?:.*\n){0,4}  Role: ", text))
+    return has_status(plain_text(text)) or _shows_windows_status(text)
 
 
 def _shows_windows_status(text: str) -> bool:
@@ -101,6 +151,8 @@ def objection(path: Path, clusters: Sequence[Found], root: Path) -> str | None:
         folders = (one.folder if database_of(one) else one.path for one in clusters)
         is_inside = any(map(path.is_relative_to, folders))
         return None if is_inside else "this link leads nowhere; correct it or remove it"
+    if path.parent != root and project_file_for(path) == path:
+        return "a search does not follow this file; name its folder, or move its entries to the top"
     if not is_settings_file(path):
         is_known = any(_accounts_for(cluster, path) for cluster in clusters)
         if not is_known and any(_is_status_beside(cluster, path) for cluster in clusters):

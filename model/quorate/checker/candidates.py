@@ -25,6 +25,7 @@ _WORDS = b"""
 """Every file by which a family finds a cluster has one of these, unless its name is telling."""
 _TELLING_NAME = re.compile(
     r"[^.]*|.*\.(?:txt|log|out|conf|cfg|env|ini|service|crm|toml|zip|ps1)|.*(?:cib|status|health).*"
+    r"|kustomization\.ya?ml"
 )
 """Settings and saved output take too many forms for a list of words."""
 _UNRELATED_NAME = re.compile(
@@ -32,15 +33,14 @@ _UNRELATED_NAME = re.compile(
     r"(?:\.(?:md|txt|rst))?|(?:gnu)?makefile|quorate\.mk"
     r"|.*\.(?:pyi?|pyc|ipynb|[cm]?[jt]sx?|vue|go|java|kts?|scala|cs|rb|rs|php|[ch]|cc|[ch]pp|swift"
     r"|s?css|html?|rst|adoc|map|lock|png|jpe?g|gif|svg|ico|webp|pdf|mp4|woff2?|ttf|jar|class|exe"
-    r"|dll|so|[oa]|crt|key|pem|[1-9])"
+    r"|dll|so|crt|key|pem)"
 )
-"""Source code, media, keys and manual pages are never opened."""
+"""Source code, media and keys are never opened."""
 _LOOKED_AT = 1024 * 1024
 
 
 def is_unrelated_name(name: str) -> bool:
-    name = name.lower()
-    return bool(_UNRELATED_NAME.fullmatch(name)) and not re.search(r"\.conf\.\d$|^cib\.", name)
+    return bool(_UNRELATED_NAME.fullmatch(name.lower()))
 
 
 def has_cluster_word(path: Path | str) -> bool:

@@ -38,6 +38,8 @@ class Loaded(Generic[C]):
     notes: tuple[Note, ...] = ()
     supplement: str | None = None
     others: tuple[str, ...] = ()
+    files_read: frozenset[Path] = field(default=frozenset(), kw_only=True, compare=False)
+    """The files that the reader opened, if the cluster was found by a search or is listed."""
     listed_as: str = field(default="", kw_only=True)
     """The name in quorate.toml, if that file lists the cluster."""
     is_baseline: bool = field(default=False, kw_only=True)

@@ -5,7 +5,9 @@ import os
 import pathlib
 import re
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import wraps
 from typing import TypeVar
 from weakref import WeakKeyDictionary
@@ -112,7 +114,23 @@ def read_bytes(path: pathlib.Path, most: int = MOST_BYTES) -> bytes:
     """The bytes of any file. Raises `InputError` if it cannot be read or has more than `most`."""
     content = first_bytes(path, most + 1)
     refuse_long(content, most, shown(path))
+    for paths in _RECORDERS.get():
+        paths.add(path)
     return content
+
+
+_RECORDERS: ContextVar[tuple[set[pathlib.Path], ...]] = ContextVar("recorders", default=())
+
+
+@contextmanager
+def recording_reads() -> Iterator[set[pathlib.Path]]:
+    """Collect the files that are read completely. Recognising a file reads only its start."""
+    paths: set[pathlib.Path] = set()
+    token = _RECORDERS.set((*_RECORDERS.get(), paths))
+    try:
+        yield paths
+    finally:
+        _RECORDERS.reset(token)
 
 
 def first_bytes(path: pathlib.Path, count: int) -> bytes:

@@ -238,6 +238,8 @@ class CompareReport(Comparison):
         counts = Counter(change.status.value for change in self.clusters)
         parts = [f"{count} {status}" for status, count in counts.items()]
         parts = parts or ["there was no cluster to compare"]
+        if baselines := sum(change.is_baseline for change in self.clusters):
+            parts[-1] += f" ({number_of(baselines, 'baseline')} among them)"
         if warnings := sum(finding.mark is Mark.WARNING for finding in findings):
             parts.append(number_of(warnings, "warning"))
         caveats: dict[str, list[str]] = {}

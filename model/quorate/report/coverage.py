@@ -7,7 +7,7 @@ from pathlib import Path
 from quorate.checker.results import Mark
 from quorate.errors import ALL_AS_EXPECTED, Place
 from quorate.report.findings import Finding, Report
-from quorate.text import capital, escaped
+from quorate.text import escaped
 
 
 @dataclass(frozen=True)
@@ -24,7 +24,8 @@ class Gap:
 
     @property
     def warning(self) -> str:
-        return f"{self.place} is not checked. {capital(self.reason.rstrip('.'))}."
+        text = f"{self.place} is not checked: {self.reason.rstrip('.')}."
+        return f"{text} To silence this, list it under [[unchecked]]." if self.is_unlisted else text
 
 
 def not_checked(gaps: Sequence[Gap]) -> dict[str, str]:

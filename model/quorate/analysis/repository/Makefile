@@ -1,5 +1,6 @@
 # `make verify` checks this repository with quorate, and compares it with the branch BASE.
 export BASE ?= main
+export BASE_FOLDER ?= ./
 QUORATE ?= quorate
 
 THIS := $(lastword $(MAKEFILE_LIST))
@@ -26,8 +27,9 @@ check: prepare render
 compare: prepare render
 	@commit=$$(git merge-base "$$BASE" HEAD) || { \
 		echo "Cannot compare with $$BASE; commit or fetch that branch, or set BASE." >&2; exit 2; }; \
-	export GIT_INDEX_FILE="$$PWD/.quorate/index" && git read-tree "$$commit:./" && \
+	export GIT_INDEX_FILE="$$PWD/.quorate/index" && git read-tree "$$commit:$$BASE_FOLDER" || { \
+		echo "$$BASE lacks this folder; set BASE_FOLDER to its path there." >&2; exit 2; }; \
 	git -C "./$$(git rev-parse --show-cdup)" checkout-index --all --prefix="$$PWD/.quorate/base/"
 	@if grep -qs '^render:' ".quorate/base/$(THIS)"; then \
-		$(MAKE) --silent -C .quorate/base -f "$(THIS)" render; fi
+		cd .quorate/base && $(MAKE) --silent -f "$(THIS)" render; fi
 	$(QUORATE) compare .quorate/base . --run-specs $(REPORTS)

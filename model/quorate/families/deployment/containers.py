@@ -233,7 +233,9 @@ class _Run:
         is_application = _RUNTIMES.fullmatch(base) or (base == "python" and like is _LIKE_REDIS)
         name = container.unit.name if container.via == "compose" and not is_application else ""
         is_set_up = any(n.startswith(("PATRONI_", "ETCD_INITIAL_")) for n in container.environment)
-        if is_set_up or like.search(f"{name} {self.names}".lower()):
+        # Without Patroni, a plain PostgreSQL server has nothing to do with etcd.
+        is_plain = self.reading.family == "etcd" and base == "postgres" and self.is_default
+        if is_set_up or (like.search(f"{name} {self.names}".lower()) and not is_plain):
             return "skipped-service"
         is_other = _OTHER_PRODUCTS.fullmatch(name_of(container.image))
         return "other-services" if is_other else "unknown-service"

@@ -52,6 +52,7 @@ from quorate.families.deployment.sources import Source, entry_points, source_of,
 from quorate.families.deployment.values import NOT_YAML, Value
 from quorate.families.kit.cluster import Cluster
 from quorate.families.kit.databases.family import Database
+from quorate.families.kit.health.recognition import may_be_output
 from quorate.families.kit.machines import host_of
 from quorate.families.kit.supplement import Table
 from quorate.families.kit.terminal import outputs_in
@@ -93,6 +94,7 @@ class Reading(Doubts):
         self._real = cache(_real)
         self.family, self.programs = family.product, family.programs
         self._configurations = family.configurations
+        self._is_status = family.is_status
         self._folder = paths[0] if paths[0].is_dir() else None
         self._used: set[str] = set()
         """The names of the files that the deployment consists of."""
@@ -341,6 +343,7 @@ class Reading(Doubts):
             is_output = text.path.suffix in PASTED - {""} and text.path.parent == self._folder
             # Files that lie deeper belong to an application or a role.
             is_output |= self._folder in text.path.parents[:2] and is_named_as_status(text.path)
+            is_output |= may_be_output(text.path) and self._is_status(text_of(text.path))
             return bool(text.command or is_output or is_of_member or is_mounted or may_be_copied)
 
         unused = []

@@ -113,6 +113,9 @@ class DatabaseFiles(Recogniser):
             return source.kind
         return _first_sign(type(self))(text)
 
+    def is_status(self, text: str) -> bool:
+        return self.kind_of(text) in self.statuses
+
     def reads(self, path: Path) -> bool:
         """Whether a file is an input, rather than a recipe or a script that quotes one."""
         text = text_of(path)

@@ -21,7 +21,7 @@ TOOLS = re.compile(
 
 CHANGES_SETTINGS = re.compile(
     r"(?im)\b(?:config set|acl setuser|sentinel (?:set|monitor|remove)|replicaof|slaveof|"
-    r"edit-config|alter (?:system|role|user|database)|member (?:add|remove)|envsubst|sed -i|"
+    r"edit-config|alter (?:system|role|user|database)|member[ /](?:add|remove)|envsubst|sed -i|"
     r"synchronous_commit|force-new-cluster|(?:patroni|etcd)_\w++[= ]|etcd[\s\\]++-|"
     r"patronictl.{0,200} pause|"
     r"(?:redis|valkey)-(?:server|sentinel)\b.{0,200}(?:--(?!supervised|daemonize|sentinel)|\\$))"
@@ -74,7 +74,7 @@ _PROXY_TEXT = re.compile(
 _CLIENT = re.compile(r"(?:redis|valkey)-cli|patronictl|etcdctl")
 _CHANGES_DEPLOYMENT = re.compile(
     r"(?i)\b(?:config set|acl setuser|-cli\b.{0,200} (?:sentinel (?:set|monitor|remove)|"
-    r"replicaof|slaveof)|edit-config|alter system|set synchronous_commit|member (?:add|remove)|"
+    r"replicaof|slaveof)|edit-config|alter system|set synchronous_commit|member[ /](?:add|remove)|"
     r"force-new-cluster|patronictl.{0,200} pause|(?:compose|service|kubectl)\b.{0,200}[ -]scale|"
     r"kubectl.{0,200} patch|patch.{0,500}/config)\b"
 )

@@ -129,17 +129,12 @@ def corrected_toml(
             raise errors[0].and_others(errors[1:]) from None
 
 
-def parse_toml(
-    text: str,
-    source: str,
-    keys: Collection[str] = (),
-    if_empty: str = "add your sites and requirements to it, or omit --with",
-) -> dict[str, Any]:
+def parse_toml(text: str, source: str, keys: Collection[str] = ()) -> dict[str, Any]:
     """Parse a settings file. Raises `InputError` with `source` and, if possible, the line.
 
     An error repeats a value only if it belongs to one of the known `keys`.
     """
-    return _document(text, source, keys, if_empty)
+    return _document(text, source, keys, "add your sites and requirements to it, or omit --with")
 
 
 def _document(text: str, source: str, keys: Collection[str], if_empty: str) -> dict[str, Any]:

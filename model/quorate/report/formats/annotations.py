@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from quorate.errors import Place
 from quorate.report.findings import Report
-from quorate.report.formats.cases import alerts
+from quorate.report.formats.cases import alerts, in_workspace
 from quorate.report.text.summary import details, overview
 from quorate.text import escaped, inert
 
@@ -35,7 +35,7 @@ def _command(level: str, place: Place | None, title: str, message: str) -> str:
     properties = {"title": title}
     if place is not None:
         properties = {
-            "file": place.source,
+            "file": in_workspace(place.source),
             **({"line": str(place.line)} if place.line else {}),
             **properties,
         }

@@ -3,8 +3,10 @@
 CI tools track test cases and alerts by these names, so the names must not change between releases.
 """
 
+import os
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
 
 from quorate.checker.model import Subject
 from quorate.checker.results import Mark, Result
@@ -28,6 +30,14 @@ def numbered(names: Iterable[str]) -> Iterator[str]:
     for name in names:
         seen[name] += 1
         yield name if seen[name] == 1 else f"{name} (#{seen[name]})"
+
+
+def in_workspace(source: str) -> str:
+    """GitHub resolves a path from the top of the checkout, wherever the command runs."""
+    workspace, here = os.environ.get("GITHUB_WORKSPACE"), Path.cwd()
+    if not (workspace and here.is_relative_to(top := os.path.realpath(workspace))):
+        return source
+    return (here.relative_to(top) / source).as_posix()
 
 
 def alerts(report: Report) -> Iterator[tuple[Finding, str]]:

@@ -21,7 +21,7 @@ from quorate.checker.query import Query
 from quorate.checker.results import Mark, Result
 from quorate.errors import NOT_USABLE, Place
 from quorate.report.findings import Report
-from quorate.report.formats.cases import alerts, numbered, subjects
+from quorate.report.formats.cases import alerts, in_workspace, numbered, subjects
 from quorate.report.text.summary import details, overview
 from quorate.text import inert
 from quorate.version import __version__
@@ -192,7 +192,7 @@ def _locations(place: Place, name: str) -> list[dict[str, Any]]:
 
 
 def _uri(source: str) -> str:
-    path = pathlib.PurePath(source)
+    path = pathlib.PurePath(in_workspace(source))
     return path.as_uri() if path.is_absolute() else quote(path.as_posix())
 
 

@@ -160,8 +160,7 @@ def verdict(reports: Sequence[Report]) -> str:
     required = [report for report in checked if not report.is_baseline]
     parts = [_verdict_of(required)] if required else []
     if baselines := [report for report in checked if report.is_baseline]:
-        failing = sum(bool(report.exit_code) for report in baselines)
-        more = f"{number_of(len(baselines), 'baseline')}, {failing} not passing"
+        more = f"{number_of(len(baselines), 'baseline')} not counted"
         parts.append(more if required else f"BASELINE: {_verdict_of(baselines).partition(' ')[2]}")
     if count := sum(len(report.not_checked) for report in reports):
         parts = [*(parts or [_NOTHING_CHECKED]), f"{number_of(count, 'path')} not checked"]

@@ -1,0 +1,102 @@
+"""Warns about each way in which a change goes unchecked, or lets later changes do so."""
+
+import os
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+from glob import glob
+from pathlib import Path
+
+from quorate.analysis.footprint import contents
+from quorate.analysis.loading import PROJECT_FILE
+from quorate.analysis.project import Omission, Project
+from quorate.analysis.repository_change import RepositoryChange
+from quorate.analysis.survey import Survey
+from quorate.checker.candidates import has_cluster_word, is_unrelated_name
+from quorate.checker.results import Mark
+from quorate.errors import Place
+from quorate.families.deployment.recognition import all_below
+from quorate.families.deployment.relevance import is_document
+from quorate.report.comparison import Regression
+
+
+@dataclass(frozen=True)
+class CoverageChange(RepositoryChange):
+    """The difference between what two revisions leave unchecked."""
+
+    def warnings(self) -> Iterator[Regression]:
+        old, new = self.base.project, self.head.project
+        if old and not new:
+            text = f"The change removes {PROJECT_FILE}, so clusters are now found by a search."
+            yield _warning(text, Place.of(self.in_head(old.file)))
+        for gap in self.head.gaps:
+            is_declared = new and (new.leaves_unchecked(gap.path) or new.excludes(gap.path))
+            if not is_declared and any(map(self._is_newly_unchecked, _files_at(gap.path))):
+                yield _warning(gap.warning, gap.place)
+        if new:
+            yield from _narrowed(old or Project(new.file, new.root), new)
+            yield from (one for omission in new.unchecked for one in self._edit_of(omission, new))
+
+    def _edit_of(self, omission: Omission, project: Project) -> Iterator[Regression]:
+        earlier = _matches(omission, self.in_base(project.root))
+        files = {*_matches(omission, project.root), *map(self.in_head, earlier)}
+        checked = {*map(os.path.realpath, self._checked)}
+        files = {
+            p
+            for p in files
+            if p.is_relative_to(self.head.root) and os.path.realpath(p) not in checked
+        }
+        if edited := next(filter(self._is_edited, sorted(files)), None):
+            place = Place.of(edited).relative()
+            text = f"The change edits {place}, which is not checked: {omission.reason}"
+            yield _warning(f"{text.rstrip('.')}.", place)
+
+    def _is_newly_unchecked(self, path: Path) -> bool:
+        return path not in self._checked and (path in self._was_checked or self._is_edited(path))
+
+    def _is_edited(self, path: Path) -> bool:
+        return contents(path) != contents(self.in_base(path))
+
+    @cached_property
+    def _checked(self) -> set[Path]:
+        return {*_checked_files(self.head)}
+
+    @cached_property
+    def _was_checked(self) -> set[Path]:
+        return {*map(self.in_head, _checked_files(self.base))}
+
+
+def _checked_files(survey: Survey) -> Iterator[Path]:
+    return (path for one in survey.clusters if one.loaded for path in one.files_read)
+
+
+def _files_at(path: Path) -> list[Path]:
+    """Return a file, or the files in a folder that may configure something."""
+    if not os.path.isdir(path):
+        return [path] if os.path.lexists(path) else []
+    return [p for p in all_below(path) if not (is_unrelated_name(p.name) or is_document(p))]
+
+
+def _matches(omission: Omission, root: Path) -> Iterator[Path]:
+    if omission.pattern == ".":
+        return filter(has_cluster_word, _files_at(root))
+    paths = {omission.pattern, *glob(omission.pattern, root_dir=root, recursive=True)}
+    return (file for path in paths for file in _files_at(root / path))
+
+
+def _narrowed(old: Project, new: Project) -> Iterator[Regression]:
+    for verb, olds, news in (
+        ("excludes {} from the search", old.excluded, new.excluded),
+        ("leaves {} unchecked", old.unchecked, new.unchecked),
+    ):
+        patterns = {omission.pattern for omission in olds}
+        for omission in (omission for omission in news if omission.pattern not in patterns):
+            yield _warning(f"The change {verb.format(omission.pattern)}.", omission.place)
+    baselines = {entry.name for entry in old.entries if entry.is_baseline}
+    for entry in (e for e in new.entries if e.is_baseline and e.name not in baselines):
+        text = f"The change makes {entry.name} a baseline, which does not have to pass."
+        yield _warning(text, entry.place)
+
+
+def _warning(text: str, place: Place) -> Regression:
+    return Regression(Mark.WARNING, "", text, text, place)
