@@ -61,14 +61,13 @@ def test_the_user_chooses_among_several_settings_files(folder):
 
 @pytest.mark.slow
 def test_every_command_states_a_condition(folder):
-    (folder / "corosync.with.toml").write_text("[survives]\ncrash = 2\n")
-    conf = folder / "corosync.conf"
-    verdicts = {result.title: result.verdict for result in api.check(conf).results}
+    (folder / "settings.toml").write_text("[survives]\ncrash = 2\n")
+    verdicts = {result.title: result.verdict for result in api.check(folder).results}
     assert verdicts["survives-crash(1)"] == "proved on condition"
     assert verdicts["no-split-brain"] == "proved"
     for command in (["check"], ["review", "-o", folder / "out"], ["availability"], ["advise"]):
-        assert UNREAD in quorate(*command, conf).stdout, command
-    assert UNREAD in crash(conf).assumptions
+        assert UNREAD in quorate(*command, folder).stdout, command
+    assert UNREAD in crash(folder).assumptions
 
 
 @pytest.mark.slow

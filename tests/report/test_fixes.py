@@ -89,7 +89,7 @@ def test_a_report_says_that_it_withholds_a_line():
     ("name", "where"),
     [
         ("sql-no-witness", "sql-no-witness.toml,"),
-        ("corosync-split-brain", "a new file corosync-split-brain.with.toml (pass it with --with)"),
+        ("corosync-split-brain", "a new file corosync-split-brain.with.toml"),
         ("proxmox-one-replica", "a new file proxmox-one-replica/cluster.with.toml,"),
     ],
 )
@@ -101,7 +101,7 @@ def test_a_hint_names_an_existing_settings_file():
     path = example("corosync-split-brain")
     settings = path.with_suffix(".with.toml")
     settings.write_text("[survives]\ncrash = 1\n", "utf-8")
-    assert f"to {settings} (pass it with --with)," in failures(path)[0].remedies[-1]
+    assert f"to {settings}," in failures(path)[0].remedies[-1]
     assert f"to {settings}," in failures(path, supplement=settings)[0].remedies[-1]
 
 

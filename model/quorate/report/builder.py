@@ -15,7 +15,6 @@ from quorate.checker.notes import Note, NoteKind, worst_first
 from quorate.checker.qualifiers import Qualifier
 from quorate.checker.query import NeverHappens
 from quorate.checker.results import Mark, Outcome, Result, exit_code
-from quorate.checker.settings_files import named_after
 from quorate.checker.single_faults import fault_in, restricted
 from quorate.errors import NOT_AS_EXPECTED, STANDARD_INPUT, Place
 from quorate.report.excerpts import Vocabulary
@@ -254,12 +253,11 @@ class ReportBuilder:
         """The settings file in use, or else the one that a scan of the repository would find."""
         if self.loaded.supplement:
             return str(Place(self.loaded.supplement).relative())
-        source = Path("cluster" if self.loaded.source == STANDARD_INPUT else self._file.source)
-        if unused := named_after(source):
-            return f"{Place.of(unused[0])} (pass it with --with)"
-        if source.is_dir():
-            return f"a new file {Place.of(source / 'cluster.with.toml')}"
-        return f"a new file {Place.of(source.with_suffix('.with.toml'))} (pass it with --with)"
+        if self.loaded.source == STANDARD_INPUT:
+            return "a new file cluster.with.toml (pass it with --with)"
+        source = Path(self._file.source)
+        file = source / "cluster.with.toml" if source.is_dir() else source.with_suffix(".with.toml")
+        return f"a new file {Place.of(file)}"
 
     @cached_property
     def _advise(self) -> str:
