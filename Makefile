@@ -45,7 +45,7 @@ help:
 	@echo 'make test-all  the fast, slow and external tests, as CI runs them'
 	@echo 'make golden    regenerate the golden files and the transcripts in the manual'
 	@echo 'make compare BASE=COMMIT  list the answers that differ from a commit; ONLY=REGEX selects inputs'
-	@echo 'make test-external  the tests that need a browser, PowerShell, Dask or fence agents'
+	@echo 'make test-external  the tests that need a browser, PowerShell, Dask, Helm or fence agents'
 	@echo 'make types-windows  check the types as on Windows'
 	@echo 'make sweep     new random examples, all rows of long tables, and more tests under spawn'
 	@echo 'make oracles   compare the models with the real programs that are installed'

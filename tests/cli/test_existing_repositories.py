@@ -1,6 +1,7 @@
 """Without quorate.toml, the gate judges only the change, and no cluster leaves it silently."""
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -89,6 +90,13 @@ def test_an_unreadable_file_fails_only_if_the_change_touches_it(edit, code):
     report = compared({"wiki/db.yaml": OPERATOR}, {"wiki/db.yaml": OPERATOR + edit})
     gaps = [gap.place.source for gap in report.gaps]
     assert (report.exit_code, gaps) == (code, [] if code else ["head/wiki/db.yaml"])
+
+
+@posix_only
+def test_a_pipe_is_never_opened():
+    add("etcd-three-zones", Path("repo/etcd"))
+    os.mkfifo("repo/requests")
+    assert len(read_inputs(["repo"]).loaded) == 1
 
 
 @posix_only

@@ -1,7 +1,7 @@
 """Compares two revisions of a cluster, a spec or a repository."""
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import nullcontext, suppress
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from itertools import islice
@@ -15,7 +15,7 @@ from quorate.analysis.footprint import cluster_contents
 from quorate.analysis.found import Found, settings_text
 from quorate.analysis.hunks import Hunk, hunks, without
 from quorate.analysis.inputs import read_one, read_surveyed
-from quorate.analysis.loading import PROJECT_FILE, AnyPath
+from quorate.analysis.loading import PROJECT_FILE, AnyPath, project_file_for
 from quorate.analysis.regressions import improvements, path_conditions, regressions
 from quorate.analysis.repository_change import RepositoryChange, as_adopted, with_ignored
 from quorate.analysis.revision import Revision, renamings, verdicts_of
@@ -76,13 +76,13 @@ def _surveyed(before: Path, after: Path, *, run_specs: bool) -> CoverageChange:
         alone = Found("", ConfigFile(path), partial(read_one, [path]))
         return Survey.of([path], run_specs=run_specs) or Survey(path, [alone])
 
-    head, base = survey(after), None
-    may_adopt = head.project and head.root.is_dir() and before.is_dir()
+    head = survey(after)
+    if not (head.project and head.root.is_dir() and before.is_dir()):
+        return CoverageChange(with_ignored(survey(before), head), head)
     # A change may add quorate.toml, or correct a mistake in it.
-    with suppress(InputError) if may_adopt else nullcontext():
-        base = survey(before)
-    if base and (base.project or not may_adopt):
-        return CoverageChange(with_ignored(base, head), head)
+    with suppress(InputError):
+        if project_file_for(before) and (base := survey(before)).project:
+            return CoverageChange(base, head)
     if not any(before.iterdir()):
         raise InputError("this folder is empty; check out the base revision in it", str(before))
     return CoverageChange(as_adopted(before, head), head)

@@ -301,8 +301,9 @@ def _unless_continued(part: Found, neighbours: Sequence[Found]) -> Found:
         known = {path for one in neighbours for path in (one.path, *one.files.others)}
         others = {*part.path.parent.glob(f"*{part.path.suffix}")} - known
         if any(_CLUSTER_COMMAND.search(text_of(path)) for path in others):
-            reason = "this folder has several build scripts; number them in the order they run"
-            return Found.refused(part.path, f"{reason}, or list them in quorate.toml")
+            remedy = "number them in the order they run, or list them in quorate.toml"
+            remedy = remedy if part.family == "pacemaker" else "join them, or check an export"
+            return Found.refused(part.path, f"this folder has several build scripts; {remedy}")
     return part
 
 

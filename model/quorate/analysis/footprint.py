@@ -5,6 +5,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
@@ -19,7 +20,14 @@ from quorate.checker.files import MOST_EXPORTED_BYTES, exported_text, read_bytes
 from quorate.checker.settings_files import named_after
 from quorate.errors import InputError
 from quorate.families.deployment.kubernetes.formats import OBJECT, is_template
-from quorate.families.deployment.recognition import COMPOSE, MOST_FILES, PASTED, all_below, text_of
+from quorate.families.deployment.recognition import (
+    COMPOSE,
+    MOST_BYTES,
+    MOST_FILES,
+    PASTED,
+    all_below,
+    text_of,
+)
 from quorate.families.deployment.relevance import is_document
 from quorate.families.deployment.sources import source_of
 
@@ -51,7 +59,7 @@ def files_of(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
 
 
 def _used_by(loaded: Loaded[Any]) -> list[Path]:
-    """Return the files that were read, and those that the cluster may use unbeknown to quorate."""
+    """Return the files that were read, and those that the cluster may use besides."""
     folder = folder_of(loaded)
     read = [Path(loaded.source), *map(Path, loaded.others), *sorted(loaded.files_read)]
     if loaded.family is not CLAIM_FILES:
@@ -107,10 +115,12 @@ def _relevant_files(loaded: Loaded[Any]) -> Mapping[Path | str, Path]:
 
 def contents(file: Path, nodes: Collection[str] = ()) -> object:
     """Return the lines of a file without comments, and without the services of other programs."""
+    if not os.path.isfile(file):
+        return os.path.islink(file) and os.readlink(file)
     try:
         content = read_bytes(file, MOST_EXPORTED_BYTES)
     except InputError as error:
-        return error.reason, os.path.islink(file) and os.readlink(file)
+        return error.reason
     with suppress(InputError):
         text = exported_text(content, "")
         part = _cluster_part([file], nodes) if _kind_of(file) == COMPOSE else ""
@@ -136,9 +146,7 @@ def companions_of(manifest: Path) -> list[Path]:
         return []
     names = {*_OBJECT_NAME.findall(text_of(manifest))}
     siblings = sorted(manifest.parent.glob("[!.]*.y*ml"))
-    texts = {
-        path: text_of(path) for path in siblings if _kind_of(path) and OBJECT.search(text_of(path))
-    }
+    texts = {path: text for path in siblings if OBJECT.search(text := text_of(path))}
     return [
         path
         for path, text in texts.items()
@@ -155,9 +163,13 @@ def _mentioned(text: str, folder: Path) -> Iterator[Path]:
         path = Path(os.path.normpath(folder / name))
         if os.path.isfile(path):
             yield path
+        elif os.path.isdir(path) and name.strip("./"):
+            # A mounted folder may hold a database's own data.
+            files = filter(os.path.isfile, islice(all_below(path), MOST_FILES))
+            yield from (file for file in files if file.stat().st_size <= MOST_BYTES)
         elif os.path.isdir(path):
-            # The folder itself is the whole repository, of which a build uses little.
-            yield from all_below(path) if name.strip("./") else path.glob("Dockerfile*")
+            # This is the whole repository, of which a build uses little.
+            yield from path.glob("Dockerfile*")
 
 
 def _kind_of(file: Path) -> str:

@@ -86,7 +86,10 @@ def why_unchecked(path: Path, clusters: Sequence[Found]) -> str | None:
     if is_saved_status(path):
         return "this looks like a saved status; put it beside its cluster's files, as a .txt file"
     if _may_change_cluster(path, text, clusters):
-        return "this script may change a cluster; list it after the cluster's own build script"
+        return (
+            "this script may change a cluster; check an export of the result, or list a pcs or "
+            "crm script after the one that builds the cluster"
+        )
     is_values = path.suffix in {".yml", ".yaml"} and "values" in path.name
     if is_values and _CLUSTER_VALUES.search(text) and not owners:
         is_of_known_chart = any(path.parent in cluster.path.parents for cluster in clusters)

@@ -47,8 +47,9 @@ def has_cluster_word(path: Path | str) -> bool:
     """Whether a file's name or text has a word of some family, or the file cannot be read."""
     text = os.fsencode(os.path.basename(path))
     try:
-        with open(path, "rb") as file:
-            text += file.read(_LOOKED_AT).replace(b"\0", b"")  # PowerShell writes UTF-16.
+        if os.path.isfile(path):  # Opening a pipe would wait for its writer.
+            with open(path, "rb") as file:
+                text += file.read(_LOOKED_AT).replace(b"\0", b"")  # PowerShell writes UTF-16.
     except OSError:
         return True
     return any(map(text.lower().__contains__, _WORDS))
@@ -59,4 +60,4 @@ def is_candidate(path: Path | str) -> bool:
     name = os.path.basename(path).lower()
     if is_unrelated_name(name):
         return False
-    return bool(_TELLING_NAME.fullmatch(name)) or (os.path.isfile(path) and has_cluster_word(path))
+    return bool(_TELLING_NAME.fullmatch(name)) or has_cluster_word(path)
