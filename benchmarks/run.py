@@ -37,6 +37,7 @@ from benchmarks.repositories import with_project, with_sources, with_yaml
 
 ROOT = Path(__file__).resolve().parent.parent
 CLUSTERS = ROOT / "proofs" / "clusters"
+SOURCE_FILES = 50_000
 PAGE = ROOT / "benchmarks" / "README.md"
 
 
@@ -185,7 +186,7 @@ def gate_commands(folder: Path) -> Iterator[Benchmark]:
 
 def repository_commands(folder: Path) -> Iterator[Benchmark]:
     """Yield the rows for searching a repository, and write their inputs into `folder`."""
-    sources, yaml = with_sources(folder / "sources", 50_000), with_yaml(folder / "yaml")
+    sources, yaml = with_sources(folder / "sources", SOURCE_FILES), with_yaml(folder / "yaml")
     yield Benchmark("check", "repository: 2 clusters, 50,000 source files", ["check", sources])
     yield Benchmark("check", "repository: a Compose file, 1,296 YAML files", ["check", yaml])
     yield Benchmark("check", "repository: that Compose file alone", ["check", yaml / "compose.yml"])

@@ -434,7 +434,9 @@ def test_certificates_of_later_releases_are_confirmed_for_their_files(files, nam
 
 
 def alerts(results):
-    return {(r["ruleId"], *pair) for r in results for pair in r["partialFingerprints"].items()}
+    """The releases had no primaryLocationLineHash, which is derived from the other fingerprint."""
+    every = ((r["ruleId"], *pair) for r in results for pair in r["partialFingerprints"].items())
+    return {alert for alert in every if alert[1] != "primaryLocationLineHash"}
 
 
 @pytest.mark.parametrize(

@@ -16,6 +16,7 @@ def labels(text):
 def test_write_replaces_the_table_with_the_same_rows_and_their_medians(tmp_path, monkeypatch):
     times = iter([(9.0, 1.0, 0), (1.0, 4.0, 0), (2.0, 8.0, 0)])
     monkeypatch.setattr(run, "timed", lambda *_: next(times, (0.0, 0.0, 0)))
+    monkeypatch.setattr(run, "SOURCE_FILES", 5)
     before = run.PAGE.read_text(encoding="utf-8")
     after = run.replaced(before, "times", "".join(run.table(tmp_path, "", 3)))
     assert "| `--help` |  | 2.0 | 4.0 |\n" in after

@@ -20,6 +20,7 @@ from quorate.analysis.inputs import read_changed, read_inputs
 from quorate.checker.candidates import has_cluster_word
 from quorate.checker.family import ConfigFile
 from quorate.families.deployment.kubernetes.profiles.unsupported import UNSUPPORTED
+from quorate.families.deployment.recognition import MOST_FILES
 from tests.cli.running import posix_only, quorate
 from tests.cli.test_project_file import ADDRESS, OPERATOR, SETUP, TWO_CRASHES, warnings_of
 from tests.cli.test_repositories import add
@@ -251,6 +252,14 @@ def test_no_family_is_asked_about_an_application():
     assert {path.name for path in tree.sizes} == {"repo", "clusters", "lab", "web"}
 
 
+@pytest.mark.slow
+def test_a_compose_file_is_found_above_more_manifests_than_a_reader_takes():
+    manifest = "apiVersion: v1\nkind: ConfigMap\n"
+    files = {f"app/{number}.yaml": manifest for number in range(MOST_FILES + 1)}
+    written(Path("repo"), {**files, "compose.yml": etcd_compose()})
+    assert [Path(one.source).name for one in read_inputs(["repo"]).all_loaded()] == ["compose.yml"]
+
+
 def test_an_application_does_not_put_the_only_cluster_in_doubt():
     add("etcd-three-zones", Path("repo/etcd"))
     written(Path("repo"), {"app/config.yml": "port: 80\n", "TODO.txt": "Buy milk.\n"})
@@ -337,6 +346,12 @@ def test_what_acts_on_a_cluster_is_part_of_it(name, text):
 def test_a_plain_postgresql_server_does_not_put_etcd_in_doubt():
     file = written(Path(), {"a.yml": etcd_compose() + "  db:\n    image: postgres:16\n"}) / "a.yml"
     assert "skipped-service" not in [note.id for note in api.load(file).notes]
+
+
+def test_a_service_that_removes_a_member_over_http_is_a_doubt():
+    job = "  job:\n    image: curl\n    command: curl etcd:2379/v3/cluster/member/remove\n"
+    file = written(Path(), {"a.yml": etcd_compose() + job}) / "a.yml"
+    assert "skipped-service" in [note.id for note in api.load(file).notes]
 
 
 @pytest.mark.parametrize("name", ["kustomization.yaml", "prod/kustomization.yaml"])

@@ -121,7 +121,8 @@ class Scan:
             return _in_checkout(whole, inventories, own + below)
         if not own and below and self._only_surrounds(whole, below):
             return below
-        return _combined(whole, own, below)
+        is_too_large = own and self.tree.sizes[folder] > MOST_FILES and not whole.loaded
+        return (_as_projects if is_too_large else _combined)(whole, own, below)
 
     def _is_current_file(self, path: Path) -> bool:
         is_other = is_backup(path) or path.suffix.lower() in TEMPLATES
@@ -152,6 +153,23 @@ def _with_companions(found: Found) -> Found:
     is_alone = database_of(found) and not (found.whole or found.files.others)
     others = companions_of(found.path) if is_alone and found.loaded else ()
     return Found.of(found.family, replace(found.files, others=(*others,))) if others else found
+
+
+def _as_projects(whole: Found, at_top: list[Found], below: list[Found]) -> list[Found]:
+    """Read the Compose files at the top of a large folder by themselves, with what they mount."""
+    folders = [one for one in at_top if one.path == whole.path]
+    projects = [
+        Found.of(one.family, ConfigFile(path))
+        for one in folders
+        for path in one.files.inside
+        if path.parent == whole.path and not path.stem.endswith(".override")
+        if (recogniser := database_of(one)) and recogniser.recognises(path, b"")
+    ]
+    if not (projects and all(one.is_compose and one.loaded for one in projects)):
+        return _combined(whole, at_top, below)
+    read = {path for one in projects for path in one.files_read}
+    others = (one for one in (*at_top, *below) if one not in folders)
+    return [*projects, *(one for one in others if read.isdisjoint((one.path, *one.files.inside)))]
 
 
 def _has_unread_files(found: Found) -> bool:

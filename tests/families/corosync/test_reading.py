@@ -12,6 +12,7 @@ import pytest
 
 import quorate
 from quorate.analysis.loading import load_all
+from quorate.analysis.project import SCHEMA
 from quorate.checker.notes import NoteKind
 from quorate.errors import InputError
 from quorate.families.corosync.family import Corosync
@@ -204,7 +205,8 @@ def test_a_wrong_supplement_is_refused_at_its_line(tmp_path, supplement, reason)
 
 
 def test_mistakes_in_toml_know_every_array_of_tables():
-    assert {k.path.replace("[]", "") for k in KEYS if k.shape is Shape.TABLES} == ARRAYS_OF_TABLES
+    tables = {k.path.replace("[]", "") for k in KEYS if k.shape is Shape.TABLES}
+    assert tables | SCHEMA["properties"].keys() - {"exclude"} == ARRAYS_OF_TABLES
 
 
 @pytest.mark.slow
