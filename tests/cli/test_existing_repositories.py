@@ -256,7 +256,8 @@ def test_no_family_is_asked_about_an_application():
 def test_a_compose_file_is_found_above_more_manifests_than_a_reader_takes():
     manifest = "apiVersion: v1\nkind: ConfigMap\n"
     files = {f"app/{number}.yaml": manifest for number in range(MOST_FILES + 1)}
-    written(Path("repo"), {**files, "compose.yml": etcd_compose()})
+    compose = etcd_compose().replace("    image", "    env_file: a/etcd.env\n    image", 1)
+    written(Path("repo"), {**files, "compose.yml": compose, "a/etcd.env": ""})
     assert [Path(one.source).name for one in read_inputs(["repo"]).all_loaded()] == ["compose.yml"]
 
 

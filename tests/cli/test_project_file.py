@@ -102,7 +102,7 @@ def test_a_baseline_is_shown_but_does_not_have_to_pass(golden):
 @pytest.mark.slow
 def test_every_command_follows_the_file(pytester):
     audit = api.audit(".", output="../audit")
-    assert (audit.exit_code, dict(audit.totals())) == (0, {"PASS": 1, "BASELINE": 1})
+    assert (audit.exit_code, [*audit.totals().items()]) == (0, [("BASELINE", 1), ("PASS", 1)])
     assert "Not checked: wiki" in Path("../audit/index.html").read_text(encoding="utf-8")
     review = api.review("quorate.toml", output="../review")
     assert (review.exit_code, len(review.clusters), len(review.gaps)) == (0, 2, 1)
@@ -191,6 +191,12 @@ def test_less_coverage_gets_a_warning_with_an_annotation(files, warning):
     annotations = [line for line in run.stderr.splitlines() if line.startswith("::")]
     assert (run.returncode, bool(annotations)) == (0, bool(warning))
     assert not warning or [a for a in annotations if a.startswith("::warning") and warning in a]
+
+
+def test_adoption_removes_no_cluster_that_it_leaves_unchecked():
+    Path("../base/quorate.toml").unlink()
+    change({"quorate.toml": LAB + UNCHECKED + UNCHECKED.replace("wiki", "old")})
+    assert api.compare("../base", ".").report.verdict == "PASS: 1 same, 2 warnings"
 
 
 @pytest.mark.parametrize("text", [None, "[[clusters]\n"])

@@ -152,7 +152,7 @@ def _entry(found: Found, files: Sequence[Path], taken: set[str]) -> Entry:
 def _reason(found: Found) -> str:
     if isinstance(found.outcome, InputError):
         return found.outcome.reason[:MOST_IN_A_NAME]
-    return "these files are mixed with another cluster's; move them to a folder of their own"
+    return "no listed cluster uses this; if it is a cluster of its own, list its files"
 
 
 def _text(project: Project, gaps: Sequence[Gap], baselines: Mapping[str, Mark]) -> str:

@@ -4,6 +4,7 @@ import hashlib
 import inspect
 import json
 import os
+from collections import Counter
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, cached_property
@@ -84,7 +85,8 @@ def audit(
             Place.of(root),
         )
     store = AuditStore(target, limits.seconds)
-    read = [_read(root, store, found) for found in files]
+    uses = Counter(found.path for found in files)
+    read = [_read(root, store, found, shares_file=uses[found.path] > 1) for found in files]
     clusters = [cluster for cluster in read if isinstance(cluster, AuditedCluster)]
     counter = Progress(progress, "clusters", len(files), len(clusters))
     members = [member for member in read if isinstance(member, _Member)]
@@ -187,12 +189,14 @@ class _Member:
     selection: Selection
 
 
-def _read(root: Path, store: AuditStore, source: Found) -> AuditedCluster | _Member:
+def _read(
+    root: Path, store: AuditStore, source: Found, *, shares_file: bool
+) -> AuditedCluster | _Member:
     """The result of an earlier audit, or the cluster if there is none. If it cannot be read, the
     result says so."""
     path = Path(os.path.relpath(source.path, root))
     file = Place.of(path if path.parts else Path(root.resolve().name)).source.replace("\\", "/")
-    if source.entry and source.entry.name != file:
+    if source.entry and shares_file:
         # Several entries may select their clusters from one file.
         file = f"{file} ({quote(source.entry.name, safe=' ')})"
 

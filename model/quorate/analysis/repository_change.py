@@ -30,10 +30,13 @@ def as_adopted(folder: Path, head: Survey) -> Survey:
     assert head.project
     root = Path(os.path.normpath(folder / os.path.relpath(head.project.root, head.root)))
     names = {one.entry.name for one in head.clusters if one.entry}
-    entries = (e for e in Project.read(head.project.file, root).entries if e.name in names)
+    project = Project.read(head.project.file, root)
+    entries = (entry for entry in project.entries if entry.name in names)
     clusters, scan = [listed(replace(e, is_baseline=False)) for e in entries], Scan(folder)
     clusters = [one for one in clusters if not isinstance(one.outcome, MissingFileError)]
-    return Survey(folder, clusters + unlisted(scan, clusters), scan=scan)
+    others = unlisted(scan, clusters)
+    clusters += (one for one in others if not project.leaves_unchecked(anchor_of(one, root)))
+    return Survey(folder, clusters, scan=scan)
 
 
 def with_ignored(base: Survey, head: Survey) -> Survey:

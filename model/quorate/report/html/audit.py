@@ -250,8 +250,9 @@ class FleetAudit:
 
     def totals(self) -> Mapping[str, int]:
         """The same by the words that people read."""
-        clusters = sorted(self.clusters, key=lambda cluster: (cluster.is_baseline, cluster.urgency))
-        return Counter(cluster.word for cluster in clusters)
+        counts = Counter(cluster.word for cluster in self.clusters)
+        worst_first = ("FAIL", "UNREADABLE", "UNKNOWN", "BASELINE", "PASS")
+        return {word: counts[word] for word in worst_first if counts[word]}
 
     @property
     def gaps(self) -> str:
