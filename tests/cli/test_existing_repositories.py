@@ -261,6 +261,12 @@ def test_a_compose_file_is_found_above_more_manifests_than_a_reader_takes():
     assert [Path(one.source).name for one in read_inputs(["repo"]).all_loaded()] == ["compose.yml"]
 
 
+def test_a_database_is_found_at_the_end_of_a_long_manifest():
+    filler = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n" + f"#{' ' * 999}\n" * 1100
+    written(Path("repo"), {"all.yaml": f"{filler}---\n{etcd_manifest()}"})
+    assert [one.family for one in Scan(Path("repo")).clusters] == ["etcd"]
+
+
 def test_an_application_does_not_put_the_only_cluster_in_doubt():
     add("etcd-three-zones", Path("repo/etcd"))
     written(Path("repo"), {"app/config.yml": "port: 80\n", "TODO.txt": "Buy milk.\n"})

@@ -157,7 +157,11 @@ def objection(path: Path, clusters: Sequence[Found], root: Path) -> str | None:
     if path.parent != root and project_file_for(path) == path:
         return "a search does not follow this file; name its folder, or move its entries to the top"
     if not is_settings_file(path):
-        is_known = any(path in one.files_read or _accounts_for(one, path) for one in clusters)
+        # A folder's reader opens every manifest, but a Compose file only what it mounts.
+        is_mounted = any(
+            not one.whole and one.path.is_file() and path in one.files_read for one in clusters
+        )
+        is_known = is_mounted or any(_accounts_for(cluster, path) for cluster in clusters)
         if not is_known and any(_is_status_beside(cluster, path) for cluster in clusters):
             return (
                 "this status is not part of any cluster that was checked; put it in a folder with "

@@ -36,7 +36,8 @@ _UNRELATED_NAME = re.compile(
     r"|dll|so|crt|key|pem)"
 )
 """Source code, media and keys are never opened."""
-_LOOKED_AT = 1024 * 1024
+_LOOKED_AT = 16 * 1024 * 1024
+"""A database may be the last object in the longest Kubernetes manifest that can be read."""
 
 
 def is_unrelated_name(name: str) -> bool:
@@ -49,7 +50,8 @@ def has_cluster_word(path: Path | str) -> bool:
     try:
         if os.path.isfile(path):  # Opening a pipe would wait for its writer.
             with open(path, "rb") as file:
-                text += file.read(_LOOKED_AT).replace(b"\0", b"")  # PowerShell writes UTF-16.
+                size = min(os.fstat(file.fileno()).st_size, _LOOKED_AT)
+                text += file.read(size).replace(b"\0", b"")  # PowerShell writes UTF-16.
     except OSError:
         return True
     return any(map(text.lower().__contains__, _WORDS))

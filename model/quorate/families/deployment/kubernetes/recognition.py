@@ -10,7 +10,7 @@ from itertools import islice
 from pathlib import Path
 
 from quorate.checker.candidates import has_cluster_word
-from quorate.checker.files import exported_text, first_bytes, shown
+from quorate.checker.files import exported_text, first_bytes, is_standard_input, shown
 from quorate.errors import InputError
 from quorate.families.deployment.export import export_command
 from quorate.families.deployment.kubernetes.formats import (
@@ -45,7 +45,7 @@ class Kubernetes(Source):
     def deploys(self, family: str, path: Path, text: str) -> bool:
         from quorate.families.deployment.kubernetes import documents, selection  # noqa: PLC0415
 
-        if not (OBJECT.search(text) and has_cluster_word(path)):
+        if not (OBJECT.search(text) and (is_standard_input(path) or has_cluster_word(path))):
             return False
         try:
             objects = (
