@@ -153,8 +153,8 @@ def check(
     repository   a folder with many clusters, or its quorate.toml (the default)
 
     The report shows each failure with a counterexample, and then what was proved. Its last
-    line begins with PASS, FAIL or UNKNOWN. Add --diagram FILE to draw the first failure, or
-    -o FOLDER to draw every counterexample.
+    line begins with PASS, FAIL or UNKNOWN, or with BASELINE if quorate.toml requires no cluster to
+    pass. Add --diagram FILE to draw the first failure, or -o FOLDER to draw every counterexample.
     """
     files = files or _default_files()
     inputs = [*files, *filter(None, [supplement])]
