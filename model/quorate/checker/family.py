@@ -487,9 +487,10 @@ class TakeoverSource(Protocol[C]):
         return ()
 
     def further_takeovers(self, loaded: Loaded[C], kind: str) -> Iterable[Takeover]:
-        """Return the answers for a required step, or kind of step, that `takeovers` lacks.
+        """Return the answers for required faults that `takeovers` lacks.
 
-        If there are none, the objectives are unknown.
+        `kind` is a step such as "freeze db1", or "freeze" for every target. Without an answer, the
+        objectives are unknown.
         """
         return ()
 

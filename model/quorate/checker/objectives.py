@@ -219,7 +219,10 @@ class Estimate:
         if doubts:
             text = escaped(f"{subject} cannot be checked: {doubts[0]}.")
             return ObjectiveResult(name, Mark.UNKNOWN, text, place)
-        proviso = ", not counting start-up time or a second attempt"
+        proviso = (
+            ", not counting start-up time or a second attempt. A timer that the files omit counts "
+            "as its default"
+        )
         text = f"{subject} is met{proviso if name == TAKEOVER else ''}."
         return ObjectiveResult(name, Mark.PASS, text, place)
 

@@ -101,6 +101,17 @@ class Wait:
             min((wait.least for wait in options if wait.parts), default=None),
         )
 
+    @classmethod
+    def in_turn(cls, stages: Iterable["Wait"]) -> "Wait":
+        """Add up stages that follow each other."""
+        waits = [*stages]
+        return cls(
+            tuple(part for wait in waits for part in wait.parts),
+            next((wait.unknown for wait in waits if wait.unknown), ""),
+            tuple(part for wait in waits for part in wait.clients),
+            round(sum(wait.least for wait in waits), 6),
+        )
+
     @property
     def least(self) -> float:
         total = round(sum(part.least for part in self.parts), 6)

@@ -9,15 +9,15 @@ from tests.families.corosync.waiting import load, span, unusual
 @pytest.mark.parametrize(
     ("text", "step", "expected"),
     [
-        (conf(3), "crash n1", (3.65, 8.03)),
+        (conf(3), "crash n1", (3.65, 9.03)),
         (conf(3), "shutdown n1", (0, 0)),
         (conf(3), "kill corosync on n1", None),
         (
             conf(4, totem="token: 1000\ntoken_coefficient: 125\nconsensus: 5000"),
             "isolate n2",
-            (1.25, 6.25),
+            (1.25, 7.25),
         ),
-        (conf(2, quorum=device()), "crash n1", (3, 36.6)),
+        (conf(2, quorum=device()), "crash n1", (3, 37.6)),
         (conf(2, quorum=device()), "lose-witness", (0, 0)),
     ],
     ids=range(6),

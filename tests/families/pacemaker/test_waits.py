@@ -34,28 +34,29 @@ def cluster(path, lines, nodes=2, settings="", attributes="", **files):
 @pytest.mark.parametrize(
     ("lines", "more", "expected"),
     [
-        (POWER, {}, (3, 66.6)),
+        (POWER, {}, (3, 71.6)),
         (POWER, {"corosync.conf": ""}, None),
-        ("property stonith-enabled=false", {}, (3, 6.6)),
-        (f"{POWER} pcmk_delay_base=5 pcmk_delay_max=15 pcmk_reboot_timeout=40", {}, (8, 61.6)),
-        (f"{POWER}\nproperty priority-fencing-delay=15", {}, (3, 81.6)),
-        (f"{POWER}\nproperty priority-fencing-delay=15", {"nodes": 3}, (3.65, 68.03)),
-        (f"{POWER}\n{KDUMP}\nfencing_topology n1: dump power", {}, (3, 76.6)),
-        (f"{POWER}\n{KDUMP}\nfencing_topology n1: power dump", {}, (3, 66.6)),
+        ("property stonith-enabled=false", {}, (3, 11.6)),
+        (f"{POWER} pcmk_delay_base=5 pcmk_delay_max=15 pcmk_reboot_timeout=40", {}, (8, 66.6)),
+        (f"{POWER}\nproperty priority-fencing-delay=15", {}, (3, 86.6)),
+        (f"{POWER}\nproperty priority-fencing-delay=15", {"nodes": 3}, (3.65, 73.03)),
+        (f"{POWER}\n{KDUMP}\nfencing_topology n1: dump power", {}, (3, 81.6)),
+        (f"{POWER}\n{KDUMP}\nfencing_topology n1: power dump", {}, (3, 71.6)),
         (f"{POWER}\nproperty transition-delay=5s", {}, None),
-        (f"{POWER}\nproperty transition-delay=0s", {}, (3, 66.6)),
+        (f"{POWER}\nproperty transition-delay=removed", {}, None),  # as in older exports
+        (f"{POWER}\nproperty transition-delay=0s", {}, (3, 71.6)),
         (f"{POWER}\nprimitive slow Dummy op start start-delay=5m", {}, None),
         (f"{POWER}\nprimitive slow Delay params startdelay=600", {}, None),
-        (DISK, {"sbd": HEADER}, (33, 36.6)),
-        (DISK, {"sbd": f"{HEADER}Timeout (msgwait)  : 40"}, (33, 46.6)),
+        (DISK, {"sbd": HEADER}, (33, 41.6)),
+        (DISK, {"sbd": f"{HEADER}Timeout (msgwait)  : 40"}, (33, 51.6)),
         (DISK, {"sbd": "SBD_DEVICE=/dev/sdb"}, None),
         (
             "property have-watchdog=true stonith-watchdog-timeout=-1",
             {"nodes": 3, "sbd": "SBD_WATCHDOG_TIMEOUT=5"},
-            (13.65, 18.03),
+            (13.65, 23.03),
         ),
     ],
-    ids=range(16),
+    ids=range(17),
 )
 def test_the_wait_after_a_crash(tmp_path, lines, more, expected):
     assert span(cluster(tmp_path, lines, **more), "crash n1") == expected
@@ -100,7 +101,7 @@ def test_the_data_after_a_crash(tmp_path, lines, more, expected):
 def test_a_site_may_hold_the_fence_device_and_the_storage(tmp_path):
     loaded = cluster(tmp_path, f"{POWER}\n{VOLUME}", 3, SITES)
     site = required(loaded)["lose-site s1"]
-    assert (site.wait.most, site.outages, site.data.loss.value) == (68.03, (), "unknown")
+    assert (site.wait.most, site.outages, site.data.loss.value) == (73.03, (), "unknown")
     assert "fence devices still respond" in site.conditions[0]
     assert [one.outages for one in loaded.family.storage_losses(loaded.config)] == [("fs",)]
 
@@ -112,7 +113,7 @@ def test_a_confined_resource_is_an_outage(tmp_path):
 
 def test_an_isolated_node_is_assumed_to_lose_the_sbd_disk(tmp_path):
     isolation = required(cluster(tmp_path, DISK, sbd=HEADER))["isolate n1"]
-    assert (isolation.wait.most, isolation.outages) == (36.6, ())
+    assert (isolation.wait.most, isolation.outages) == (41.6, ())
     assert "loses access to the SBD disk" in isolation.conditions[0]
 
 
@@ -143,7 +144,7 @@ def test_a_shorter_msgwait_keeps_its_margin(tmp_path):
     loaded = cluster(tmp_path, DISK, sbd=HEADER)
     *_, (edit, _) = loaded.family.objective_edits(loaded.config)
     assert edit.config.sbd.disk_watchdog_timeout == 5000
-    assert span(replace(loaded, config=edit.config), "crash n1") == (13, 16.6)
+    assert span(replace(loaded, config=edit.config), "crash n1") == (13, 21.6)
 
 
 def test_a_failure_domain_with_the_only_automatic_site_is_recovered_manually(tmp_path):
@@ -170,3 +171,11 @@ def test_only_a_service_property_excuses_its_outage(tmp_path, claim, count):
     settings = f'[[accept]]\nproperty = "{claim}"\nreason = "test"\n'
     loaded = cluster(tmp_path, f"{POWER}\nlocation here app rule -inf: #uname ne n1", 3, settings)
     assert sum(len(takeover.outages) for takeover in Estimate(loaded).automatic) == count
+
+
+@pytest.mark.parametrize("agent", ["fence_ipmilan", "fence_xvm"])
+def test_an_objective_rests_on_the_power_of_the_first_level(tmp_path, agent):
+    first = f"primitive first stonith:{agent} params pcmk_host_list=n1 ip=192.0.2.1"
+    lines = f"{POWER}\n{first}\nfencing_topology n1: first power"
+    conditions = Estimate(cluster(tmp_path, lines, 3)).conditions
+    assert any("BMC" in text for text in conditions) == (agent == "fence_ipmilan")

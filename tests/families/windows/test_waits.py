@@ -7,6 +7,7 @@ import pytest
 
 from quorate.checker.data_loss import DataLoss
 from quorate.checker.installed import default_family
+from quorate.checker.objectives import Estimate
 from quorate.checker.takeovers import Objectives, Recovery
 from quorate.errors import InputError
 from tests.families.windows.what_if.clusters import answer, cluster_file
@@ -259,3 +260,14 @@ def test_no_edit_breaks_the_lease_rule(read):
 def test_synchronous_commit_protects_the_data_in_the_recovery_site(read):
     after = read(WINDOWS.dump(edited(read(RECOVERY))[-1].config))
     assert takeover(after, "lose-site Main").data.loss is DataLoss.NONE
+
+
+def test_heartbeats_that_contradict_the_export_make_the_wait_unknown(read):
+    loaded = read(export(HEARTBEATS), "c.json", "[heartbeats]\nsame_subnet_threshold = 10")
+    assert seconds(loaded) == "SameSubnetThreshold"
+
+
+def test_an_objective_rests_on_the_session_timeout_and_on_omitted_timers(read):
+    estimate = Estimate(read(f"{GROUP}\n[objectives]\ntakeover = 60"))
+    assert any("SESSION_TIMEOUT" in text for text in estimate.conditions)
+    assert "that the files omit counts as its default" in estimate.results[0].text

@@ -17,10 +17,10 @@ _SUDDEN = {"crash", "isolate", "freeze", "split", "lose-site", "lose-link", "los
 
 
 @dataclass(frozen=True)
-class Incident:
+class MembershipChange:
     """One fault in a healthy cluster, after which the cluster goes on without the `lost` nodes.
 
-    `kind` is the kind of its step, or empty if no formula covers the step. If the incident
+    `kind` is the kind of its step, or empty if no formula covers the step. If the fault
     `divides` the cluster, clients may still reach the lost nodes.
     """
 
@@ -34,13 +34,13 @@ class Incident:
         return self.kind in _PLANNED
 
 
-def incident_of(
+def membership_change(
     cluster: Cluster,
     texts: Sequence[str],
     kinds: Collection[str],
     situation: Situation,
     rings: Sequence[Collection[str]],
-) -> Incident | None:
+) -> MembershipChange | None:
     """Describe an outcome in which the `rings` go on.
 
     Returns None unless the steps are a single fault. Neither a split brain nor a cluster that runs
@@ -55,7 +55,7 @@ def incident_of(
     if rings[1:] or (rings and reachable.isdisjoint(rings[0])):
         return None
     lost = frozenset(cluster.names).difference(rings[0] if rings else reachable)
-    return Incident(kind, lost, isinstance(texts[0], FromAnyStart), bool(lost & reachable))
+    return MembershipChange(kind, lost, isinstance(texts[0], FromAnyStart), bool(lost & reachable))
 
 
 def keeps_quorum_without(cluster: Cluster, name: str) -> bool:
@@ -66,10 +66,10 @@ def keeps_quorum_without(cluster: Cluster, name: str) -> bool:
     return not is_unusual and votes >= cluster.quorum
 
 
-def membership_wait(cluster: Cluster, incident: Incident) -> Wait:
-    if not incident.kind:
+def membership_wait(cluster: Cluster, change: MembershipChange) -> Wait:
+    if not change.kind:
         return NO_TIMERS
-    if incident.is_planned or not incident.lost:
+    if change.is_planned or not change.lost:
         return Wait()
     if not cluster.token_ms:
         return NO_TOKEN
@@ -89,6 +89,7 @@ def membership_wait(cluster: Cluster, incident: Incident) -> Wait:
         part("corosync misses the token", "totem.token", token, token),
         part("extra token time for nodes beyond two", "totem.token_coefficient", extra, extra),
         consensus,
+        Part("the nodes form a new ring", 0, 1, "T3"),
         part("the QDevice votes", "quorum.device.sync_timeout", 0, sync),
     )
     return Wait(tuple(part for part in parts if part.most))

@@ -55,7 +55,7 @@ Run: TypeAlias = tuple[SpecState, ...]
 """The settled state at the start, and after each step."""
 
 
-Estimate: TypeAlias = tuple[Wait | None, DataAnswer | None]
+WaitAndLoss: TypeAlias = tuple[Wait | None, DataAnswer | None]
 
 
 class _Outcome(WhatIfOutcome):
@@ -65,7 +65,7 @@ class _Outcome(WhatIfOutcome):
         return ("",) if self.services[0].runs is False else ()
 
 
-def _with_estimates(outcome: WhatIfOutcome, estimates: Sequence[Estimate]) -> WhatIfOutcome:
+def _with_estimates(outcome: WhatIfOutcome, estimates: Sequence[WaitAndLoss]) -> WhatIfOutcome:
     waits = [wait for wait, _ in estimates if wait]
     losses = [loss for _, loss in estimates if loss]
     if losses and any(violation.kind == "lost-write" for violation in outcome.violations):
@@ -96,7 +96,7 @@ class Simulation:
     with_cuts: Callable[[], SpecInstance] | None = None
     hypothesis: Callable[[Any], str] = lambda _: ""
     is_asynchronous: bool = False
-    estimate: Callable[[Incident], Estimate] = lambda _: (None, None)
+    estimate: Callable[[Incident], WaitAndLoss] = lambda _: (None, None)
 
     def answer(self, loaded: Loaded[Any], texts: Sequence[str]) -> WhatIf:
         """Simulate the steps and return all outcomes, or raise `Undecided`."""
@@ -120,7 +120,7 @@ class Simulation:
             notes.append(f"These steps affect only the pods that they name, but {clause}.")
         outcomes: dict[object, WhatIfOutcome] = {}
         starts: dict[object, SpecState] = {}
-        estimates: dict[object, list[Estimate]] = {}
+        estimates: dict[object, list[WaitAndLoss]] = {}
         is_one_fault = len(texts) == 1 and not past and steps[1].kind != "switchover"
         incidents = [*self._incidents(loaded.config, stages[0], steps[1])] if is_one_fault else []
         for end in ends:

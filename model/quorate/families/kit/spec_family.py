@@ -42,7 +42,7 @@ from quorate.families.kit.placement.wording import open_placement
 from quorate.families.kit.promises import DRAINS, Faults, Promise
 from quorate.families.kit.runs import Cell, Counterexample, RunTable, Style
 from quorate.families.kit.scenario import SpecProblem, SpecScenario, ask, built
-from quorate.families.kit.simulation import Estimate, Simulation, Undecided
+from quorate.families.kit.simulation import Simulation, Undecided, WaitAndLoss
 from quorate.families.kit.spec import ClusterSpec, NeedsEveryNode, Node
 from quorate.families.kit.spec_model import (
     MODELLED_FAULTS,
@@ -419,7 +419,7 @@ class SpecFamily(ClusterFamily[_C]):
         """Return a value that is equal for nodes that the spec and the estimates treat alike."""
         return node
 
-    def _estimate(self, loaded: Loaded[_C], incident: Incident) -> Estimate:
+    def _estimate(self, loaded: Loaded[_C], incident: Incident) -> WaitAndLoss:
         wait = self.wait(loaded.config, incident) if incident.serving else Wait()
         return wait, self.data_loss(loaded.config, incident)
 

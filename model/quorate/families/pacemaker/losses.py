@@ -5,7 +5,7 @@ from functools import lru_cache
 from pathlib import PurePosixPath
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
-from quorate.families.corosync.waits import Incident
+from quorate.families.corosync.waits import MembershipChange
 from quorate.families.pacemaker.addresses import NETWORK_AGENTS
 from quorate.families.pacemaker.config import PING_AGENTS, Config, Primitive
 from quorate.families.pacemaker.placement import scheduler_of
@@ -95,36 +95,36 @@ def is_shared(config: Config, store: Primitive) -> bool:
     return moves and store.parameter("fstype") in _DISK_FILE_SYSTEMS
 
 
-def losses_of(config: Config, incident: Incident) -> dict[str, DataAnswer]:
+def losses_of(config: Config, change: MembershipChange) -> dict[str, DataAnswer]:
     losses = {
-        name: DataAnswer.worst(loss for store in stores for loss in _risks(config, incident, store))
+        name: DataAnswer.worst(loss for store in stores for loss in _risks(config, change, store))
         for name, stores in stores_of(config).items()
     }
     return losses or {"": DataAnswer()}
 
 
-def _risks(config: Config, incident: Incident, store: Primitive) -> Iterator[DataAnswer]:
+def _risks(config: Config, change: MembershipChange, store: Primitive) -> Iterator[DataAnswer]:
     name, scheduler = written(store.name), scheduler_of(config)
-    if not incident.lost and incident.kind != "lose-site":
+    if not change.lost and change.kind != "lose-site":
         return
     if reason := scheduler.why_unknown([Key(store.name)]):
         yield _unknown(reason)
     elif config.resource[store.name].is_promotable:
-        yield from _of_replica(config, incident, store)
+        yield from _of_replica(config, change, store)
     elif not is_shared(config, store):
         yield _unknown(f"the files do not show where {name} keeps its data")
-    elif incident.kind == "lose-site":
+    elif change.kind == "lose-site":
         yield _unknown(f"the files do not show which site has the storage of {name}")
-    if not config.stonith_enabled and (incident.divides or incident.kind in {"isolate", "freeze"}):
+    if not config.stonith_enabled and (change.divides or change.kind in {"isolate", "freeze"}):
         yield _unknown(f"without fencing, two nodes may write to {name}")
 
 
-def _of_replica(config: Config, incident: Incident, store: Primitive) -> Iterator[DataAnswer]:
+def _of_replica(config: Config, change: MembershipChange, store: Primitive) -> Iterator[DataAnswer]:
     """Yield the risk to a primitive that replicates its own data (D2)."""
     name, scheduler, key = written(store.name), scheduler_of(config), Key(store.name)
     if not (nodes := scheduler.possible(key)):
         yield _unknown(f"{name} is stopped, so the files do not show where its copies are")
-    lost, is_synchronous = len(nodes & incident.lost), config.synchronous.get(store.name)
+    lost, is_synchronous = len(nodes & change.lost), config.synchronous.get(store.name)
     if not lost:
         return
     if lost >= min(len(nodes), scheduler.units[key].instances):

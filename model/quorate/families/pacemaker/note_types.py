@@ -14,6 +14,7 @@ from quorate.checker.note_types import (
 from quorate.families.corosync.note_types import QUORUM
 
 _RECOVERY = ("comes-back-*", "moves-after-failure")
+BMC_HAS_POWER = "the BMC of a crashed node still has power"
 _AFTER_CRASH = ("comes-back-*",)
 _RUNS_ONCE = ("no-dual-activity",)
 _PLACEMENT = (*_RECOVERY, "runs-with-dependencies", "stays-after-failover")
@@ -60,7 +61,7 @@ NOTES = {
     ),
     "ipmi-only": NoteType(
         "A node is fenced only through its BMC, which fails if the node loses all power.",
-        Conditional(_AFTER_CRASH, "the BMC of a crashed node still has power"),
+        Conditional(_AFTER_CRASH, BMC_HAS_POWER),
         "Add a second fencing level that does not need the node's power, such as a PDU or SBD.",
     ),
     "no-host-list": NoteType(

@@ -5,13 +5,15 @@ from dataclasses import replace
 from functools import lru_cache
 
 from quorate.checker.takeovers import Takeover
-from quorate.families.corosync.waits import Incident
+from quorate.families.corosync.waits import MembershipChange
 from quorate.families.kit.takeovers import storage_loss
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.doubts import doubts_of
 from quorate.families.pacemaker.fencing.lead import certainly_runs
 from quorate.families.pacemaker.fencing.rules import fencing_of
+from quorate.families.pacemaker.fencing.settings import Kind
 from quorate.families.pacemaker.losses import data_conditions, is_shared, losses_of, stores_of
+from quorate.families.pacemaker.note_types import BMC_HAS_POWER
 from quorate.families.pacemaker.ordering import closure
 from quorate.families.pacemaker.placement import scheduler_of
 from quorate.families.pacemaker.subsystems import Subsystem
@@ -19,14 +21,12 @@ from quorate.families.pacemaker.waits import takeover_wait
 
 
 def certain_takeover(config: Config, takeover: Takeover, node: str) -> Takeover | None:
-    fencing, incident = fencing_of(config), Incident(takeover.kind, frozenset({node}))
+    fencing, change = fencing_of(config), MembershipChange(takeover.kind, frozenset({node}))
     is_late = fencing.by_watchdog(node) and fencing.why_watchdog_is_late
     is_fenced = fencing.can_fence(frozenset(config.names), node)
     if not is_fenced or is_late or fencing.why_unreliable(node) or not _can_spare_a_node(config):
         return None
-    return replace(
-        takeover, wait=takeover_wait(config, incident), losses=losses_of(config, incident)
-    )
+    return replace(takeover, wait=takeover_wait(config, change), losses=losses_of(config, change))
 
 
 @lru_cache(maxsize=4)
@@ -65,6 +65,9 @@ def storage_losses(config: Config) -> Iterator[Takeover]:
 
 def with_conditions(config: Config, takeover: Takeover) -> Takeover:
     conditions = [*takeover.conditions, *data_conditions(config, takeover.losses)]
+    kinds = map(fencing_of(config).kind, config.devices)
+    if config.corosync.objectives.takeover and config.stonith_enabled and Kind.BOARD in kinds:
+        conditions.append(BMC_HAS_POWER)
     if config.sbd and config.sbd.disks > 1 and config.sbd.msgwaits:
         conditions.append("no SBD disk has a longer msgwait than the files show")
     return replace(takeover, conditions=tuple(dict.fromkeys(conditions)))

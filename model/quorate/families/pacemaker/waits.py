@@ -1,11 +1,11 @@
 """How long Pacemaker waits for corosync and for fencing before it recovers resources (rules T)."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 
 from quorate.checker.waits import Part, Wait
 from quorate.errors import Place
-from quorate.families.corosync.waits import NO_TOKEN, Incident, membership_wait
+from quorate.families.corosync.waits import NO_TOKEN, MembershipChange, membership_wait
 from quorate.families.kit.timers import Timer
 from quorate.families.pacemaker.config import Config
 from quorate.families.pacemaker.fencing.config import FenceDevice
@@ -14,33 +14,27 @@ from quorate.families.pacemaker.fencing.settings import Kind
 from quorate.text import written
 
 _LONGEST_USUAL_TIMEOUT = 2 * 3_600_000
+_SCHEDULING = Wait((Part("Pacemaker plans the recovery", 0, 4, "T5"),))
 
 
-def takeover_wait(config: Config, incident: Incident) -> Wait:
-    membership = membership_wait(config.corosync, incident)
-    if config.unbounded_delay and (incident.lost or incident.is_planned):
+def takeover_wait(config: Config, change: MembershipChange) -> Wait:
+    membership = membership_wait(config.corosync, change)
+    if config.unbounded_delay and (change.lost or change.is_planned):
         return Wait(unknown=config.unbounded_delay)
     if not membership.parts:
         return membership
     if not config.has_corosync_conf:
         return NO_TOKEN
     if not config.stonith_enabled:
-        return membership
-    targets, tried = sorted(incident.lost), fencing_of(config).tried
-    waits = [_fencing_wait(config, incident, target) for target in targets]
+        return Wait.in_turn([membership, _SCHEDULING])
+    targets, tried = sorted(change.lost), fencing_of(config).tried
+    waits = [_fencing_wait(config, change, target) for target in targets]
     devices = [name for target in targets for name in tried[target]]
     is_parallel = config.concurrent_fencing and len({*devices}) == len(devices)
-    fencing = Wait.either(waits) if is_parallel else _in_turn(waits)
-    return _in_turn([membership, replace(fencing, shortest=max(wait.least for wait in waits))])
-
-
-def _in_turn(stages: Iterable[Wait]) -> Wait:
-    waits = [*stages]
-    return Wait(
-        tuple(part for wait in waits for part in wait.parts if part.most),
-        next((wait.unknown for wait in waits if wait.unknown), ""),
-        shortest=round(sum(wait.least for wait in waits), 6),
-    )
+    fencing = Wait.either(waits) if is_parallel else Wait.in_turn(waits)
+    parts = tuple(part for part in fencing.parts if part.most)
+    fencing = replace(fencing, parts=parts, shortest=max(wait.least for wait in waits))
+    return Wait.in_turn([membership, _SCHEDULING, fencing])
 
 
 def _option(config: Config, what: str, name: str, least: int, most: int) -> Part:
@@ -48,19 +42,19 @@ def _option(config: Config, what: str, name: str, least: int, most: int) -> Part
     return Part(what, least / 1000, most / 1000, "T1", setting, place)
 
 
-def _fencing_wait(config: Config, incident: Incident, target: str) -> Wait:
-    lacks_majority = 2 * len(incident.lost) >= len(config.nodes)
+def _fencing_wait(config: Config, change: MembershipChange, target: str) -> Wait:
+    lacks_majority = 2 * len(change.lost) >= len(config.nodes)
     delay = config.priority_fencing_delay if config.has_priorities and lacks_majority else 0
     what = f"the delay if {written(target)} has the highest priority"
     priority = Wait((_option(config, what, "priority-fencing-delay", 0, delay),))
-    waits = [*_successes(config, incident, target)]
+    waits = [*_successes(config, change, target)]
     unfenced = Wait(unknown=f"no remaining node can fence {written(target)}")
-    return _in_turn([priority, Wait.either(waits or [unfenced])])
+    return Wait.in_turn([priority, Wait.either(waits or [unfenced])])
 
 
-def _successes(config: Config, incident: Incident, target: str) -> Iterator[Wait]:
+def _successes(config: Config, change: MembershipChange, target: str) -> Iterator[Wait]:
     """Yield the wait for each level or device that may be the first to succeed (T2)."""
-    fencing, survivors = fencing_of(config), {*config.names} - incident.lost
+    fencing, survivors = fencing_of(config), {*config.names} - change.lost
     # The cached rules may belong to an equal configuration with other lines.
     usable = {
         device.name: device
@@ -70,7 +64,7 @@ def _successes(config: Config, incident: Incident, target: str) -> Iterator[Wait
     working = {name for name in usable if not fencing.obstacle(usable[name], target)}
     working |= {WATCHDOG} if fencing.by_watchdog(target) else set()
     certain = working
-    if config.corosync.sites and (incident.kind == "lose-site" or incident.divides):
+    if config.corosync.sites and (change.kind == "lose-site" or change.divides):
         certain = working - {n for n in usable if fencing.kind(usable[n]) is not Kind.DISK}
     waits = {name: _device_wait(config, device, target) for name, device in usable.items()}
     waits[WATCHDOG] = _watchdog_wait(config, target)
@@ -83,9 +77,9 @@ def _successes(config: Config, incident: Incident, target: str) -> Iterator[Wait
         levels = [(name,) for name in (*order, WATCHDOG)]
     failures: list[Wait] = []
     for level in levels:
-        attempt = _in_turn(waits[name] for name in level if name in waits)
+        attempt = Wait.in_turn(waits[name] for name in level if name in waits)
         if working.issuperset(level):
-            yield _in_turn([*failures, attempt])
+            yield Wait.in_turn([*failures, attempt])
         if certain.issuperset(level):
             return
         failures.append(replace(attempt, shortest=0))

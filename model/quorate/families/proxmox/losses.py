@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from quorate.checker.data_loss import DataAnswer, DataLoss
-from quorate.families.corosync.waits import Incident
+from quorate.families.corosync.waits import MembershipChange
 from quorate.families.kit.cluster import Nodes
 from quorate.families.proxmox.config import Config, Guest, Pool, Zone
 from quorate.families.proxmox.model import Rules
@@ -13,7 +13,7 @@ from quorate.text import enumerated, written
 
 
 def losses_of(
-    config: Config, incident: Incident, hosts: Mapping[str, Nodes]
+    config: Config, change: MembershipChange, hosts: Mapping[str, Nodes]
 ) -> dict[str, DataAnswer]:
     """Answer for the guests in `hosts`, which has the nodes that each may have run on."""
     rules, schedules = Rules.of(config), dict[str, set[str]]()
@@ -24,7 +24,7 @@ def losses_of(
         for setting in config.unmodelled
         for guest in setting.guests
     }
-    shared, losses = dict(_on_shared_storage(rules, incident)), dict.fromkeys(hosts, DataAnswer())
+    shared, losses = dict(_on_shared_storage(rules, change)), dict.fromkeys(hosts, DataAnswer())
     exposed = {*shared, *(storage.name for storage in config.storages if not storage.shared)}
     for name, nodes in hosts.items():
         guest = config.guest[name]
@@ -33,20 +33,20 @@ def losses_of(
         ):
             continue
         answers = [shared[storage] for storage in guest.storages if storage in shared]
-        has_left = migrates(config, incident) and name in rules.started
-        if not (has_left or nodes.isdisjoint(incident.lost)):
-            answers += _on_lost_node(rules, guest, incident.lost, schedules.get(name, set()))
+        has_left = migrates(config, change) and name in rules.started
+        if not (has_left or nodes.isdisjoint(change.lost)):
+            answers += _on_lost_node(rules, guest, change.lost, schedules.get(name, set()))
         losses[name] = doubts.get(name) or DataAnswer.worst(answers)
     return losses
 
 
-def _on_shared_storage(rules: Rules, incident: Incident) -> Iterator[tuple[str, DataAnswer]]:
+def _on_shared_storage(rules: Rules, change: MembershipChange) -> Iterator[tuple[str, DataAnswer]]:
     for storage in rules.config.storages:
         name = written(storage.name)
-        if storage.pool and _loses_every_copy(rules, storage.pool, incident.lost):
+        if storage.pool and _loses_every_copy(rules, storage.pool, change.lost):
             why = f"Ceph may keep every copy of some data in {name} on the lost nodes"
             yield storage.name, DataAnswer(DataLoss.ALL, why)
-        elif storage.shared and not storage.pool and incident.kind == "lose-site":
+        elif storage.shared and not storage.pool and change.kind == "lose-site":
             why = f"the files do not show which site has the storage {name}"
             yield storage.name, DataAnswer(DataLoss.UNKNOWN, why)
 

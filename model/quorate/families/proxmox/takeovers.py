@@ -5,7 +5,7 @@ from dataclasses import replace
 from functools import lru_cache
 
 from quorate.checker.takeovers import Takeover
-from quorate.families.corosync.waits import Incident
+from quorate.families.corosync.waits import MembershipChange
 from quorate.families.kit.cluster import Nodes
 from quorate.families.kit.takeovers import storage_loss
 from quorate.families.proxmox.config import Config
@@ -25,18 +25,16 @@ def possible_hosts(rules: Rules) -> Mapping[str, Nodes]:
 
 
 def certain_takeover(config: Config, takeover: Takeover, node: str) -> Takeover | None:
-    rules, incident = Rules.of(config), Incident(takeover.kind, frozenset({node}))
+    rules, change = Rules.of(config), MembershipChange(takeover.kind, frozenset({node}))
     if config.unmodelled or config.disarmed or config.maintenance:
         return None
     if not all(_recovers(config, needs, node) for needs in _distinct_needs(rules)):
         return None
     hosts = possible_hosts(rules)
     recovers_guest = any(node in nodes for nodes in hosts.values())
-    wait = takeover_wait(config, incident, recovers_guest=recovers_guest)
+    wait = takeover_wait(config, change, recovers_guest=recovers_guest)
     hosts = {guest.id: hosts.get(guest.id, frozenset({guest.node})) for guest in config.guests}
-    return replace(
-        takeover, wait=wait, losses=losses_of(config, incident, hosts) or takeover.losses
-    )
+    return replace(takeover, wait=wait, losses=losses_of(config, change, hosts) or takeover.losses)
 
 
 @lru_cache(maxsize=4)

@@ -1,7 +1,7 @@
 """How long the HA manager waits before it recovers the guests of a lost node (rules T)."""
 
 from quorate.checker.waits import Part, Wait
-from quorate.families.corosync.waits import NO_TOKEN, Incident
+from quorate.families.corosync.waits import NO_TOKEN, MembershipChange
 from quorate.families.kit.takeovers import NO_TIMERS
 from quorate.families.proxmox.config import Config
 from quorate.families.proxmox.timers import TIMERS
@@ -18,17 +18,17 @@ _AFTER_SHUTDOWN = (
 )
 
 
-def migrates(config: Config, incident: Incident) -> bool:
+def migrates(config: Config, change: MembershipChange) -> bool:
     """Whether the guests leave their node before it goes down (M1)."""
-    return incident.kind == "shutdown" and config.shutdown_policy == "migrate"
+    return change.kind == "shutdown" and config.shutdown_policy == "migrate"
 
 
-def takeover_wait(config: Config, incident: Incident, *, recovers_guest: bool) -> Wait:
-    if not incident.kind:
+def takeover_wait(config: Config, change: MembershipChange, *, recovers_guest: bool) -> Wait:
+    if not change.kind:
         return NO_TIMERS
-    if not incident.lost or migrates(config, incident):
+    if not change.lost or migrates(config, change):
         return Wait()
-    if incident.kind == "shutdown":
+    if change.kind == "shutdown":
         return Wait(_AFTER_SHUTDOWN if recovers_guest else ())
     if not config.cluster.token_ms:
         return NO_TOKEN

@@ -35,6 +35,8 @@ from quorate.report.faults import LOSES_PATH, single_faults
 from quorate.text import LISTED, abridged, enumerated, written
 
 _MACHINE_KINDS = {ResourceKind.VIRTUAL_MACHINE, ResourceKind.VIRTUAL_MACHINE_CONFIGURATION}
+_SHORT_SESSION = "the replicas' SESSION_TIMEOUT, 10 s by default, is within the takeover objective"
+"""Commits pause for that long after a synchronous secondary is lost, and no export shows it."""
 _COMPONENTS = {
     "crash": Failing.NODE,
     "lose-site": Failing.SITE,
@@ -209,6 +211,10 @@ class Takeovers:
             wait = Wait.either(
                 [wait, *(self._waits.of_clients(r.first) for r in self._roles.values())]
             )
+        if self._config.objectives.takeover and any(
+            roles.first.synchronous_hosts[1:] for roles in self._roles.values()
+        ):
+            conditions.append(_SHORT_SESSION)
         conditions += (*self._waits.conditions(wait), *(d.condition for d in self._loaded.doubts))
         return replace(
             takeover,

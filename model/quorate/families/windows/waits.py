@@ -49,8 +49,8 @@ class Waits:
             return Wait()
         common = [] if regroup.is_orderly else [*self._regrouping(regroup)]
         if not self._cluster.groups:
-            return _in_turn(common)
-        return Wait.either(_in_turn([*common, *self._of_role(role, regroup)]) for role in moved)
+            return Wait.in_turn(common)
+        return Wait.either(Wait.in_turn([*common, *self._of_role(role, regroup)]) for role in moved)
 
     def of_clients(self, role: Group) -> Wait:
         """Return what only the clients wait after an operator has moved the role."""
@@ -171,11 +171,3 @@ def _stage(what: str, least: float, most: float, rule: str, timer: Setting) -> W
     if unknown:
         least = most = 0
     return Wait((Part(what, least, most, rule, timer.key, timer.place),), unknown)
-
-
-def _in_turn(stages: Collection[Wait]) -> Wait:
-    return Wait(
-        tuple(part for stage in stages for part in stage.parts),
-        next((stage.unknown for stage in stages if stage.unknown), ""),
-        tuple(part for stage in stages for part in stage.clients),
-    )

@@ -19,7 +19,7 @@ from quorate.families.corosync.explanation import (
     vote_counts,
 )
 from quorate.families.corosync.model import MOST_STATES, Simulation, TooManyStates, standings
-from quorate.families.corosync.waits import incident_of, membership_wait
+from quorate.families.corosync.waits import membership_change, membership_wait
 from quorate.families.corosync.what_if.course import QuorumCourse
 from quorate.families.corosync.what_if.partial import (
     View,
@@ -124,8 +124,8 @@ def _answer(
     outcomes: dict[object, WhatIfOutcome] = {}
     for course in courses:
         outcome = _outcome(cluster, course, texts, titles)
-        if incident := incident_of(cluster, texts, kinds, last, outcome.running):
-            outcome = replace(outcome, wait=membership_wait(cluster, incident), losses=NO_DATA)
+        if change := membership_change(cluster, texts, kinds, last, outcome.running):
+            outcome = replace(outcome, wait=membership_wait(cluster, change), losses=NO_DATA)
         outcomes.setdefault((repr(outcome.running), outcome.summary, course.violations), outcome)
     return WhatIf(
         loaded,

@@ -36,7 +36,7 @@ from quorate.families.kit.promises import Faults
 from quorate.families.kit.runs import Look, Style
 from quorate.families.kit.scenario import SpecProblem
 from quorate.families.kit.settings import NOT_VALIDATED
-from quorate.families.kit.simulation import Estimate
+from quorate.families.kit.simulation import WaitAndLoss
 from quorate.families.kit.spec_family import ClusterScenario, Shown, SpecFamily
 from quorate.families.kit.steps import read_steps
 from quorate.families.kit.stored import optional
@@ -269,7 +269,7 @@ class DatabaseFamily(SpecFamily[_D]):
             return takeovers
         return with_placements(self, loaded, takeovers, required_only=required_only)
 
-    def _estimate(self, loaded: Loaded[_D], incident: Incident) -> Estimate:
+    def _estimate(self, loaded: Loaded[_D], incident: Incident) -> WaitAndLoss:
         """Add the doubts about `no-lost-write` if the fault hits a node that accepted writes."""
         wait, answer = super()._estimate(loaded, incident)
         hit = incident.served - (incident.serving - incident.step.nodes)

@@ -8,7 +8,7 @@ from itertools import product
 from quorate.checker.family import Loaded
 from quorate.checker.waits import Wait
 from quorate.families.corosync.explanation import as_json, listed, side_of, vote_counts
-from quorate.families.corosync.waits import Incident, incident_of
+from quorate.families.corosync.waits import MembershipChange, membership_change
 from quorate.families.corosync.what_if.answer import assumptions_of
 from quorate.families.corosync.what_if.partial import (
     faults_in_words,
@@ -90,9 +90,9 @@ def _answer(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
     for course in courses:
         outcome = _outcome(config, course, texts, titles, kinds)
         situation = course.stages[-1].situation
-        if incident := incident_of(config.corosync, texts, kinds, situation, outcome.running):
-            outcome = _with_takeover(config, incident, outcome)
-            conditions += data_conditions(config, outcome.losses) if incident.lost else ()
+        if change := membership_change(config.corosync, texts, kinds, situation, outcome.running):
+            outcome = _with_takeover(config, change, outcome)
+            conditions += data_conditions(config, outcome.losses) if change.lost else ()
         outcomes.setdefault(repr((outcome.summary, outcome.services, outcome.violations)), outcome)
     causes = [*dict.fromkeys(cause for course in courses for cause in course.causes)]
     assumptions = [*_assumptions(config, kinds, causes)]
@@ -122,14 +122,16 @@ def _courses(config: Config, texts: Sequence[str]) -> tuple[list[Course], set[st
     return courses, kinds, [DEVICES_RESPOND] if is_remote else []
 
 
-def _with_takeover(config: Config, incident: Incident, outcome: WhatIfOutcome) -> WhatIfOutcome:
+def _with_takeover(
+    config: Config, change: MembershipChange, outcome: WhatIfOutcome
+) -> WhatIfOutcome:
     services = outcome.services
-    if incident.kind in {"lose-site", "split", "lose-link"}:
+    if change.kind in {"lose-site", "split", "lose-link"}:
         standbys = standbys_among(config, [config.resource[service.name] for service in services])
         services = [replace(s, must_recover=s.name not in standbys) for s in services]
     is_stuck = outcome.outages and not any(service.nodes for service in services)
-    wait = Wait() if is_stuck else takeover_wait(config, incident)
-    losses = losses_of(config, incident) if incident.kind and not outcome.violations else {}
+    wait = Wait() if is_stuck else takeover_wait(config, change)
+    losses = losses_of(config, change) if change.kind and not outcome.violations else {}
     return replace(outcome, services=services, wait=wait, losses=losses)
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from quorate.checker.family import Loaded
 from quorate.families.corosync.explanation import as_json, listed, quorate_rings, vote_counts
-from quorate.families.corosync.waits import incident_of
+from quorate.families.corosync.waits import membership_change
 from quorate.families.corosync.what_if.answer import quorum_in_words
 from quorate.families.corosync.what_if.partial import (
     faults_in_words,
@@ -115,22 +115,24 @@ def _from_healthy(loaded: Loaded[Config], texts: Sequence[str]) -> WhatIf:
 def _with_takeover(
     config: Config, course: Course, texts: Sequence[str], outcome: WhatIfOutcome
 ) -> WhatIfOutcome:
-    incident = incident_of(config.cluster, texts, course.kinds, course.situation, outcome.running)
-    if incident is None:
+    change = membership_change(
+        config.cluster, texts, course.kinds, course.situation, outcome.running
+    )
+    if change is None:
         return outcome
     simulator, rules = _simulator(config), Rules.of(config)
     hosts = {guest.id: frozenset({guest.node}) for guest in config.guests}
     for guest in rules.started:
         hosts[guest] = frozenset(s.node for s in simulator.statuses(course.stages[0], guest))
-    if incident.from_any_start:
+    if change.from_any_start:
         hosts |= {guest: nodes | hosts[guest] for guest, nodes in possible_hosts(rules).items()}
     recovers_guest = any(
-        service.runs is not False and hosts[service.name] & incident.lost
+        service.runs is not False and hosts[service.name] & change.lost
         for service in outcome.services
     )
-    wait = takeover_wait(config, incident, recovers_guest=recovers_guest)
+    wait = takeover_wait(config, change, recovers_guest=recovers_guest)
     return replace(
-        outcome, wait=wait, losses=losses_of(config, incident, hosts) if incident.kind else {}
+        outcome, wait=wait, losses=losses_of(config, change, hosts) if change.kind else {}
     )
 
 
