@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 import z3
 
-from quorate.checker.advice import find_advice
+from quorate.analysis.fixes import find_advice
 from quorate.checker.claim import Expectation, SideCondition
 from quorate.checker.family import Edit, Loaded
 from quorate.checker.parallel.run import Limits

@@ -1,11 +1,10 @@
 """Looks for the changes that repair a cluster."""
 
 from quorate.analysis.check import Show, ignore
+from quorate.analysis.fixes import find_advice
 from quorate.analysis.inputs import read_one
 from quorate.analysis.loading import AnyPath
-from quorate.checker.advice import Advice, find_advice
-from quorate.checker.objective_advice import with_objectives
-from quorate.checker.objectives import Estimate
+from quorate.checker.advice import Advice
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress
 
@@ -22,6 +21,4 @@ def advise(
     `others` are additional files for the same cluster. Raises `InputError` for invalid input.
     """
     loaded = read_one([path, *others], supplement)
-    limits, counter = limits or Limits(), Progress(progress)
-    advice = find_advice(loaded, limits, progress=counter)
-    return with_objectives(advice, Estimate(loaded), limits, counter)
+    return find_advice(loaded, limits or Limits(), progress=Progress(progress))

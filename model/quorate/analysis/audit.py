@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, TypeAlias
 from urllib.parse import quote
 
-from quorate.analysis.check import Show, ignore, placed, with_fix
+from quorate.analysis.check import Show, ignore, with_fix
 from quorate.analysis.found import Found
 from quorate.analysis.loading import PROJECT_FILE, AnyPath
 from quorate.analysis.survey import Survey
@@ -49,7 +49,7 @@ from quorate.report.html.audit import (
     page_of,
 )
 from quorate.report.html.pages import today
-from quorate.report.reports import Checked
+from quorate.report.reports import Checked, placed
 from quorate.system import Unknown
 from quorate.version import __version__
 

@@ -10,22 +10,23 @@ from quorate.analysis.inputs import Inputs, read_inputs
 from quorate.analysis.loading import AnyPath, optional_path
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.comparison import Differences
+from quorate.checker.failures import Failed, attempted
 from quorate.checker.family import Loaded
 from quorate.checker.model import Subject
-from quorate.checker.objectives import Estimate
 from quorate.checker.parallel.run import InProcessLimits, Limits
 from quorate.checker.query import QueryKind
-from quorate.checker.results import Mark, Result, Run
+from quorate.checker.results import Mark, Run
 from quorate.checker.selection import Progress, Selection, VariantSelection, solve, solve_together
+from quorate.checker.shared_causes import shared_causes
 from quorate.checker.spec_classes import load_class
 from quorate.checker.specs.files import Settings, Sizes
 from quorate.checker.specs.guards import unneeded_guards
-from quorate.errors import InputError, Place
+from quorate.errors import InputError
 from quorate.report.files.diagram import DiagramFile, diagram_file
 from quorate.report.files.labels import Called, always, labels
 from quorate.report.files.output import ArtifactWriter
 from quorate.report.files.renderer import renderer
-from quorate.report.reports import Checked, CheckReport, Diagram
+from quorate.report.reports import Checked, CheckReport, Diagram, placed
 from quorate.report.text.specs import are_of_specs
 from quorate.spec.language import Spec
 from quorate.text import shell_word
@@ -196,15 +197,19 @@ def with_fix(checked: Checked, limits: Limits | None = None, progress: Show = ig
     fails = any(result.is_claim and result.as_expected is False for result in results)
     if loaded.is_baseline or loaded.family is CLAIM_FILES or are_of_specs(results):
         return checked
-    if not (fails or (checked.estimate and checked.estimate.marked(Mark.FAIL))):
-        return checked
-    from quorate.checker.advice import first_fix  # noqa: PLC0415 - a pass needs no advice
-    from quorate.checker.objective_advice import with_objectives  # noqa: PLC0415
+    limits = limits or Limits()
+    if fails or (checked.estimate and checked.estimate.marked(Mark.FAIL)):
+        from quorate.analysis.fixes import first_fix  # noqa: PLC0415 - a pass needs no advice
 
-    limits, counter = limits or Limits(), Progress(progress)
-    advice = first_fix(loaded, results, limits, counter)
-    advice = with_objectives(advice, checked.estimate or Estimate(loaded), limits, counter)
-    return replace(checked, advice=advice)
+        checked = replace(checked, advice=first_fix(loaded, results, limits, Progress(progress)))
+    return with_causes(checked, limits) if fails or checked.complete else checked
+
+
+def with_causes(checked: Checked, limits: Limits) -> Checked:
+    """Add the causes that findings share. After an error, the findings merely stay apart."""
+    repairs = checked.advice.repairs if checked.advice else ()
+    causes = attempted(shared_causes, checked.loaded, checked.results, repairs[:1], limits)
+    return checked if isinstance(causes, Failed) or not causes else replace(checked, causes=causes)
 
 
 def check_loaded(  # noqa: PLR0917 - what, how far, where to
@@ -248,15 +253,6 @@ def check_loaded(  # noqa: PLR0917 - what, how far, where to
     ]
     drawn, written = writer.write(placed(loaded, results), called, everything=complete)
     return Checked(selection.noted(loaded, results), drawn, differences, complete, written)
-
-
-def placed(loaded: Loaded[Any], results: Sequence[Result]) -> list[Result]:
-    """Attach each property's source location to its result."""
-    places = loaded.family.places(loaded.config, [result.claim for result in results])
-    return [
-        replace(result, place=(place or Place(loaded.source)).relative())
-        for result, place in zip(results, places, strict=True)
-    ]
 
 
 def file_labels(every: Sequence[Loaded[Any]]) -> list[Called]:

@@ -7,14 +7,14 @@ from pathlib import Path
 from time import monotonic
 from typing import Any
 
-from quorate.analysis.check import Show, check_loaded, file_labels, ignore
+from quorate.analysis.check import Show, check_loaded, file_labels, ignore, with_causes
+from quorate.analysis.fixes import find_advice
 from quorate.analysis.inputs import read_inputs
 from quorate.analysis.loading import AnyPath, optional_path
-from quorate.checker.advice import find_advice, without_search
+from quorate.checker.advice import without_search
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.failures import Failed, Parts, attempted
 from quorate.checker.family import Loaded
-from quorate.checker.objective_advice import with_objectives
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection
 from quorate.checker.specs.files import Settings, Sizes, SpecScenario
@@ -123,11 +123,10 @@ def _of_cluster(
     checked: Checked, parts: Parts, render: Render, limits: Limits, progress: Progress
 ) -> ReviewBuilder:
     loaded = checked.loaded
-    with progress.doing("searching for fixes"):
-        search = partial(find_advice, loaded, limits, checked.results, monotonic() + SEARCH_SECONDS)
-        advice = parts.made("what to change", search, without_search(loaded, checked.results))
-        if checked.estimate:
-            advice = with_objectives(advice, checked.estimate, limits, progress)
+    until = monotonic() + SEARCH_SECONDS
+    search = partial(find_advice, loaded, limits, checked.results, until, progress)
+    advice = parts.made("what to change", search, without_search(loaded, checked.results))
+    checked = with_causes(replace(checked, advice=advice) if advice.failing else checked, limits)
     kind = loaded.family.review_builder if isinstance(loaded.family, Reviewer) else ReviewBuilder
     return kind(checked, advice, render, limits.seconds, parts, limits.processes)
 

@@ -8,7 +8,6 @@ from math import inf
 from typing import Any
 
 from quorate.analysis.availability import estimated
-from quorate.analysis.check import placed
 from quorate.checker.comparison import Comparison, by_title, changed_lines
 from quorate.checker.family import Loaded
 from quorate.checker.fault_scope import SingleFault
@@ -22,7 +21,7 @@ from quorate.errors import InputError, QuorateError
 from quorate.report.designs import Design
 from quorate.report.faults import Faults, answers_to, double_crashes, single_faults
 from quorate.report.impact import Impact
-from quorate.report.reports import Checked
+from quorate.report.reports import Checked, placed
 from quorate.report.text.availability import Availability
 from quorate.report.text.what_if import Simulator, WhatIf
 
@@ -40,9 +39,15 @@ class Revision:
     loaded: Loaded[Any]
     limits: Limits
     progress: Progress
+    known: Sequence[Result] | None = None
+    """The results, if a search for fixes already has them."""
+    spared_nodes: frozenset[str] = frozenset()
+    """The nodes whose own faults are not simulated."""
 
     @cached_property
     def checked(self) -> Checked:
+        if self.known is not None:
+            return Checked(self.loaded, self.known)
         return self._check(Selection.of(self.loaded))
 
     @cached_property
@@ -93,7 +98,11 @@ class Revision:
     @cached_property
     def impacts(self) -> dict[str, Impact]:
         """The impact of each fault of a node, site, link or witness, by its `what-if` step."""
-        every = single_faults(self.layout)
+        every = (
+            fault
+            for fault in single_faults(self.layout)
+            if fault.kind != "node" or fault.part not in self.spared_nodes
+        )
         faults = {f.step: f.alone for f in every if f.kind == "link" or not f.is_partial}
         return self._tried([*faults.values()], "every single fault")
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from quorate.analysis.check import Show, file_labels, ignore, placed
+from quorate.analysis.check import Show, file_labels, ignore
 from quorate.analysis.loading import AnyPath, optional_path
 from quorate.checker.claim_files import CLAIM_FILES
 from quorate.checker.files import require_input
@@ -17,7 +17,7 @@ from quorate.report.files.certificates import write_certificates
 from quorate.report.files.gallery import refuse_others_page, write_gallery
 from quorate.report.files.output import as_far_as_possible
 from quorate.report.files.writing import refuse_unwritable, refuse_unwritable_file, write
-from quorate.report.reports import VerifyReport, Written
+from quorate.report.reports import VerifyReport, Written, placed
 from quorate.report.text.results import row
 from quorate.report.text.table import plain_table
 

@@ -5,22 +5,21 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from math import inf
-from typing import Any, Protocol, TypeAlias, runtime_checkable
+from typing import Any, NamedTuple, Protocol, TypeAlias, runtime_checkable
 
 from quorate.checker.budget import NO_TIME, Budget
 from quorate.checker.claim import Claim, Expectation
 from quorate.checker.comparison import Comparison, by_title, changed_lines
-from quorate.checker.failures import Failed, attempted
+from quorate.checker.failures import attempted
 from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Loaded
 from quorate.checker.parallel.run import Limits
-from quorate.checker.qualifiers import Qualifier, qualifiers, why_unproved
+from quorate.checker.qualifiers import Qualifier, qualifiers
 from quorate.checker.query import QueryKind
 from quorate.checker.results import Outcome, Result
 from quorate.checker.selection import Progress, Selection, SharedAnswers, solve
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED, Place
 from quorate.system import Trace
 from quorate.text import escaped
-from quorate.workers.pool import keeping_workers
 
 _Decide: TypeAlias = Callable[[Selection], Sequence[Result]]
 
@@ -31,11 +30,7 @@ repairs a claim."""
 MANY = 10
 """If several changes are equally small, this many are enough to choose from."""
 
-_LEAST_QUERIES, _MOST_CHECKS = 100, 4
-"""The search for a first fix may ask this many queries, or as many as this many checks would."""
-
 ALL_TRIED = "quorate tried every change that it knows, alone and in pairs"
-NOT_REQUIRED = "quorate searches for fixes only for the properties that a full check requires."
 NO_EDITS = "quorate has no fixes to try for this configuration."
 
 _NOT_A_FILE = ("quorate's summary of the configuration (not your file)", "after this change")
@@ -74,17 +69,20 @@ class Repair:
     """The family's edits behind the `decisions`. An `Adviser` has none."""
     needs: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
     """For some titles, a part of the `decisions` that is proved to repair that claim by itself.
-    Only `first_fix` looks for such parts."""
+    Only the first repair is divided into parts."""
     estimate: str = ""
     """The longest wait and the worst data answer afterwards, if the repair is for an objective."""
+    parts: Mapping[tuple[str, ...], Any] = field(default_factory=dict, compare=False)
+    """The configuration after each part in `needs` that is verified to do no harm by itself."""
 
     def decisions_for(self, title: str) -> tuple[str, ...]:
         """The decisions that repair the claim with this title; none if it still fails."""
         if title not in self.repaired:
             return ()
-        needed = {text for own in self.repaired for text in self.needs.get(own, self.decisions)}
+        if (part := self.needs.get(title, self.decisions)) in self.parts:
+            return part
         # A decision that no failing claim needs keeps the other decisions from doing harm.
-        part = self.needs.get(title, self.decisions)
+        needed = {text for own in self.repaired for text in self.needs.get(own, self.decisions)}
         return tuple(text for text in self.decisions if text in part or text not in needed)
 
     @property
@@ -177,14 +175,27 @@ class Advice:
         }
 
 
+@dataclass(frozen=True)
+class Request:
+    """A search for fixes, which ends at `until` on the monotonic clock.
+
+    `known` are the results so far. `is_worse` takes a changed configuration and the results before
+    and after the change, and tells whether `compare` would reject the change.
+    """
+
+    loaded: Loaded[Any]
+    limits: Limits
+    known: Sequence[Result] | None
+    until: float
+    progress: Progress
+    is_worse: Callable[[Any, Sequence[Result], Sequence[Result]], bool]
+
+
 @runtime_checkable
 class Adviser(Protocol):
     """A family with too many edits to try them all, which has a search of its own."""
 
-    def advise(
-        self, loaded: Loaded[Any], limits: Limits, known: Sequence[Result] | None, until: float
-    ) -> Advice:
-        """Search for fixes, with the same arguments and result as `find_advice`."""
+    def advise(self, request: Request) -> Advice: ...
 
 
 @runtime_checkable
@@ -201,86 +212,18 @@ def for_search(limits: Limits) -> Limits:
     return replace(limits, hints=None, render=False, borrowing=kinds)
 
 
-def first_fix(
-    loaded: Loaded[Any], results: Sequence[Result], limits: Limits, progress: Progress
-) -> Advice:
-    """Find the repair that `find_advice` lists first, unless it promises less, with limited work.
-
-    `results` may be those of only some claims. The repair is verified against all of them.
-    """
-    unsearched = without_search(loaded, results)
-    queries = Selection(loaded.family, loaded.config, plain=True).queries()
-    required = {q.claim.title for q in queries if q.claim.expectation is not Expectation.OPEN}
-    if required.isdisjoint(unsearched.failing):
-        return replace(unsearched, tried=NOT_REQUIRED, not_finished=())
-    work = limits.first_fix_within or max(_LEAST_QUERIES, _MOST_CHECKS * len(queries))
-    limits = replace(limits, first_fix_within=work)
-    advice = attempted(find_advice, loaded, limits, results, inf, progress)
-    if isinstance(advice, Failed):
-        return replace(unsearched, tried=f"The search failed: {advice.why}.")
-    if on_request := {*unsearched.failing} - {*advice.failing}:
-        tried = f"{advice.tried} {NOT_REQUIRED}" if advice.not_helped else NOT_REQUIRED
-        return replace(advice, failing=tuple(sorted({*advice.failing, *on_request})), tried=tried)
-    return advice
-
-
-def find_advice(
-    loaded: Loaded[Any],
-    limits: Limits,
-    known: Sequence[Result] | None = None,
-    until: float = inf,
-    progress: Progress | None = None,
-) -> Advice:
-    """Tries the family's edits, first alone, then for one failure after another, then in pairs.
-    `known` are the results of the claims that were decided already. The search ends at `until`,
-    on the monotonic clock."""
-    # No edit settles a doubt about the input, so the search compares the models without doubts.
-    is_doubted = why_unproved(map(Qualifier.of, loaded.doubts)) is not None
-    known = None if is_doubted or known is None else [replace(r, doubts=()) for r in known]
-    with keeping_workers():
-        advice = _search(loaded, limits, known, until, progress or Progress())
-    return _without_doubted_proofs(advice) if is_doubted else advice
-
-
-def _without_doubted_proofs(advice: Advice) -> Advice:
-    """The advice without the proofs that notes prevent, both before and after each repair."""
-    loaded = advice.loaded
-    reasons = {
-        claim.title: reason
-        for claim in Selection.of(loaded).claims()
-        if claim.expectation is Expectation.HOLDS
-        and (reason := why_unproved(q for q in loaded.qualifiers(claim) if q.note))
-    }
-    repairs = tuple(
-        replace(
-            repair,
-            unsettled=tuple(dict.fromkeys((*repair.unsettled, *reasons))),
-            verdicts={
-                title: (before, "UNKNOWN" if after and title in reasons else after)
-                for title, (before, after) in repair.verdicts.items()
-            },
-        )
-        for repair in advice.repairs
+def search(request: Request) -> Advice:
+    """Try the family's edits, first alone, then for one failure after another, then in pairs."""
+    loaded, limits, known, progress = (
+        request.loaded,
+        request.limits,
+        request.known,
+        request.progress,
     )
-    undecided = dict(advice.undecided)
-    for title, reason in reasons.items():
-        if title not in advice.failing:
-            undecided[reason] = [*dict.fromkeys((*undecided.get(reason, ()), title))]
-    return replace(advice, repairs=repairs, undecided=undecided)
-
-
-def _search(
-    loaded: Loaded[Any],
-    limits: Limits,
-    known: Sequence[Result] | None,
-    until: float,
-    progress: Progress,
-) -> Advice:
     family = loaded.family
     if isinstance(family, Adviser):
-        with progress.doing("searching for fixes"):
-            return family.advise(loaded, for_search(limits), known, until)
-    budget, shared = Budget(limits.first_fix_within or inf, until), SharedAnswers(family)
+        return family.advise(replace(request, limits=for_search(limits)))
+    budget, shared = Budget(limits.first_fix_within or inf, request.until), SharedAnswers(family)
     for result in known or ():
         shared.add(result)
     everything = Selection(family, loaded.config)
@@ -296,15 +239,27 @@ def _search(
         budget.charge(result for result in results if result.query in new)
         return results
 
+    def is_worse(config: Any) -> bool:
+        return request.is_worse(config, known, decide(Selection(family, config)))
+
+    trials = _Trials(loaded, known, decide, is_worse, budget)
     if not advice.failing:
         # A precaution would distract from a defect, which may also make its commands fail.
-        forgotten = None if loaded.defects else _precaution(loaded, known, decide, budget)
+        forgotten = None if loaded.defects or limits.first_fix_within else _precaution(trials)
         return replace(advice, tried=f"{ALL_TRIED}.", not_finished=(), forgotten=forgotten)
-    if not limits.first_fix_within:
-        return _with_repairs(advice, known, decide, budget, MANY)
-    advice = _with_repairs(advice, known, decide, budget, 1)
-    repairs = (_with_needs(loaded, repair, by_title(known), decide) for repair in advice.repairs)
-    return replace(advice, repairs=tuple(repairs))
+    advice = _with_repairs(advice, trials, 1 if limits.first_fix_within else MANY)
+    first = (_with_parts(repair, trials) for repair in advice.repairs[:1])
+    return replace(advice, repairs=(*first, *advice.repairs[1:]))
+
+
+class _Trials(NamedTuple):
+    """A cluster with its `results`, and the means to try changes of it."""
+
+    loaded: Loaded[Any]
+    results: Sequence[Result]
+    decide: _Decide
+    is_worse: Callable[[Any], bool]
+    budget: Budget
 
 
 def _is_complete(selection: Selection, results: Sequence[Result]) -> bool:
@@ -315,13 +270,11 @@ def _is_complete(selection: Selection, results: Sequence[Result]) -> bool:
     return asked | unmodelled == {result.query for result in results}
 
 
-def _with_repairs(
-    advice: Advice, results: Sequence[Result], decide: _Decide, budget: Budget, most: int
-) -> Advice:
+def _with_repairs(advice: Advice, trials: _Trials, most: int) -> Advice:
     """The advice with up to `most` of the smallest repairs, or else with a partial one."""
-    loaded, family = advice.loaded, advice.loaded.family
-    repairs, is_decided = list[Repair](), True
-    in_turn = cache(partial(_one_by_one, loaded, results, decide, budget))
+    loaded, results, decide, is_worse, budget = trials
+    family, repairs, is_decided = loaded.family, list[Repair](), True
+    in_turn = cache(partial(_one_by_one, trials))
     is_several = len(advice.failing) > 1
     for edits in _edited(loaded):
         if len(edits) > 1 and is_several and not repairs:
@@ -337,7 +290,7 @@ def _with_repairs(
         after = decide(Selection(family, edits[-1].config))
         comparison = Comparison(by_title(results), by_title(after))
         is_decided &= not any(result.outcome is Outcome.UNDECIDED for result in after)
-        if is_repaired(comparison, after):
+        if is_repaired(comparison, after) and not is_worse(edits[-1].config):
             repair = repair_of(loaded, edits, comparison, advice.failing)
             if all((repair.config, repair.diff) != (r.config, r.diff) for r in repairs):
                 repairs.append(repair)
@@ -350,19 +303,23 @@ def _with_repairs(
     return replace(advice, tried=tried, not_finished=())
 
 
-def _with_needs(
-    loaded: Loaded[Any], repair: Repair, before: Mapping[str, Result], decide: _Decide
-) -> Repair:
-    """Find out which claims are repaired by one decision alone, or by the first few."""
+def _with_parts(repair: Repair, trials: _Trials) -> Repair:
+    """Find out which claims are safely repaired by one decision alone, or by the first few."""
     if len(repair.decisions) == 1 or len(repair.repaired) == 1:
         return repair
-    family, needs = loaded.family, dict[str, tuple[str, ...]]()
-    alone = [(edit,) for edit in family.edits(loaded.config) if edit.decision in repair.decisions]
+    family, config, before = trials.loaded.family, trials.loaded.config, by_title(trials.results)
+    needs, parts = dict[str, tuple[str, ...]](), {}
+    alone = [(edit,) for edit in family.edits(config) if edit.decision in repair.decisions]
     for edits in (*alone, *(repair.edits[:count] for count in range(2, len(repair.edits)))):
         failing = {title: before[title] for title in repair.repaired - needs.keys()}
-        for title in _repaired_by(family, edits[-1], failing, decide):
-            needs[title] = tuple(edit.decision for edit in edits)
-    return replace(repair, needs=needs)
+        titles = _repaired_by(family, edits[-1], failing, trials.decide)
+        if titles and not (
+            breaks_timer(trials.loaded, edits[-1]) or trials.is_worse(edits[-1].config)
+        ):
+            decisions = tuple(edit.decision for edit in edits)
+            needs |= dict.fromkeys(titles, decisions)
+            parts[decisions] = edits[-1].config
+    return replace(repair, needs=needs, parts=parts)
 
 
 def _repaired_by(
@@ -378,9 +335,8 @@ def _repaired_by(
     return [title for title in names if title in after and after[title].as_expected]
 
 
-def _precaution(
-    loaded: Loaded[Any], results: Sequence[Result], decide: _Decide, budget: Budget
-) -> Repair | None:
+def _precaution(trials: _Trials) -> Repair | None:
+    loaded, results, decide, is_worse, budget = trials
     before = by_title(results)
     for edit, reason in loaded.family.precautions(loaded.config):
         if budget.is_spent:
@@ -402,7 +358,8 @@ def _precaution(
                 warnings -= _warnings(
                     by_title(decide(Selection(loaded.family, loaded.config, names)))
                 )
-        if warnings < _warnings(before) and is_repaired(comparison, after):
+        helps = warnings < _warnings(before) and is_repaired(comparison, after)
+        if helps and not is_worse(edit.config):
             return replace(repair_of(loaded, [edit], comparison, ()), reason=reason)
     return None
 
@@ -411,11 +368,10 @@ def _warnings(results: Mapping[str, Result]) -> set[str]:
     return {title for title, result in results.items() if result.outcome is Outcome.OPEN}
 
 
-def _one_by_one(
-    loaded: Loaded[Any], results: Sequence[Result], decide: _Decide, budget: Budget
-) -> list[Repair]:
+def _one_by_one(trials: _Trials) -> list[Repair]:
     """One repair, or none: edits of which each repairs some more of the claims and harms none. Some
     claims may still fail after all of them."""
+    loaded, results, decide, is_worse, budget = trials
     family, config, now = loaded.family, loaded.config, by_title(results)
     edits, untried = list[Edit[Any]](), iter(family.edits(config))
     while _failing(now) and not budget.is_spent and (edit := next(untried, None)):
@@ -425,8 +381,10 @@ def _one_by_one(
             continue
         after = decide(Selection(family, edit.config))
         left = {*_failing(now)} & {*_failing(by_title(after))}
-        if len(left) < len(_failing(now)) and is_repaired(
-            Comparison(now, by_title(after)), after, left
+        if (
+            len(left) < len(_failing(now))
+            and is_repaired(Comparison(now, by_title(after)), after, left)
+            and not is_worse(edit.config)
         ):
             edits.append(edit)
             now, untried = by_title(after), iter(family.edits(edit.config))
@@ -467,7 +425,7 @@ def _is_broken_again(claim: Claim, old: Result) -> bool:
 
 
 def has_edits(loaded: Loaded[Any]) -> bool:
-    """Whether there is anything for `find_advice` to try."""
+    """Whether there is anything for `search` to try."""
     return isinstance(loaded.family, Adviser) or any(True for _ in _edited(loaded))
 
 

@@ -367,6 +367,14 @@ class ClaimSource(Protocol[C]):
         """
         return ()
 
+    def notes_on(self, config: C, place: Place) -> Iterable[Note]:
+        """Return the notes that follow from a configuration alone, which a fix can remove."""
+        return self.timer_notes(config, place)
+
+    def service_edits(self, config: C, service: str) -> Iterable[Edit[C]]:
+        """Return changes to one service, to find out which of its warnings share a cause."""
+        return ()
+
     def timer_notes(self, config: C, place: Place) -> Iterable[Note]:
         """Return warnings about timers that do not fit together. `advise` never adds one."""
         return ()

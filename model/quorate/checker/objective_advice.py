@@ -7,14 +7,21 @@ from itertools import islice
 from math import inf
 from typing import Any, TypeAlias
 
-from quorate.checker.advice import Advice, Repair, breaks_timer, for_search, is_repaired, repair_of
+from quorate.checker.advice import (
+    Advice,
+    Repair,
+    Request,
+    breaks_timer,
+    for_search,
+    is_repaired,
+    repair_of,
+)
 from quorate.checker.comparison import Comparison, by_title
 from quorate.checker.data_loss import DataLoss
 from quorate.checker.family import Edit, Loaded
 from quorate.checker.objectives import Estimate
-from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark, Result
-from quorate.checker.selection import Progress, Selection, SharedAnswers, solve
+from quorate.checker.selection import Selection, SharedAnswers, solve
 from quorate.checker.takeovers import DATA_LOSS
 
 MOST_EDITS = 4
@@ -27,10 +34,9 @@ _Changes: TypeAlias = tuple[tuple[Edit[Any], str], ...]
 """Successive edits, each with its cost."""
 
 
-def with_objectives(
-    advice: Advice, estimate: Estimate, limits: Limits, progress: Progress
-) -> Advice:
+def with_objectives(advice: Advice, request: Request) -> Advice:
     """Add the objectives to the advice about the properties."""
+    estimate = Estimate(request.loaded)
     if not estimate.objectives:
         return advice
     missed = estimate.marked(Mark.FAIL)
@@ -38,13 +44,16 @@ def with_objectives(
     repairs, tried = _compatible(advice.repairs, estimate), advice.tried
     if advice.repairs and not repairs:
         tried = "The changes that quorate found would miss an objective."
-    elif missed and not (advice.failing or advice.loaded.defects):
-        search = _Search(estimate, limits, progress)
-        repairs = search.repairs()
+    first = repairs[0] if repairs else None
+    if request.loaded.defects:
+        tried = tried if advice.not_helped else "Correct the errors in the files first."
+    elif missed and not (first and first.repaired.issuperset(missed)):
+        search = _Search(_after(estimate, first.config) if first else estimate, request)
+        for further in search.repairs():
+            repairs = [_joined(first, further, request.loaded) if first else further]
         left = (name for name in missed if all(name not in one.repaired for one in repairs))
-        tried = " ".join(search.obstacles[name] for name in left)
-    elif missed and not advice.not_helped:
-        tried = "quorate searches for a change that meets an objective once nothing else fails."
+        obstacles = [search.obstacles[name] for name in left]
+        tried = " ".join([tried, *obstacles] if advice.not_helped else obstacles)
     precautions = _compatible([advice.forgotten] if advice.forgotten else [], estimate)
     return replace(
         advice,
@@ -54,6 +63,35 @@ def with_objectives(
         tried=tried,
         forgotten=precautions[0] if precautions and not missed else None,
     )
+
+
+def _joined(first: Repair, further: Repair, loaded: Loaded[Any]) -> Repair:
+    """Return the repair of the properties, followed by that of the objectives."""
+    steps = [Edit(one.config, "", one.commands) for one in (first, further)]
+    both = _with_file_diff(repair_of(loaded, steps, Comparison({}, {}), ()), loaded)
+    needs = {title: one.decisions_for(title) for one in (first, further) for title in one.repaired}
+    return replace(
+        both,
+        decisions=(*first.decisions, *further.decisions),
+        repaired=frozenset(needs),
+        needs=needs,
+        parts={**first.parts, first.decisions: first.config},
+        verdicts=first.verdicts,
+        still_refuted=(*first.still_refuted, *further.still_refuted),
+        unsettled=(*first.unsettled, *further.unsettled),
+        reason=first.reason,
+        guidance=first.guidance,
+        cost=f"{first.cost} {further.cost}".strip(),
+        changes_promise=first.changes_promise,
+        estimate=further.estimate,
+        edits=first.edits and (*first.edits, *further.edits),
+    )
+
+
+def _with_file_diff(repair: Repair, loaded: Loaded[Any]) -> Repair:
+    if edited := loaded.family.file_diff(loaded.config, repair.config):
+        return replace(repair, patch=edited[0], diff=edited[1], is_summarised=False)
+    return repair
 
 
 def _after(estimate: Estimate, config: Any) -> Estimate:
@@ -86,8 +124,7 @@ def _shortfall(estimate: Estimate, objective: str) -> float:
 @dataclass(frozen=True)
 class _Search:
     estimate: Estimate
-    limits: Limits
-    progress: Progress
+    request: Request
     obstacles: dict[str, str] = field(default_factory=dict)
     """Why the search for each objective has not succeeded so far."""
 
@@ -132,18 +169,19 @@ class _Search:
         self.obstacles.setdefault(objective, obstacle)
 
     def _verified(self, changes: _Changes) -> Iterator[Repair]:
-        """Yield the repair if every requirement holds, and no other proof is lost."""
+        """Yield the repair if it loses no proof, and makes nothing else worse."""
         edits, costs = zip(*changes, strict=True)
         before, results = by_title(self._before), self._solved(edits[-1].config)
         comparison = Comparison(before, by_title(results))
+        failing = [title for title, old in before.items() if old.as_expected is False]
         refuted = [title for title, new in comparison.after.items() if new.verdict == "refuted"]
         loses_proof = any(before[title].verdict != "refuted" for title in before.keys() & refuted)
-        if is_repaired(comparison, results) and not loses_proof:
-            repair = repair_of(self._loaded, edits, comparison, ())
-            if edited := self._loaded.family.file_diff(self._loaded.config, repair.config):
-                repair = replace(repair, patch=edited[0], diff=edited[1], is_summarised=False)
+        if loses_proof or not is_repaired(comparison, results, failing):
+            return
+        original = self._solved(self.request.loaded.config)
+        if not self.request.is_worse(edits[-1].config, original, results):
             yield replace(
-                repair,
+                _with_file_diff(repair_of(self._loaded, edits, comparison, ()), self._loaded),
                 estimate=_after(self.estimate, edits[-1].config).summary,
                 cost=" ".join(dict.fromkeys(costs)),
                 still_refuted=tuple(title for title in refuted if title not in before),
@@ -155,8 +193,11 @@ class _Search:
 
     @cached_property
     def _shared(self) -> SharedAnswers:
-        return SharedAnswers(self._loaded.family)
+        shared = SharedAnswers(self._loaded.family)
+        for result in self.request.known or ():
+            shared.add(result)
+        return shared
 
     def _solved(self, config: Any) -> list[Result]:
-        selection = Selection(self._loaded.family, config)
-        return solve(selection, for_search(self.limits), self.progress, shared=self._shared)
+        selection, limits = Selection(self._loaded.family, config), for_search(self.request.limits)
+        return solve(selection, limits, self.request.progress, shared=self._shared)

@@ -195,8 +195,8 @@ class ReportBuilder:
             if others and Mark.worst(others) is Mark.PASS and not any(map(self._is_void, others)):
                 topic = others[0].claim.topic
                 exception = escaped(f", except for {quoted(sorted(faults))}") if faults else ""
-                if losing := losing_data(self.results, others[0].claim.data_loss_claims):
-                    exception += escaped(f", but {some(losing)} may lose data")
+                if losing_data(self.results, others[0].claim.data_loss_claims):
+                    continue  # The statement would read as a promise that the step is safe.
                 if isinstance(topic, Topic):
                     yield escaped(f"{topic.opening} {topic.ending}") + f"{exception}."
                 else:
@@ -346,7 +346,7 @@ class ReportBuilder:
             elif claim.expectation is Expectation.REFUTED:
                 why = "this is expected" + (f" if {claim.assuming}" if claim.assuming else "")
             else:
-                why = "this is not a requirement"
+                why = "this is not a requirement (to require it, add it to survives.properties)"
             by_reason.setdefault(escaped(why), {})[result.title] = None
         for why, titles in by_reason.items():
             verb = "is" if len(titles) == 1 else "are"

@@ -7,6 +7,7 @@ labels, places, conditions and counts agree. `quorate.report.builder` makes it.
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -24,6 +25,7 @@ from quorate.checker.results import (
     object_schema,
     place_json,
 )
+from quorate.checker.single_faults import fault_in
 from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, InputError, Place
 from quorate.report.excerpts import WITHHELD, Vocabulary, excerpt
 from quorate.text import abridged, enumerated, escaped, number_of
@@ -52,6 +54,7 @@ class Fix:
     is_verified: bool = False
     caption: str = field(default="", compare=False)
     """The short form for a diagram, which is empty unless the fix is verified."""
+    is_partial: bool = False
 
     def to_json(self) -> dict[str, Any]:
         return {"text": self.text, "changes": [*self.changes], "verified": self.is_verified}
@@ -82,6 +85,16 @@ class Finding:
     """The words that the line at `place` may have. Without a vocabulary, no line is quoted."""
     objective: str = ""
     """The id of the objective that is missed or unknown, if the finding is about one."""
+    cause: tuple[str, ...] = ()
+    """The changes that remove the finding, if they are known."""
+    effects: Sequence["Finding"] = ()
+    """The other findings with the same cause. Only `Report.by_cause` fills these in."""
+
+    @property
+    def also(self) -> str:
+        """A sentence with the ids of the `effects`, or "" if there are none."""
+        ids = [*dict.fromkeys(name for effect in self.effects for name in effect.ids)]
+        return escaped(f"The same cause also affects {enumerated(ids)}.") if ids else ""
 
     @property
     def excerpt(self) -> list[str]:
@@ -132,23 +145,29 @@ class Finding:
             "place": place_json(self.place),
             "fixes": self.fixes,
             **({"fix": self.fix.to_json()} if self.fix else {}),
+            **({"cause": [*self.cause]} if self.cause else {}),
             **({"diagram": Place.of(self.diagram).source} if self.diagram else {}),
         }
 
 
-def by_fix(findings: Iterable[Finding]) -> list[list[Finding]]:
-    """Group the failures that have the same fix at the same place. Other findings stand alone."""
-    groups: dict[object, list[Finding]] = {}
-    for index, finding in enumerate(findings):
-        key = (finding.place, finding.fix) if finding.fix and finding.fix.changes else index
-        groups.setdefault(key, []).append(finding)
-    return [*groups.values()]
+def _complexity(finding: Finding) -> tuple[int, ...]:
+    """Rank the findings of one cause: the worst mark, then one crash, then another single fault."""
+    first = finding.results[0] if finding.results else None
+    needs_more = finding.fix and finding.fix.changes != finding.cause
+    if first is None or first.counterexample is None or needs_more:
+        # A note has a line and a remedy. A missed objective is only a consequence, and so is a
+        # failure that needs the fix of another cause too.
+        return finding.mark.rank, -1 if finding.note else 3
+    fault = fault_in(first.claim, first.counterexample)
+    return finding.mark.rank, 2 if fault is None else fault.kind != "crash", len(finding.steps)
 
 
-def with_all_remedies(group: Sequence[Finding]) -> Finding:
-    """Return the first finding of a group, with the remedies of the others as well."""
-    lines = [line for finding in group for line in finding.remedies]
-    return replace(group[0], remedies=[*dict.fromkeys(lines)]) if group[1:] else group[0]
+def _merged(same: Sequence[Finding]) -> Finding:
+    if len(same) == 1:
+        return same[0]
+    first, *effects = sorted(same, key=_complexity)
+    lines = (line for f in (first, *effects) if f.mark is first.mark for line in f.remedies)
+    return replace(first, effects=effects, remedies=[*dict.fromkeys(lines)])
 
 
 @dataclass(frozen=True)
@@ -245,6 +264,16 @@ class Report:
         """The failures that are certain from the files alone, and have no counterexample."""
         return [finding for finding in self.marked(Mark.FAIL) if finding.note]
 
+    @cached_property
+    def by_cause(self) -> "Report":
+        """The report for people, in which the findings that one change removes are one finding."""
+        groups: dict[object, list[Finding]] = {}
+        for index, finding in enumerate(self.findings):
+            groups.setdefault(finding.cause or index, []).append(finding)
+        merged = replace(self, findings=[*map(_merged, groups.values())])
+        is_explained = self.marked(Mark.UNKNOWN) and not merged.marked(Mark.UNKNOWN)
+        return replace(merged, unknown_checks=0) if is_explained else merged
+
     def marked(self, *marks: Mark) -> list[Finding]:
         return [finding for finding in self.findings if finding.mark in marks]
 
@@ -311,7 +340,10 @@ def report_schema() -> dict[str, Any]:
     finding = {"mark": MARK, "text": TEXT, "place": PLACE}
     finding |= dict.fromkeys(("ids", "properties", "fixes"), TEXTS)
     fix = object_schema({"text": TEXT, "changes": TEXTS, "verified": {"type": "boolean"}})
-    findings = {"type": "array", "items": object_schema(finding, fix=fix, diagram=TEXT)}
+    findings = {
+        "type": "array",
+        "items": object_schema(finding, fix=fix, diagram=TEXT, cause=TEXTS),
+    }
     lists = dict.fromkeys(("proved", "conditions", "skipped", "versions", "scope"), TEXTS)
     objective = object_schema({"id": TEXT, "mark": MARK, "text": TEXT, "place": PLACE})
     return object_schema(
@@ -332,6 +364,7 @@ NOUNS = {
 
 def tally(reports: Sequence[Report]) -> str:
     """Count the findings, as in "2 failures, 5 checks proved on 1 condition, 1 warning"."""
+    reports = [report.by_cause for report in reports]
     marks = Counter(finding.mark for report in reports for finding in report.findings)
     unknown = sum(report.unknown_checks for report in reports)
     proofs = sum(len(report.proved) for report in reports)

@@ -3,16 +3,19 @@
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from itertools import chain
 from typing import Any
 
 from quorate.checker.advice import Advice, Adviser, Repair
 from quorate.checker.claim import Claim
 from quorate.checker.family import Edit, Loaded
+from quorate.checker.notes import Note
 from quorate.checker.qualifiers import Effect
 from quorate.checker.results import Mark
 from quorate.checker.selection import Selection
+from quorate.checker.shared_causes import SharedCauses, with_config
 from quorate.errors import Place
-from quorate.report.findings import Finding, Fix, Report
+from quorate.report.findings import Finding, Fix, Report, tally
 from quorate.report.text.results import listed, some
 from quorate.text import agreeing, escaped
 
@@ -38,10 +41,39 @@ def with_fixes(report: Report, advice: Advice) -> Report:
     return replace(report, findings=[*map(with_fix, report.findings)])
 
 
+def with_causes(report: Report, causes: SharedCauses) -> Report:
+    """Give each finding the changes that remove it, and count each cause once."""
+    fixes = [
+        f.fix.changes for f in report.findings if f.fix and f.fix.changes and not f.fix.is_partial
+    ]
+
+    def cause_of(finding: Finding) -> tuple[str, ...]:
+        changes: set[str] = set()
+        if finding.fix and not finding.fix.is_partial:
+            changes.update(finding.fix.changes)
+        elif finding.mark in {Mark.WARNING, Mark.UNKNOWN}:
+            keys: list[str | Note] = [result.claim.title for result in finding.results]
+            keys += [finding.note] if finding.note and not keys else []
+            if all(key in causes for key in keys):
+                changes.update(*(causes[key] for key in keys))
+        # What several other fixes remove together is no further cause.
+        smaller = [fix for fix in fixes if {*fix} < changes]
+        if smaller and changes == {*chain(*smaller)}:
+            return min(smaller, key=len)
+        covering = (fix for fix in fixes if changes and changes <= {*fix})
+        return min(covering, key=len, default=(*sorted(changes),))
+
+    report = replace(report, findings=[replace(f, cause=cause_of(f)) for f in report.findings])
+    is_merged = len(report.by_cause.findings) < len(report.findings)
+    return replace(report, tally=tally([report])) if is_merged else report
+
+
 def _with_objective_fix(finding: Finding, advice: Advice) -> Finding:
-    for repair in advice.repairs:
-        if finding.objective in repair.repaired:
-            text = f"Fix: {listed(repair.phrases)} (the estimate then meets the objective)."
+    for whole in advice.repairs:
+        if decisions := whole.decisions_for(finding.objective):
+            repair = replace(whole, decisions=decisions)
+            when = "" if decisions == whole.decisions else "with the other fixes, "
+            text = f"Fix: {listed(repair.phrases)} ({when}the estimate then meets the objective)."
             if repair.unsettled:
                 text = f"Possible fix: {listed(repair.phrases)} (the result would be unknown)."
             cost = "This relaxes the requirements." if repair.changes_promise else repair.cost
@@ -61,6 +93,9 @@ class _Option:
         needed = {decision for title in failing for decision in self.repair.decisions_for(title)}
         decisions = tuple(decision for decision in self.repair.decisions if decision in needed)
         conditions = [*dict.fromkeys(self._conditions(failing))]
+        verified = (self.repair.decisions, *self.repair.parts)
+        if needed != {text for part in verified if needed.issuperset(part) for text in part}:
+            conditions.append("the other fixes are made too")
         return _described(replace(self.repair, decisions=decisions), failing, conditions, stated)
 
     def place(self, failing: Mapping[str, Claim], suspect: Place) -> Place:
@@ -80,12 +115,7 @@ class _Option:
 
     @cached_property
     def _changed(self) -> Loaded[Any]:
-        """The repaired cluster, with its timers checked again."""
-        loaded, place = self.loaded, Place(self.loaded.source)
-        outdated = {note.id for note in loaded.family.timer_notes(loaded.config, place)}
-        notes = [note for note in loaded.notes if note.id not in outdated]
-        notes += loaded.family.timer_notes(self.repair.config, place)
-        return replace(loaded, config=self.repair.config, notes=tuple(notes))
+        return with_config(self.loaded, self.repair.config)
 
     @cached_property
     def _new_claims(self) -> dict[str, Claim]:
@@ -107,7 +137,7 @@ def _described(
     cost = " This relaxes the requirements." if repair.changes_promise else ""
     sentence = escaped(f"{label}: {listed(repair.phrases)} ({status}).{cost}")
     if left or is_unknown:
-        return Fix(sentence, repair.decisions)
+        return Fix(sentence, repair.decisions, is_partial=bool(left))
     caption = escaped(f"Fix: {listed(repair.phrases)}{_proviso(conditions)}.{cost}")
     return Fix(sentence, repair.decisions, is_verified=True, caption=caption)
 

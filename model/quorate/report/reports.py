@@ -23,6 +23,7 @@ from quorate.checker.results import (
     object_schema,
     place_json,
 )
+from quorate.checker.shared_causes import SharedCauses
 from quorate.errors import NOT_USABLE, InputError, Place, worst_exit_code
 from quorate.report.builder import ReportBuilder, check_exit_code
 from quorate.report.coverage import Gap, coverage_reports
@@ -78,6 +79,7 @@ class Checked:
     """The result of the search for a fix, if there was one."""
     estimate: Estimate | None = field(default=None, kw_only=True, compare=False, repr=False)
     """The waits, the data answers and the objectives, if the check is `complete`."""
+    causes: SharedCauses = field(default_factory=dict, kw_only=True, compare=False, repr=False)
 
     def __post_init__(self) -> None:
         # A field rather than a property, so that copies share the answers.
@@ -102,11 +104,11 @@ class Checked:
         report = ReportBuilder(
             self.loaded, self.results, self.differences, self.complete, self.estimate
         ).report()
-        if self.advice is None:
+        if not (self.advice or self.causes):
             return report
-        from quorate.report.fixes import with_fixes  # noqa: PLC0415 - a pass needs no advice
+        from quorate.report.fixes import with_causes, with_fixes  # noqa: PLC0415 - rare in a pass
 
-        return with_fixes(report, self.advice)
+        return with_causes(with_fixes(report, self.advice) if self.advice else report, self.causes)
 
     def to_json(self) -> dict[str, Any]:
         placement = placement_of(self.loaded.family, self.loaded.config)
@@ -304,3 +306,12 @@ def _as_verified(result: Result) -> Result:
         claim = replace(result.claim, expectation=Expectation.HOLDS)
         result = replace(result, query=replace(result.query, claim=claim))
     return replace(result, is_optional=False) if result.is_optional else result
+
+
+def placed(loaded: Loaded[Any], results: Sequence[Result]) -> list[Result]:
+    """Attach each property's source location to its result."""
+    places = loaded.family.places(loaded.config, [result.claim for result in results])
+    return [
+        replace(result, place=(place or Place(loaded.source)).relative())
+        for result, place in zip(results, places, strict=True)
+    ]

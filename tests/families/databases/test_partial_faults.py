@@ -9,7 +9,7 @@ import pytest
 
 import quorate
 from benchmarks.databases import member_list
-from quorate.checker.advice import find_advice
+from quorate.analysis.fixes import find_advice
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Selection, solve
 from quorate.errors import InputError

@@ -8,7 +8,7 @@ import yaml
 
 import quorate
 from benchmarks.pods import etcd_manifest
-from quorate.checker.advice import find_advice
+from quorate.analysis.fixes import find_advice
 from quorate.checker.family import Loaded, Snippet
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Progress, Selection, solve

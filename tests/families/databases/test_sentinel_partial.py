@@ -5,7 +5,7 @@ from itertools import combinations
 
 import pytest
 
-from quorate.checker.advice import find_advice
+from quorate.analysis.fixes import find_advice
 from quorate.checker.parallel.run import Limits
 from quorate.checker.selection import Selection, solve
 from quorate.families.kit.cluster import Host

@@ -10,7 +10,7 @@ from importlib import resources
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from quorate.checker.advice import Advice
+from quorate.checker.advice import Advice, Request
 from quorate.checker.claim import Acceptance, Claim
 from quorate.checker.family import (
     Avoidable,
@@ -27,8 +27,7 @@ from quorate.checker.files import MOST_BYTES
 from quorate.checker.layout import ClusterState, Layout
 from quorate.checker.model import Mutant, Scenario
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.parallel.run import Limits
-from quorate.checker.results import TEXT, Result, object_schema
+from quorate.checker.results import TEXT, object_schema
 from quorate.checker.settings_files import unused_settings
 from quorate.checker.takeovers import Objectives, Takeover
 from quorate.errors import InputError, Place
@@ -391,12 +390,22 @@ class Windows(Family[Imported]):
             examples[file.name.removesuffix(".toml")] = Example(file.name, summary, text)
         return examples
 
-    def advise(
-        self, loaded: Loaded[Any], limits: Limits, known: Sequence[Result] | None, until: float
-    ) -> Advice:
+    def advise(self, request: Request) -> Advice:
         from quorate.families.windows.advice.search import advise
 
-        return advise(loaded, limits, known, until)
+        return advise(request)
+
+    def notes_on(self, config: Imported, place: Place) -> Iterable[Note]:
+        from quorate.families.windows.advice.file_edits import doubts_of
+
+        return [*doubts_of(config), *self.timer_notes(config, place)]
+
+    def service_edits(self, config: Imported, service: str) -> Iterable[Edit[Imported]]:
+        from quorate.families.windows.advice.decisions import Option
+        from quorate.families.windows.advice.group_decisions import about_groups
+
+        for option in about_groups(Option(config.cluster), [service], config.exposure.risks):
+            yield Edit(replace(config, cluster=option.cluster), option.texts[0])
 
     def what_if(self, loaded: Loaded[Any], steps: Sequence[str], *, now: bool) -> "WhatIf":
         from quorate.families.windows.what_if.answer import what_if

@@ -22,7 +22,7 @@ def annotations(reports: Sequence[Report], *, only_failures: bool = False) -> It
     With `only_failures`, a report that lets the command pass gets none.
     """
     for report in (one for one in reports if one.required_exit_code or not only_failures):
-        for finding, level in alerts(report):
+        for finding, level in alerts(report.by_cause):
             title = f"{report.name}: {finding.mark.value}{finding.tag}"
             command = "notice" if level == "note" else level
             yield _command(command, finding.place, title, details(report, finding))

@@ -8,9 +8,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
 from quorate.checker.results import Mark
-from quorate.report.findings import NOUNS, Finding, Hint, Report, by_fix, with_all_remedies
+from quorate.report.findings import NOUNS, Finding, Hint, Report
 from quorate.report.text.summary import verdict
-from quorate.text import agreeing, capital, escaped, number_of
+from quorate.text import capital, escaped, number_of
 
 MOST_CHARACTERS = 60_000
 """GitHub's limit of 65,536 characters for a comment, less some room for what a host adds."""
@@ -40,12 +40,12 @@ def _blocks(reports: Sequence[Report], *, folds: bool) -> Iterator[str]:
             yield f"### {_code(report.title)} {_plain(report.verdict)}"
         if not report.is_coverage:
             yield _plain(report.description)
-        for group in by_fix(report.marked(Mark.FAIL, Mark.UNKNOWN)):
-            yield from _group(group, folds=folds)
+        for finding in report.by_cause.marked(Mark.FAIL, Mark.UNKNOWN):
+            yield from _finding(finding, folds=folds)
         if folds:
             for mark, noun in NOUNS.items():
-                if same := report.marked(mark):
-                    blocks = (block for own in same for block in _group([own], folds=False))
+                if same := report.by_cause.marked(mark):
+                    blocks = (block for one in same for block in _finding(one, folds=False))
                     yield _folded(number_of(len(same), noun), blocks)
             if statements := [f"- {_plain(statement)}" for statement in report.proved]:
                 title = f"{number_of(len(statements), 'check')} proved"
@@ -59,15 +59,14 @@ def _blocks(reports: Sequence[Report], *, folds: bool) -> Iterator[str]:
             yield _folded("Reasons", ["\n".join(reasons)])
 
 
-def _group(group: Sequence[Finding], *, folds: bool) -> Iterator[str]:
-    """Yield one finding, or several failures that have the same fix."""
-    finding = with_all_remedies(group)
-    headlines = [f"**{capital(own.mark.value)}:** {_plain(own.text)}" for own in group]
-    tags = dict.fromkeys(own.tag.strip() for own in group)
-    yield "<br>\n".join((*headlines, " ".join(map(_code, (str(finding.place), *tags)))))
+def _finding(finding: Finding, *, folds: bool) -> Iterator[str]:
+    headline = f"**{capital(finding.mark.value)}:** {_plain(finding.text)}"
+    origin = " ".join(map(_code, (str(finding.place), finding.tag.strip())))
+    yield "<br>\n".join(filter(None, (headline, origin, _plain(finding.also))))
     if quoted := finding.excerpt:
         yield _fenced(quoted)
-    yield from (_fenced(own.why) for own in group if own.objective and own.why)
+    if finding.objective and finding.why:
+        yield _fenced(finding.why)
     for is_verbatim, lines in groupby(finding.fixes, lambda line: line.startswith(" ")):
         if is_verbatim:
             yield _fenced(line.removeprefix("  ") for line in lines)
@@ -75,9 +74,8 @@ def _group(group: Sequence[Finding], *, folds: bool) -> Iterator[str]:
             for line in lines:
                 command = line.command if isinstance(line, Hint) else ""
                 yield _plain(line.removesuffix(command)) + _code(command)
-    runs = [_fenced((*own.steps, *own.why)) for own in group if own.steps]
-    if folds and runs:
-        yield _folded(agreeing(runs, "Counterexample", "Counterexamples"), runs)
+    if folds and finding.steps:
+        yield _folded("Counterexample", [_fenced((*finding.steps, *finding.why))])
 
 
 def _folded(title: str, blocks: Iterable[str]) -> str:

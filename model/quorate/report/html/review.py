@@ -9,22 +9,20 @@ from typing import Any, Protocol, runtime_checkable
 
 from markupsafe import Markup
 
-from quorate.checker.advice import Advice, Repair, first_fix
+from quorate.checker.advice import Advice, Repair
 from quorate.checker.explanation import Outline
 from quorate.checker.failures import Failed, Parts, attempted
 from quorate.checker.layout import ClusterState, Mappable
 from quorate.checker.notes import Note, NoteKind
 from quorate.checker.objectives import takeovers_of
-from quorate.checker.parallel.run import Limits
 from quorate.checker.query import Query
 from quorate.checker.results import Mark, Outcome, Result, Run
-from quorate.checker.selection import Progress
 from quorate.drawing.dot import Cutout
 from quorate.errors import Place
 from quorate.report.builder import questions
 from quorate.report.faults import answers_to, present_state
 from quorate.report.files.renderer import Render
-from quorate.report.findings import Finding, Report, by_fix
+from quorate.report.findings import Finding, Report
 from quorate.report.html.answers import Answer
 from quorate.report.html.cluster_map import ClusterMap
 from quorate.report.html.pages import Picture, render, render_page, today
@@ -146,8 +144,6 @@ class Review:
         """Return where the page shows the counterexample of a finding."""
         first = finding.results[0] if finding.results else None
         return next((run.anchor for run in self.runs if run.result is first), None)
-
-    by_fix = staticmethod(by_fix)
 
     def remedies(self, finding: Finding) -> Sequence[str]:
         """Return the family's advice on a warning, or on a failure that has no verified fix."""
@@ -289,12 +285,6 @@ class ReviewBuilder:
     def with_fixes(self) -> Checked:
         """The results with the fixes that `check` prints, or else those of the longer search."""
         checked, advice = self.checked, self.advice
-        has_several = advice.failing[1:] and any(one.decisions[1:] for one in advice.repairs[:1])
-        if has_several and not checked.report.objectives:
-            # Only this search works out which of the decisions each failure needs.
-            limits = Limits(seconds=self.seconds, processes=self.processes)
-            first = checked.advice or first_fix(checked.loaded, checked.results, limits, Progress())
-            advice = min(first, advice, key=lambda own: len(own.not_helped))
         return replace(checked, advice=advice) if advice.failing else checked
 
     def _map(self, review: Review) -> ClusterMap | None:

@@ -12,10 +12,8 @@ from quorate.errors import Place, worst_exit_code
 from quorate.report.findings import (
     Finding,
     Report,
-    by_fix,
     conditions_sentence,
     tally,
-    with_all_remedies,
 )
 from quorate.report.text import specs
 from quorate.report.text.notes import at_line, remedy_lines
@@ -51,7 +49,7 @@ def lines(
     if report.marked(Mark.FAIL):
         yield ""
     for mark in (Mark.FAIL, Mark.UNKNOWN) if quiet else Mark:
-        yield from _findings(report.marked(mark), verbose=verbose, steps=steps)
+        yield from _findings(report.by_cause.marked(mark), verbose=verbose, steps=steps)
     if quiet:
         return
     if verbose or not report.exit_code:
@@ -69,7 +67,7 @@ def _brief(report: Report) -> Report:
 def diagrams(report: Report, *, verbose: bool) -> set[Path]:
     """Return the diagrams that `lines` names."""
     most = None if verbose else _MOST_FINDINGS
-    return {f.diagram for mark in Mark for f in report.marked(mark)[:most] if f.diagram}
+    return {f.diagram for mark in Mark for f in report.by_cause.marked(mark)[:most] if f.diagram}
 
 
 def cluster_lines(reports: Sequence[Report]) -> Iterator[str]:
@@ -119,20 +117,21 @@ def coloured(line: str) -> str:
 def _findings(same: Sequence[Finding], *, verbose: bool, steps: bool) -> Iterator[str]:
     """Yield the findings that have one mark."""
     shown = same if verbose else same[:_MOST_FINDINGS]
-    for number, group in enumerate(by_fix(shown)):
-        for own in group:
-            place = at_line(own.note) if own.note and own.mark is not Mark.FAIL else ""
-            yield line(own.mark.value, f"{own.text}{place}{own.tag}")
-            if own.diagram:
-                yield labelled("", escaped(f"Diagram: {Place.of(own.diagram)}"))
-        finding = with_all_remedies(group)
+    for number, finding in enumerate(shown):
+        place = at_line(finding.note) if finding.note and finding.mark is not Mark.FAIL else ""
+        yield line(finding.mark.value, f"{finding.text}{place}{finding.tag}")
+        if finding.diagram:
+            yield labelled("", escaped(f"Diagram: {Place.of(finding.diagram)}"))
+        if finding.also:
+            yield flowing(labelled("", finding.also))
         if finding.mark is Mark.FAIL:
             yield escaped(f"  --> {finding.place}")
             yield from (f"  {text}" for text in finding.excerpt)
-            if finding.objective:
-                yield from (flowing(f"  {text}") for own in group for text in own.why)
-            elif steps and finding.results:
-                yield from (flowing(f"  {text}") for text in _runs(group, number, verbose=verbose))
+            yield from _explanation(finding, number, verbose=verbose, steps=steps)
+        for effect in finding.effects if verbose else ():
+            yield flowing(f"  Also ({effect.mark.value}): {effect.text}{effect.tag}")
+            if effect.mark is Mark.FAIL:
+                yield from _explanation(effect, number, verbose=verbose, steps=steps)
         waivers = (text for text in finding.remedies if verbose and text not in finding.fixes)
         yield from remedy_lines((*finding.fixes, *waivers))
         if finding.mark is Mark.FAIL or finding.fixes:
@@ -141,14 +140,11 @@ def _findings(same: Sequence[Finding], *, verbose: bool, steps: bool) -> Iterato
         yield line(same[0].mark.value, f"Add -v to see {hidden} more.")
 
 
-def _runs(group: Sequence[Finding], number: int, *, verbose: bool) -> Iterator[str]:
-    """Yield the first counterexample of some failures with one fix, or with `verbose` all."""
-    refuted = [failure for failure in group if failure.results and failure.results[0].run]
-    for failure in refuted if verbose else refuted[:1]:
-        if group[1:] and (verbose or number < _MOST_COUNTEREXAMPLES):
-            others = "" if verbose else " (check -v shows the others)"
-            yield escaped(f"Counterexample for {failure.results[0].title}{others}:")
-        yield from _steps(failure, number, verbose=verbose)
+def _explanation(failure: Finding, number: int, *, verbose: bool, steps: bool) -> Iterator[str]:
+    texts = failure.why if failure.objective else ()
+    if steps and failure.results and failure.results[0].run:
+        texts = _steps(failure, number, verbose=verbose)
+    return (flowing(f"  {text}") for text in texts)
 
 
 def _steps(failure: Finding, number: int, *, verbose: bool) -> list[str]:
@@ -213,7 +209,7 @@ def overview(report: Report) -> str:
 def details(report: Report, finding: Finding) -> str:
     """Return a finding as plain text that stands alone, for other programs."""
     texts = [finding.text + finding.tag, f"--> {finding.place}", *finding.steps, *finding.why]
-    texts += filter(None, (*finding.fixes, report.caveat))
+    texts += filter(None, (finding.also, *finding.fixes, report.caveat))
     return "\n".join(map(escaped, texts))
 
 

@@ -2,7 +2,7 @@
 
 import re
 
-from quorate.checker.advice import find_advice
+from quorate.analysis.fixes import find_advice
 from quorate.checker.parallel.run import Limits
 from quorate.families.kit.origin import Origin
 from quorate.families.windows.advice.decisions import Option, more_nodes, with_settings

@@ -12,7 +12,7 @@ from quorate.checker.family import Family
 from quorate.checker.parallel.run import Limits, run
 from quorate.checker.query import ProofFound, Query, QueryKind
 from quorate.checker.results import Result
-from quorate.checker.selection import Selection
+from quorate.checker.selection import Progress, Selection
 from quorate.families.windows.config import Cluster, exposure_after, is_moved
 from quorate.families.windows.readers import Imported
 from quorate.families.windows.readers.hosted_witness import is_on_what_runs
@@ -119,6 +119,7 @@ class ClusterAnswers:
     limits: Limits
     known: Sequence[Result] | None = None
     budget: Budget = field(default_factory=Budget)
+    progress: Progress = field(default_factory=Progress)
     _answers: KnownAnswers = field(default_factory=KnownAnswers)
     _selections: dict[tuple[Cluster, str | None], Selection] = field(default_factory=dict)
 
@@ -177,10 +178,15 @@ class ClusterAnswers:
                 raise BudgetSpentError
             left = max(self.budget.until - monotonic(), LEAST_SECONDS)
             limits = replace(self.limits, seconds=min(self.limits.seconds, left))
-            with closing(run(wanted, limits, certify=False)) as results:
+            self.progress.total += len(wanted)
+            self.progress.waiting(wanted)
+            with closing(
+                run(wanted, limits, certify=False, watch=self.progress.waiting)
+            ) as results:
                 for result in results:
                     if monotonic() > self.budget.until:
                         raise BudgetSpentError
+                    self.progress.done += 1
                     self.budget.charge([result])
                     self._answers.learn([result])
 

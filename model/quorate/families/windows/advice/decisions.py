@@ -23,9 +23,11 @@ from quorate.families.windows.config import (
     QuorumRule,
     QuorumRules,
     RefusedError,
+    Risk,
     Witness,
     WitnessKind,
 )
+from quorate.families.windows.config.exposure import is_behind_all_in
 from quorate.families.windows.config.pool import Resiliency
 from quorate.families.windows.config.recovery_sites import (
     failover_targets,
@@ -199,7 +201,7 @@ def _nodes_by_site(cluster: Cluster) -> Counter[str | None]:
     return Counter(node.site for node in cluster.nodes)
 
 
-def more_nodes(cluster: Cluster) -> Iterator[Decision]:
+def more_nodes(cluster: Cluster, risks: Sequence[Risk] = ()) -> Iterator[Decision]:
     """One node, two, or as many as make the sites equal. Each goes to the smallest site that takes
     over automatically. Storage Spaces Direct needs sites of equal size."""
     manual = manual_sites(cluster) if cluster.pool is None else ()
@@ -215,11 +217,17 @@ def more_nodes(cluster: Cluster) -> Iterator[Decision]:
         if number in {1, 2, to_equal} and is_supported:
             new = larger.nodes[-number:]
             names = [f"{node.name} in {node.site}" if node.site else node.name for node in new]
-            yield Decision(
-                f"add the {'node' if number == 1 else 'nodes'} {enumerated(names)}",
-                changing(larger),
-                guidance.nodes(number, between_sites=len(sizes) > 1 and number <= to_equal),
-            )
+            text = f"add the {'node' if number == 1 else 'nodes'} {enumerated(names)}"
+            rationale = guidance.nodes(number, between_sites=len(sizes) > 1 and number <= to_equal)
+            if avoided := [
+                risk.name
+                for risk in risks
+                if risk.nodes and not any(is_behind_all_in(n.site, risk, cluster) for n in new)
+            ]:
+                text += f", but not on {enumerated(avoided, 'or')}"
+                cheaper = "It may be cheaper to move an existing node to another failure domain."
+                rationale = replace(rationale, cost=f"{rationale.cost} {cheaper}")
+            yield Decision(text, changing(larger), rationale)
 
 
 def _most_nodes(cluster: Cluster) -> int:

@@ -1,6 +1,6 @@
 """The decisions that may repair a group: its owners, dependencies, addresses and restarts."""
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import reduce
 from itertools import chain
@@ -45,6 +45,12 @@ from quorate.families.windows.config.resources import SqlType
 from quorate.text import agreeing, enumerated
 
 VOLUME = "Cluster Shared Volume"
+
+
+def about_groups(option: Option, names: Iterable[str], risks: Sequence[Risk]) -> Iterator[Option]:
+    """The option with each change to one of the named groups."""
+    for group in option.cluster.groups_named(names):
+        yield from option.then(about_group(option.cluster, group, risks))
 
 
 def about_group(cluster: Cluster, group: Group, risks: Sequence[Risk] = ()) -> Iterator[Decision]:
@@ -329,7 +335,7 @@ def _needed(group: Group, resource: Resource) -> Iterator[str]:
 
 
 def _where_whole(cluster: Cluster, place: int, group: Group) -> Iterator[Decision]:
-    """Removes owners that can never have all of the group online, if others can."""
+    """Removes owners that can never have all of the group online, if at least two others can."""
     possible = group.possible_owners(cluster.node_names)
     never = {
         node.name: missing
@@ -337,7 +343,7 @@ def _where_whole(cluster: Cluster, place: int, group: Group) -> Iterator[Decisio
         if node.name in possible and (missing := group.never_online_at(node))
     }
     whole = tuple(name for name in possible if name not in never)
-    if never and whole:
+    if never and whole[1:]:
         [first, *_] = next(iter(never.values()))
         number = group.resource_names.index(first)
         yield Decision(
@@ -365,6 +371,7 @@ def _more_addresses(cluster: Cluster, place: int, number: int) -> Iterator[Decis
     ]
     if len(clauses) != 1 or None in known or not away:
         return
+    missing = [*dict.fromkeys(node.subnets[0] for node in away)]
     new = [
         Resource(
             f"IP address of {resource.name} in {subnet}",
@@ -372,16 +379,14 @@ def _more_addresses(cluster: Cluster, place: int, number: int) -> Iterator[Decis
             subnet=subnet,
             possible_owners=resource.possible_owners if group.has_replicas else None,
         )
-        for subnet in dict.fromkeys(node.subnets[0] for node in away)
+        for subnet in missing
     ]
     either = (*clauses[0], *(address.name for address in new))
     others = (clause for clause in resource.depends_on.clauses if clause != clauses[0])
     resources = [*group.resources, *new]
     resources[number] = replace(resource, depends_on=Dependency((either, *others)))
     yield Decision(
-        f"give {resource.name} another IP address, in a subnet of "
-        f"{', '.join(node.name for node in away)}, and make it depend on any one of its "
-        "addresses (OR)",
+        f"give {resource.name} another IP address in {enumerated(missing)}, as an OR dependency",
         _with_group(cluster, place, replace(group, resources=tuple(resources))),
         guidance.MORE_ADDRESSES,
     )

@@ -8,9 +8,9 @@ from quorate.checker.family import Edit
 from quorate.errors import Place
 from quorate.families.kit.origin import KeyPath
 from quorate.families.windows.advice.answers import changed_to
-from quorate.families.windows.advice.decisions import Option, with_settings
+from quorate.families.windows.advice.decisions import Option, more_nodes, with_settings
 from quorate.families.windows.advice.file_edits import spelled_out
-from quorate.families.windows.advice.group_decisions import about_group
+from quorate.families.windows.advice.group_decisions import about_groups
 from quorate.families.windows.places import written_places
 from quorate.families.windows.readers import Imported
 
@@ -38,8 +38,8 @@ def _alone(before: Imported, edit: Edit[Imported], claim: Claim) -> Imported:
     """Return the cluster after only the edit's decision, if that does not build on another one."""
     cluster, start = before.cluster, Option(before.cluster)
     options = with_settings([start], before)
-    for group in (group for group in cluster.groups if group.name == claim.about):
-        options += start.then(about_group(cluster, group, before.exposure.risks))
+    options += start.then(more_nodes(cluster, before.exposure.risks))
+    options += about_groups(start, [claim.about], before.exposure.risks)
     changed = (changed_to(before, o.cluster) for o in options if o.texts == (edit.decision,))
     return next(changed, edit.config)
 

@@ -1,6 +1,6 @@
 """Changes that no requirement needs, but that remove a warning or follow Microsoft's guidance."""
 
-from collections.abc import Callable, Collection, Iterator, Set
+from collections.abc import Callable, Iterator, Set
 from typing import TypeAlias
 
 from quorate.checker.claim import Expectation
@@ -14,7 +14,7 @@ from quorate.families.windows.advice.decisions import (
     with_settings,
 )
 from quorate.families.windows.advice.file_edits import doubts_of
-from quorate.families.windows.advice.group_decisions import about_group, forgotten, stateless_roles
+from quorate.families.windows.advice.group_decisions import about_groups, forgotten, stateless_roles
 
 _Candidates: TypeAlias = Iterator[tuple[Option, str]]
 """Alternative extensions of an option, best first, each with a clause that says why."""
@@ -66,7 +66,7 @@ def _single_points(answers: ClusterAnswers, option: Option) -> _Candidates:
         roles = {result.claim.about for result in refuted}
         candidates = [
             *with_settings([option], answers.imported),
-            *_of_roles(answers, option, roles),
+            *about_groups(option, roles, answers.imported.exposure.risks),
         ]
         for extended in sorted(candidates, key=lambda c: relies_on_manual_site(c.cluster)):
             if all(isinstance(result.answer, ProofFound) for result in results(extended)):
@@ -88,12 +88,8 @@ def _role_warnings(answers: ClusterAnswers, option: Option) -> _Candidates:
         return {(n.id, role) for n in notes if n.kind is NoteKind.WARNING for role in n.about}
 
     before = warnings(option)
-    for extended in _of_roles(answers, option, {role for _, role in before}):
+    roles = {role for _, role in before}
+    for extended in about_groups(option, roles, answers.imported.exposure.risks):
         if removed := before - warnings(extended):
             note_id, role = min(removed)
             yield extended, f"{role} has the warning [{note_id}]"
-
-
-def _of_roles(answers: ClusterAnswers, option: Option, names: Collection[str]) -> Iterator[Option]:
-    for group in option.cluster.groups_named(names):
-        yield from option.then(about_group(option.cluster, group, answers.imported.exposure.risks))

@@ -4,15 +4,15 @@ failover. Each is completed by what the groups need, and proved by checking the 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import cached_property
-from itertools import groupby, islice
+from functools import cache, cached_property, partial
+from itertools import chain, filterfalse, groupby, islice
+from math import inf
 
-from quorate.checker.advice import Advice, Repair, unsettled, without_search
+from quorate.checker.advice import Advice, Repair, Request, unsettled, without_search
 from quorate.checker.budget import NO_TIME, Budget
 from quorate.checker.claim import Acceptance, Expectation
 from quorate.checker.comparison import Comparison, by_title
-from quorate.checker.family import Loaded
-from quorate.checker.parallel.run import Limits
+from quorate.checker.notes import Note
 from quorate.checker.query import Query, QueryKind
 from quorate.checker.results import Outcome, Result
 from quorate.families.windows.advice import guidance
@@ -26,11 +26,11 @@ from quorate.families.windows.advice.decisions import (
     with_settings,
 )
 from quorate.families.windows.advice.file_edits import doubts_of, file_diff, has_new_doubts
-from quorate.families.windows.advice.group_decisions import about_group
+from quorate.families.windows.advice.group_decisions import about_groups
 from quorate.families.windows.advice.precautions import precautions
 from quorate.families.windows.advice.storage_decisions import storage_decisions
 from quorate.families.windows.config import Cluster, bundles
-from quorate.families.windows.groups.claims.mistakes import REPLICAS_APART
+from quorate.families.windows.groups.claims.mistakes import REPLICAS_APART, can_fail_over
 from quorate.families.windows.groups.claims.sites import CAN_RUN, DATA_IN_REACH
 from quorate.families.windows.membership.claims.survival import (
     ONE_CRASH,
@@ -40,7 +40,6 @@ from quorate.families.windows.membership.claims.survival import (
 )
 from quorate.families.windows.membership.scenario import MembershipScenario
 from quorate.families.windows.names import BY_HAND, COMMITS, MISTAKES, in_any_reading
-from quorate.families.windows.readers import Imported
 from quorate.report.text.results import listed
 
 _TRIED = (
@@ -52,21 +51,27 @@ FEW_NODES = 6
 """With more, claims that nothing is promised about take too long to ask for each option."""
 
 
-def advise(
-    loaded: Loaded[Imported], limits: Limits, known: Sequence[Result] | None, until: float
-) -> Advice:
+_MOST_PARTS = 4
+"""If a repair has more independent parts, they are compared with the cluster only together."""
+
+
+def advise(request: Request) -> Advice:
     """Implements `Adviser`."""
-    answers = ClusterAnswers(loaded.family, loaded.config, limits, known)
+    loaded, limits = request.loaded, request.limits
+    answers = ClusterAnswers(
+        loaded.family, loaded.config, limits, request.known, progress=request.progress
+    )
     before = answers.promised(loaded.config.cluster)
-    advice, search = without_search(loaded, before), Search(answers, by_title(before))
+    advice, search = without_search(loaded, before), Search(request, answers, by_title(before))
+    answers.budget = Budget(limits.first_fix_within or inf, request.until)
     if limits.first_fix_within:
-        answers.budget = Budget(limits.first_fix_within, until)
         return _with_first_fix(advice, search)
-    answers.budget = Budget(until=until)
     repairs = list[Repair]()
     with suppress(BudgetSpentError):
         for option in search.options(advice.failing):
             repairs.append(search.repair(option, advice.failing))
+            if len(repairs) == 1:
+                repairs[0] = search.with_parts(repairs[0], option)
         advice = replace(advice, tried=search.tried, not_finished=())
         advice = replace(advice, forgotten=search.precaution(repairs))
     advice = replace(advice, repairs=tuple(repairs))
@@ -75,25 +80,36 @@ def advise(
 
 
 def _with_first_fix(advice: Advice, search: "Search") -> Advice:
+    answers, reserve, option = search.answers, replace(search.answers.budget), None
     try:
         option = next(search.options(advice.failing), None)
+        advice = replace(advice, tried=search.tried, not_finished=())
     except BudgetSpentError:
-        return replace(advice, tried=search.answers.budget.why_spent)
-    advice = replace(advice, tried=search.tried, not_finished=())
+        # One failure that is hard to repair must not hide the fixes for the others.
+        advice, answers.budget = replace(advice, tried=answers.budget.why_spent), reserve
+        with suppress(BudgetSpentError):
+            option = (
+                next(search.partial_options(advice.failing), None) if advice.failing[1:] else None
+            )
     if option is None:
         return advice
     # A verified fix must not be lost for want of the few queries that describe it.
-    search.answers.budget = Budget()
-    repair = search.repair(option, advice.failing)
-    needs = {title: search.part_for(option, title).texts for title in sorted(repair.repaired)}
-    return replace(advice, repairs=(replace(repair, needs=needs),))
+    answers.budget = Budget()
+    repair = search.with_parts(search.repair(option, advice.failing), option)
+    unfinished = (title for title in advice.not_finished if title not in repair.repaired)
+    return replace(advice, repairs=(repair,), not_finished=tuple(unfinished))
 
 
 class Search:
     """A search for changes that fix failed promises. `before` has the results for the promises
     about the original cluster, by title. Methods raise `BudgetSpentError` as `answers` does."""
 
-    def __init__(self, answers: ClusterAnswers, before: Mapping[str, Result]) -> None:
+    def __init__(
+        self, request: Request, answers: ClusterAnswers, before: Mapping[str, Result]
+    ) -> None:
+        self._request, self._is_rejected = request, cache(self._compare_rejects)
+        self._without_pair = set[tuple[int, frozenset[str]]]()
+        """The failures that no two decisions have repaired, each with the number of nodes."""
         self.answers, self.before, self.imported = answers, before, answers.imported
         self.doubts = doubts_of(self.imported)
         self.risks = self.imported.exposure.risks
@@ -114,12 +130,7 @@ class Search:
             return
         cluster = self.imported.cluster
         start = Option(cluster)
-        of_quorum = [title for title in failing if not self.before[title].claim.about]
-        # Votes also decide whether the nodes that keep quorum can run a role.
-        scenarios = (self.before[title].claim.scenario for title in failing)
-        needs_votes = of_quorum or any(isinstance(s, MembershipScenario) for s in scenarios)
-        settings = self._with_settings if needs_votes else self._with_storage
-        complete = self._smallest(settings, failing) or self._smallest(
+        complete = self._smallest(self._settings_for(failing), failing) or self._smallest(
             self._larger, failing, first=True
         )
         yield from complete
@@ -130,7 +141,13 @@ class Search:
         promising_less = self._smallest(needed, failing, first=True) if may_promise_less else []
         yield from promising_less
         if not complete and not promising_less:
-            yield from self._partial(settings, of_quorum, failing)
+            yield from self.partial_options(failing)
+
+    def _settings_for(self, failing: Sequence[str]) -> list[Option]:
+        """Votes also decide whether the nodes that keep quorum can run a role."""
+        claims = (self.before[title].claim for title in failing)
+        needs_votes = any(not c.about or isinstance(c.scenario, MembershipScenario) for c in claims)
+        return self._with_settings if needs_votes else self._with_storage
 
     def precaution(self, repairs: Sequence[Repair]) -> Repair | None:
         """The harmless changes that no requirement needs, unless the `repairs` include them."""
@@ -149,7 +166,7 @@ class Search:
 
     @cached_property
     def _larger(self) -> list[Option]:
-        larger = Option(self.imported.cluster).then(more_nodes(self.imported.cluster))
+        larger = Option(self.imported.cluster).then(more_nodes(self.imported.cluster, self.risks))
         return [option for more in larger for option in with_settings([more], self.imported)]
 
     def _is_of_sites(self, title: str) -> bool:
@@ -218,17 +235,22 @@ class Search:
         return (self._with_groups(c) for c in candidates if not self._left(c, "", of_quorum))
 
     def _helps(self, option: Option, failing: Sequence[str]) -> bool:
-        return self.is_harmless(option) and not self._left(option, None, {*failing})
+        return not self._left(option, None, {*failing}) and self.is_harmless(option)
 
-    def _partial(
-        self, candidates: Sequence[Option], of_quorum: Sequence[str], failing: Sequence[str]
-    ) -> Iterator[Option]:
-        allowed = [c for c in candidates if not self._has_new_doubts(c)]
-        for candidate in sorted(allowed, key=lambda c: len(self._left(c, "", {*of_quorum}))):
-            option = self._with_groups(candidate)
-            if len(self._left(option, None, {*failing})) < len(failing) and self.is_harmless(
-                option
-            ):
+    def partial_options(self, failing: Sequence[str]) -> Iterator[Option]:
+        """The first harmless option that repairs anything, with the best for quorum tried first."""
+        of_quorum = {title for title in failing if not self.before[title].claim.about}
+        settings = [c for c in self._settings_for(failing) if not self._has_new_doubts(c)]
+
+        def candidates() -> Iterator[Option]:
+            hopeful = filterfalse(
+                self._is_hopeless, (*settings, *self._larger) if of_quorum else ()
+            )
+            yield from (c for c in hopeful if not self._left(c, "", of_quorum))
+            yield from sorted(settings, key=lambda c: len(self._left(c, "", of_quorum)))
+
+        for option in map(self._with_groups, candidates()):
+            if self._left(option, None, {*failing}) != {*failing} and self.is_harmless(option):
                 yield option
                 return
 
@@ -236,14 +258,18 @@ class Search:
         """Counting votes, or a warning, rules it out without a solver."""
         claims = (query.claim for query in self.answers.selection(option.cluster, "").queries())
         needed = {t for t, old in self.before.items() if old.is_promised and not old.accepted}
-        return any(
-            is_broken_by_one(c) for c in claims if c.title in needed
-        ) or self._has_new_doubts(option)
+        if any(is_broken_by_one(claim) for claim in claims if claim.title in needed):
+            return True
+        # A new node can add to the warning about a role, which the role's own fix then removes.
+        known = {(note.id, note.about) for note in self.doubts if note.about}
+        doubts = [note for note in self._doubts(option) if (note.id, note.about) not in known]
+        return has_new_doubts(self.doubts, doubts)
+
+    def _doubts(self, option: Option) -> list[Note]:
+        return doubts_of(changed_to(self.imported, option.cluster)) if option.decisions else []
 
     def _has_new_doubts(self, option: Option) -> bool:
-        return bool(option.decisions) and has_new_doubts(
-            self.doubts, doubts_of(changed_to(self.imported, option.cluster))
-        )
+        return has_new_doubts(self.doubts, self._doubts(option))
 
     def _left(self, option: Option, about: str | None, titles: set[str]) -> set[str]:
         """The claims with these titles that the option is not proved to repair. A claim that is no
@@ -259,8 +285,7 @@ class Search:
             self.answers.results(option.cluster, about, lambda query: query.claim.title in wanted)
         )
         less = self._changes_promise(option)
-        mistakes = {*MISTAKES, *COMMITS, REPLICAS_APART.name}
-        corrected = {t for t in titles - asked if t.partition(" of ")[0] in mistakes}
+        corrected = {*filter(_is_mistake, titles - asked)}
         left = {
             title
             for title, new in renamed.items()
@@ -307,33 +332,60 @@ class Search:
 
     def _for_group(self, option: Option, name: str, failing: set[str]) -> Option | None:
         """The decision that repairs most of these claims and breaks none; else two decisions."""
-        related = _related(option.cluster, name)
-
-        def further(options: Iterable[Option]) -> Iterator[Option]:
-            for near in options:
-                for group in near.cluster.groups_named(related):
-                    yield from near.then(about_group(near.cluster, group, self.risks))
+        related, doubts = _related(option.cluster, name), [*self.doubts, *self._doubts(option)]
+        further = partial(about_groups, names=related, risks=self.risks)
 
         def is_safe(candidate: Option) -> bool:
-            return not self._has_new_doubts(candidate) and not any(
-                self._worse(candidate, about, option.cluster) for about in related
+            asked = {c.title for c in self.answers.selection(candidate.cluster, name).claims()}
+            return (
+                all(map(_is_mistake, (failing & asked_before) - asked))
+                and not has_new_doubts(doubts, self._doubts(candidate))
+                and not any(self._worse(candidate, about, option.cluster) for about in related)
             )
 
-        singles, best, fewest = [*further([option])], None, len(failing)
+        def can_move(candidate: Option) -> bool:
+            return can_fail_over(candidate.cluster, *candidate.cluster.groups_named([name]))
+
+        asked_before = {c.title for c in self.answers.selection(option.cluster, name).claims()}
+        singles, best, fewest = [*further(option)], None, len(failing)
+        if not can_move(option):
+            # A refutation is slow, so the obvious fix comes first. A role that can move again may
+            # show a second mistake, which then needs a second decision.
+            for candidate in filter(can_move, singles):
+                if self._left(candidate, name, failing) != failing:
+                    for safe in filter(is_safe, chain([candidate], further(candidate))):
+                        if self._left(safe, name, failing) != failing:
+                            return safe
         for candidate in singles:
             left = len(self._left(candidate, name, failing))
             if left < fewest and is_safe(candidate):
                 best, fewest = candidate, left
                 if not left:
                     break
-        pairs = (c for c in further(singles) if self._left(c, name, failing) != failing)
-        return best or next(filter(is_safe, pairs), None)
+        attempt = len(option.cluster.nodes), frozenset(failing)
+        if best or attempt in self._without_pair:
+            return best
+        self._without_pair.add(attempt)
+        for pair in sorted(chain(*map(further, singles)), key=can_move, reverse=True):
+            if self._left(pair, name, failing) != failing and is_safe(pair):
+                self._without_pair.remove(attempt)
+                return pair
+        return None
 
     def is_harmless(self, option: Option) -> bool:
-        """Nothing fails or is undecided that is not so now, and `check` has no new warning."""
-        return not (
-            self._has_new_doubts(option) or self._worse(option, None, self.imported.cluster)
-        )
+        """Nothing new fails or is undecided, `check` has no new warning, and `compare` passes."""
+        if self._has_new_doubts(option) or self._worse(option, None, self.imported.cluster):
+            return False
+        # An option that gives up a requirement says so, and is never the fix that `check` prints.
+        return self._relaxes(option) or not self._is_rejected(option.cluster)
+
+    def _compare_rejects(self, cluster: Cluster) -> bool:
+        before, after = map(self.answers.promised, (self.imported.cluster, cluster))
+        return self._request.is_worse(changed_to(self.imported, cluster), before, after)
+
+    def _relaxes(self, option: Option) -> bool:
+        rationales = (decision.rationale for decision in option.decisions)
+        return self._changes_promise(option) or guidance.STATELESS in rationales
 
     def _worse(self, option: Option, about: str | None, than: Cluster) -> bool:
         """A new claim that an unmodelled setting leaves open is no fault of the option."""
@@ -371,18 +423,37 @@ class Search:
         results = self.answers.results(cluster, None, is_wanted)
         return [r.title for r in results if r.trace is not None and not r.accepted]
 
-    def part_for(self, option: Option, title: str) -> Option:
-        """A part of the option that repairs this claim by itself, or else the whole option."""
-        start, about = Option(self.imported.cluster), self.before[title].claim.about
-        parts = [*self._with_settings, *self._larger]
-        if about:
-            groups = start.cluster.groups_named(_related(start.cluster, about))
-            decisions = (
-                d for group in groups for d in about_group(start.cluster, group, self.risks)
-            )
-            parts = [*start.then(d for d in decisions if d.text in option.texts), *parts]
-        smaller = (part for part in parts if part.texts and {*part.texts} < {*option.texts})
-        return next((part for part in smaller if not self._left(part, about, {title})), option)
+    def with_parts(self, repair: Repair, option: Option) -> Repair:
+        """Find the smallest part of the option that safely repairs each claim by itself."""
+        needs, parts = {}, {}
+        is_small = len({self.before[title].claim.about for title in repair.repaired}) <= _MOST_PARTS
+        parts_for = cache(partial(self._parts, option))
+        for title in sorted(repair.repaired) if option.decisions[1:] else ():
+            about = self.before[title].claim.about
+            for part in parts_for(about):
+                if not self._left(part, about, {title}) and (
+                    not is_small or self.is_harmless(part)
+                ):
+                    needs[title] = part.texts
+                    if is_small:
+                        parts[part.texts] = changed_to(self.imported, part.cluster)
+                    break
+        return replace(repair, needs=needs, parts=parts)
+
+    def _parts(self, option: Option, about: str) -> list[Option]:
+        """The smaller options that may repair a role, or with "" quorum, in the order to try."""
+        related = _related(option.cluster, about) if about else []
+        starts = (o for o in (*self._with_settings, *self._larger) if {*o.texts} <= {*option.texts})
+        parts = []
+        for start in starts:
+            level = [start]
+            while level:
+                parts += level
+                extended = about_groups(level[0], related, self.risks)
+                unused = {*option.texts} - {*level[0].texts}
+                level = [part for part in extended if part.texts[-1] in unused]
+                level.sort(key=lambda part: option.texts.index(part.texts[-1]))
+        return [part for part in parts if 0 < len(part.decisions) < len(option.decisions)]
 
     def repair(self, option: Option, failing: Sequence[str]) -> Repair:
         after = by_title(self.answers.promised(option.cluster))
@@ -413,9 +484,14 @@ class Search:
             reason=" ".join(dict.fromkeys(rationale.reason for rationale in rationales)),
             cost=" ".join(rationale.cost for rationale in rationales),
             guidance=tuple(dict.fromkeys(rationale.guidance for rationale in rationales)),
-            changes_promise=self._changes_promise(option) or guidance.STATELESS in rationales,
+            changes_promise=self._relaxes(option),
             diff=diff,
         )
+
+
+def _is_mistake(title: str) -> bool:
+    """Whether the claim is made only while a role has a certain mistake."""
+    return title.partition(" of ")[0] in {*MISTAKES, *COMMITS, REPLICAS_APART.name}
 
 
 def _related(cluster: Cluster, name: str) -> list[str]:

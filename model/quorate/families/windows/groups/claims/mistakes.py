@@ -54,7 +54,7 @@ def has_spare_node(cluster: Cluster, group: Group) -> bool:
     return several and not blocking_rivals(cluster, group)
 
 
-def _can_fail_over(cluster: Cluster, group: Group) -> bool:
+def can_fail_over(cluster: Cluster, group: Group) -> bool:
     owners = group.possible_owners(cluster.may_belong)
     return has_spare_node(cluster, group) and not unusable_owners(cluster, group, owners)
 
@@ -117,7 +117,7 @@ FAILOVER = ClaimTemplate(
     "its resources",
     "without a usable failover target, a fault on one node is an outage",
     "{group} has no failover target, or one that cannot run it",
-    _Configured(_can_fail_over),
+    _Configured(can_fail_over),
     covers.comes_up,
     "G4 to G6: preferred owners, possible owners, anti-affinity (KB 299631)",
     path=templates.PENDING.path,
@@ -167,7 +167,7 @@ def mistake_templates(cluster: Cluster, group: Group) -> Iterator[ClaimTemplate]
             needs = tuple((position(m.resource), (*map(position, m.providers),)) for m in missing)
             run = tuple((step, group.name) for step in paths.without_provider(group, missing[0]))
             yield replace(template, make_property=_InOrder(needs), shown_along=run)
-    if len(cluster.nodes) > 1 and group.promises.crash and not _can_fail_over(cluster, group):
+    if len(cluster.nodes) > 1 and group.promises.crash and not can_fail_over(cluster, group):
         yield FAILOVER
     unusable = unusable_owners(cluster, group, group.preferred_owners)
     none_is_usable = bool(unusable) and unusable == group.preferred_owners
