@@ -31,7 +31,9 @@ from quorate.system import (
     Unknown,
     Verdict,
 )
+from quorate.system.connectives import Not, Or
 from quorate.system.interpreter import Interpreter
+from quorate.system.steps import possible
 from quorate.workers.race import LOG, announce
 
 NEAR = 6
@@ -39,6 +41,9 @@ NEAR = 6
 
 _SHALLOW = 2
 """Up to this depth, a search takes less time than finding out which lemmas hold."""
+
+_SHORT_LASSO = 4
+"""Beyond this length, the search for a shortest lasso takes seconds."""
 
 _SECONDS_PER_BIT = 0.003
 """A brief search goes on for this long for each bit of the state, before the parallel engines
@@ -220,10 +225,10 @@ class Checker:
     ) -> Verdict:
         """What provers and searchers say if the offered lemmas are no proof; `offered` is what is
         wrong with them."""
-        at_rest = self._run_at_rest(claim)
-        if at_rest is not None:
-            shortest = self._searched_briefly(claim, min(depth_bound, len(at_rest.trace)))
-            return shortest if isinstance(shortest, Refuted) else at_rest
+        if isinstance(claim, LeadsTo):
+            verdict = self._run_at_rest(claim, depth_bound) or self._by_deadlock(claim, depth_bound)
+            if verdict:
+                return verdict
         proof = self._asked_for_proof(claim)
         if isinstance(proof, Proved):
             return self.acceptor.checked(claim, proof)
@@ -338,16 +343,36 @@ class Checker:
             case _:
                 return refuted
 
-    def _run_at_rest(self, claim: Property) -> Refuted | None:
-        """A run that stands still before the goal of the claim, if one is found soon."""
-        if isinstance(claim, LeadsTo):
-            for search in self.engines.liveness_searchers:
-                verdict = self.acceptor.checked(
-                    claim, search(self.system, claim, self._share_of_time(1 / 4))
-                )
-                if isinstance(verdict, Refuted):
-                    return verdict
+    def _run_at_rest(self, claim: LeadsTo, depth_bound: int) -> Refuted | None:
+        """A run that stands still before the goal of the claim, if one is found soon. A shorter run
+        takes its place only if it needs no more faults and commands."""
+
+        def disturbances(refuted: Refuted) -> int:
+            return sum(step.action not in claim.calm for step in refuted.trace.steps)
+
+        for search in self.engines.liveness_searchers:
+            proposed = search(self.system, claim, self._share_of_time(1 / 4))
+            if isinstance(at_rest := self.acceptor.checked(claim, proposed), Refuted):
+                if len(at_rest.trace) <= min(depth_bound, _SHORT_LASSO):
+                    shortest = self._searched_briefly(claim, len(at_rest.trace))
+                    if isinstance(shortest, Refuted):
+                        return min(shortest, at_rest, key=disturbances)
+                return at_rest
         return None
+
+    def _by_deadlock(self, claim: LeadsTo, depth_bound: int) -> Proved | Refuted | None:
+        """Decides a claim whose ranking function rules out loops, so that only a deadlock before
+        the goal can violate it. That is much easier to decide than whether there is a lasso."""
+        if not claim.ranking or claim.fairness or not self._unbounded(claim):
+            return None
+        enabled = (possible(self.system.action[name]) for name in claim.fair)
+        goes_on = Always(claim.name, Or(Not(claim.waiting), claim.goal, *enabled), claim.instances)
+        verdict = self._not_offered(goes_on, depth_bound, None)
+        if isinstance(verdict, Refuted):
+            for_ever = replace(verdict.trace, loop_start=len(verdict.trace))
+            verdict = Refuted(for_ever, verdict.engine, shortest=False)
+        verdict = self.acceptor.checked(claim, verdict)
+        return verdict if isinstance(verdict, Proved | Refuted) else None
 
     def _offered_proof(self, claim: Property) -> Proved | EvidenceError | None:
         """A proof made only of what the author of the model offers, lemmas and perhaps a ranking

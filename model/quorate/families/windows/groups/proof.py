@@ -283,8 +283,7 @@ def _incident_lemmas(
         yield Lemma("no group sets out", _all_serve(state))
     for group in state.groups:
         if group.is_confined:
-            name = f"the group is where it can be online ({group.key})"
-            yield Lemma(name, _is_well_placed(group))
+            yield from _placement_lemmas(state, group, incident)
     apart = [
         disjoint(placed.group.owner & state.members, rival.owner)
         for placed in groups
@@ -365,6 +364,20 @@ def _at_most_one_is(conditions: Sequence[Formula]) -> Formula:
 def _nobody_is_called(state: GroupsState) -> Sequence[Formula]:
     """No preferred owner comes back, so no group goes home."""
     return [empty(g.returned.term) for g in state.groups if g.returned is not None]
+
+
+def _placement_lemmas(state: GroupsState, group: GroupState, incident: Incident) -> Iterator[Lemma]:
+    """Why a group whose addresses are valid only on some nodes ends up on one of them."""
+    yield Lemma(f"the group is where it can be online ({group.key})", _is_well_placed(group))
+    owners = group.group.possible_owners(state.cluster.may_belong)
+    if set(owners) == set(state.cluster.runs_whole(group.group)):
+        return
+    yield Lemma(f"moves go to possible owners ({group.key})", subset(group.target, group.possible))
+    if group.returned is not None:
+        yield Lemma(f"no failback is due ({group.key})", empty(group.returned.term))
+    is_calm = And(_is_well_placed(group), without_failures(group), *_nobody_is_called(state))
+    has_happened = Not(And(*untouched(state, incident)))
+    yield Lemma(f"only the incident misplaces the group ({group.key})", Or(has_happened, is_calm))
 
 
 def _is_well_placed(group: GroupState) -> Formula:
