@@ -28,7 +28,8 @@ ENGINE = "explicit"
 _MOST_CHOICES = 1 << 16
 
 _MOST_SETS = 3
-_MOST_STEPS = 300
+_MOST_STEPS = 400
+"""A virtual machine takes 314 steps to use up its failovers on 64 nodes."""
 
 
 def search(  # noqa: PLR0917 - as every searcher, and how many states are too many

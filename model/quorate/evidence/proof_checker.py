@@ -19,10 +19,10 @@ from quorate.errors import EvidenceError
 from quorate.evidence.invariants import with_laws
 from quorate.evidence.obligation import Discharged, Obligation, Role
 from quorate.system import Bits, Definition, Formula, Single, Term
-from quorate.system.connectives import And, Not, Or, equal
+from quorate.system.connectives import And, Not, Or, equal, replaced
 from quorate.system.counting.bit_laws import Counts
 from quorate.system.cpu_time import solved
-from quorate.system.terms import TermNode, functions, identity, symbols
+from quorate.system.terms import TermNode, constants, functions, identity, symbols
 from quorate.system.transforms.bits import Application, InBits, Translation, together
 from quorate.system.transforms.small_sets import AmongFew
 from quorate.system.transforms.splitting import in_parts
@@ -202,6 +202,8 @@ class ProofChecker:
         formulas = [encoded.formula for encoded in encodings]
         applications = together(encodings)
         seconds = _SHARE * remaining_seconds()
+        if obligation.role is Role.PROGRESS and _contradict_for_any_counts(formulas, seconds):
+            return z3.unsat
         if self._contradict_among_few(formulas, applications, seconds):
             return z3.unsat
         same = tuple(self._functions(applications))
@@ -270,6 +272,22 @@ class ProofChecker:
     @cached_property
     def _translation(self) -> Translation:
         return Translation(self.definitions)
+
+
+def _contradict_for_any_counts(formulas: Sequence[Formula], seconds: float) -> bool:
+    """Whether the formulas contradict each other whatever their large unary counters hold.
+
+    Such a counter is a long chain of choices, whose thousands of gates distract a SAT solver.
+    Replacing any term with a new constant can only add solutions.
+    """
+    if all(head.width < _MANY for head in symbols(*formulas)):
+        return False
+    whole, lengths = And(*formulas), dict[TermNode, int]()
+    for node in TermNode.of(whole).parts(lengths):
+        lengths[node] = 1 + lengths[node.children[2]] if node.kind == z3.Z3_OP_ITE else 0
+    chains = (node.term for node, length in lengths.items() if length == node.head.width >= _MANY)
+    pairs = [(chain, z3.FreshConst(chain.sort())) for chain in chains if constants(chain)]
+    return bool(pairs) and _ask(_blasted(), [replaced(whole, pairs)], seconds) == z3.unsat
 
 
 def _cases(obligation: Obligation) -> Sequence[Formula]:

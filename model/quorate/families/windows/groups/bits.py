@@ -4,9 +4,9 @@ from collections.abc import Sequence
 
 import z3
 
-from quorate.system import Formula, Term
-from quorate.system.connectives import If, concatenated
-from quorate.system.counting.sets import Members, has
+from quorate.system import Bits, Boolean, Formula, Term, Theorem, Variable
+from quorate.system.connectives import And, If, concatenated
+from quorate.system.counting.sets import Members, has, subset
 from quorate.system.counting.unary import one_mark_more
 
 
@@ -23,10 +23,38 @@ def bit(members: Members, place: int) -> Term:
 
 def in_marks(members: Members) -> Term:
     """How many members a set has, as a counter in marks that has room for all."""
-    marks = z3.BitVecVal(0, members.size())
+    return _running_counts(members)[-1]
+
+
+def _running_counts(members: Members) -> Sequence[Term]:
+    """The counter before each member is counted, and at the end."""
+    counts = [z3.BitVecVal(0, members.size())]
     for place in range(members.size()):
-        marks = If(has(members, place), one_mark_more(marks), marks)
-    return marks
+        counts.append(_counted_if(has(members, place), counts[-1]))
+    return counts
+
+
+def _counted_if(condition: Formula, marks: Term) -> Term:
+    return If(condition, one_mark_more(marks), marks)
+
+
+def subsets_have_fewer_marks(sort: Bits) -> Theorem:
+    """The theorem that `in_marks` is monotonic and leaves no gaps, by induction over members."""
+
+    def ordered(fewer: Term, more: Term) -> Formula:
+        gapless = (subset(marks, one_mark_more(marks)) for marks in (fewer, more))
+        return And(subset(fewer, more), *gapless)
+
+    sets = Variable("part", sort), Variable("whole", sort)
+    flags = Variable("in_part", Boolean()), Variable("in_whole", Boolean())
+    part, whole, in_part, in_whole = (variable.term for variable in (*sets, *flags))
+    before = And(ordered(part, whole), z3.Implies(in_part, in_whole))
+    after = ordered(_counted_if(in_part, part), _counted_if(in_whole, whole))
+    step = Theorem("counting keeps marks in order", (*sets, *flags), z3.Implies(before, after))
+    *earlier, totals = zip(_running_counts(part), _running_counts(whole), strict=True)
+    hints = tuple(step(*counts, has(part, n), has(whole, n)) for n, counts in enumerate(earlier))
+    statement = z3.Implies(subset(part, whole), ordered(*totals))
+    return Theorem("a subset has no more marks", sets, statement, hints)
 
 
 def joined(lowest_first: Sequence[Term]) -> Members:

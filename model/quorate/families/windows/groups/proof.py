@@ -18,6 +18,7 @@ from quorate.families.windows.groups.assumptions import (
     OneFailure,
     most_crashes,
 )
+from quorate.families.windows.groups.bits import subsets_have_fewer_marks
 from quorate.families.windows.groups.group_variables import StaleRun
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.rules.failover import MOVED, next_in_list
@@ -33,7 +34,7 @@ from quorate.families.windows.groups.rules.placed_group import PlacedGroup
 from quorate.families.windows.groups.rules.step import GroupAction
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.state import GroupsState, Volumes
-from quorate.system import Action, Formula, Instance, Lemma
+from quorate.system import Action, Bits, Formula, Instance, Lemma
 from quorate.system.connectives import And, If, Not, Or
 from quorate.system.counting.sets import (
     Members,
@@ -46,6 +47,9 @@ from quorate.system.counting.sets import (
     some,
     subset,
 )
+
+_EASILY_COUNTED = 32
+"""A solver compares counts of up to this many nodes without a theorem."""
 
 
 class Stage(enum.IntEnum):
@@ -424,6 +428,15 @@ def with_hints(state: GroupsState, groups: Sequence[PlacedGroup], step: GroupAct
         case ActionLabel.ISOLATE:
             step.suggest(state.node, lowest(state.unaware))
     return step.build()
+
+
+def threshold_instances(placed: PlacedGroup) -> tuple[Instance, ...]:
+    """The default failover threshold is lowest if it counts only the available nodes."""
+    names = placed.state.cluster.node_names
+    if placed.group.counted is None or len(names) <= _EASILY_COUNTED:
+        return ()
+    theorem = subsets_have_fewer_marks(Bits(names))
+    return (theorem(placed.available | placed.group.owner, placed.state.members),)
 
 
 def _suggest_to_group(step: GroupAction, placed: PlacedGroup) -> None:

@@ -17,6 +17,7 @@ from quorate.families.windows.groups.claims.claimed_place import ClaimedPlace, c
 from quorate.families.windows.groups.claims.step_properties import a_failover_is_left
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.model import Groups
+from quorate.families.windows.groups.proof import threshold_instances
 from quorate.families.windows.groups.ranking import to_do
 from quorate.families.windows.groups.situation import Phase
 from quorate.system import ActionKind, Always, Formula, LeadsTo, Sometimes
@@ -92,7 +93,8 @@ def not_left_failed(model: Groups, name: str) -> LeadsTo:
     every resource. The claim does not rely on the end of a restart period (rules R6, G3)."""
     placed = claimed(model, name)
     goal = Not(is_left_failed(placed))
-    return _in_the_end(model, "not-left-failed", z3.BoolVal(True), goal, _RETRIES)
+    leads_to = _in_the_end(model, "not-left-failed", z3.BoolVal(True), goal, _RETRIES)
+    return replace(leads_to, instances=threshold_instances(model.placed(name)))
 
 
 _RETRIES = frozenset({ActionLabel.RESTART_PERIOD_PASSES})

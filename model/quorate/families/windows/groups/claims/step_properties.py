@@ -15,6 +15,7 @@ from quorate.families.windows.groups.claims.claimed_place import ClaimedPlace, c
 from quorate.families.windows.groups.claims.properties import there
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.model import Groups
+from quorate.families.windows.groups.proof import threshold_instances
 from quorate.families.windows.groups.ranking import to_do
 from quorate.families.windows.groups.situation import Phase
 from quorate.system import ActionKind, EachStep, Formula, LeadsTo, Sometimes, actions_of
@@ -249,6 +250,7 @@ def failover_happens(model: Groups, name: str) -> LeadsTo:
         calm=tuple(action.name for action in calm),
         fair=tuple(action.name for action in calm if action.label not in _IDLE),
         waiting=due,
+        instances=threshold_instances(model.placed(name)),
         ranking=tuple(term for placed in model.placed_groups for term in to_do(placed)),
     )
 
