@@ -18,6 +18,7 @@ from quorate.families.windows.groups.assumptions import (
     OneFailure,
     most_crashes,
 )
+from quorate.families.windows.groups.bits import subsets_have_fewer_marks
 from quorate.families.windows.groups.group_variables import StaleRun
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.rules.failover import MOVED, next_in_list
@@ -33,7 +34,7 @@ from quorate.families.windows.groups.rules.placed_group import PlacedGroup
 from quorate.families.windows.groups.rules.step import GroupAction
 from quorate.families.windows.groups.situation import Phase
 from quorate.families.windows.groups.state import GroupsState, Volumes
-from quorate.system import Action, Formula, Instance, Lemma
+from quorate.system import Action, Bits, Formula, Instance, Lemma
 from quorate.system.connectives import And, If, Not, Or
 from quorate.system.counting.sets import (
     Members,
@@ -46,6 +47,9 @@ from quorate.system.counting.sets import (
     some,
     subset,
 )
+
+_EASILY_COUNTED = 32
+"""A solver compares counts of up to this many nodes without a theorem."""
 
 
 class Stage(enum.IntEnum):
@@ -283,8 +287,7 @@ def _incident_lemmas(
         yield Lemma("no group sets out", _all_serve(state))
     for group in state.groups:
         if group.is_confined:
-            name = f"the group is where it can be online ({group.key})"
-            yield Lemma(name, _is_well_placed(group))
+            yield from _placement_lemmas(state, group, incident)
     apart = [
         disjoint(placed.group.owner & state.members, rival.owner)
         for placed in groups
@@ -367,6 +370,20 @@ def _nobody_is_called(state: GroupsState) -> Sequence[Formula]:
     return [empty(g.returned.term) for g in state.groups if g.returned is not None]
 
 
+def _placement_lemmas(state: GroupsState, group: GroupState, incident: Incident) -> Iterator[Lemma]:
+    """Why a group whose addresses are valid only on some nodes ends up on one of them."""
+    yield Lemma(f"the group is where it can be online ({group.key})", _is_well_placed(group))
+    owners = group.group.possible_owners(state.cluster.may_belong)
+    if set(owners) == set(state.cluster.runs_whole(group.group)):
+        return
+    yield Lemma(f"moves go to possible owners ({group.key})", subset(group.target, group.possible))
+    if group.returned is not None:
+        yield Lemma(f"no failback is due ({group.key})", empty(group.returned.term))
+    is_calm = And(_is_well_placed(group), without_failures(group), *_nobody_is_called(state))
+    has_happened = Not(And(*untouched(state, incident)))
+    yield Lemma(f"only the incident misplaces the group ({group.key})", Or(has_happened, is_calm))
+
+
 def _is_well_placed(group: GroupState) -> Formula:
     """All of the group can be online on its owner, and on its target if it moves. False if it may
     end up elsewhere."""
@@ -411,6 +428,15 @@ def with_hints(state: GroupsState, groups: Sequence[PlacedGroup], step: GroupAct
         case ActionLabel.ISOLATE:
             step.suggest(state.node, lowest(state.unaware))
     return step.build()
+
+
+def threshold_instances(placed: PlacedGroup) -> tuple[Instance, ...]:
+    """The default failover threshold is lowest if it counts only the available nodes."""
+    names = placed.state.cluster.node_names
+    if placed.group.counted is None or len(names) <= _EASILY_COUNTED:
+        return ()
+    theorem = subsets_have_fewer_marks(Bits(names))
+    return (theorem(placed.available | placed.group.owner, placed.state.members),)
 
 
 def _suggest_to_group(step: GroupAction, placed: PlacedGroup) -> None:
