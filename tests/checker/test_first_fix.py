@@ -10,10 +10,12 @@ import quorate
 from benchmarks.clusters import two_sites_file
 from benchmarks.databases import sentinel_files, written
 from quorate.analysis.check import check_titles
+from quorate.analysis.inputs import read_one
 from quorate.checker import advice
 from quorate.checker.budget import NO_WORK
 from quorate.checker.comparison import by_title
 from quorate.checker.parallel.run import Limits
+from quorate.checker.results import Mark
 from quorate.checker.selection import Selection, solve
 from quorate.cli import main
 from tests.sweeping import more
@@ -64,13 +66,13 @@ def test_a_fix_for_one_chosen_property_is_verified_against_all(example):
 @pytest.mark.spawn
 def test_independent_failures_of_windows_get_their_own_decisions(example):
     cluster = checked(example("sql-no-witness"))
-    assert "Each node can be patched, but SQL may lose data." in cluster.report.proved
+    assert not any("patched" in statement for statement in cluster.report.proved)
     [fix] = cluster.advice.repairs
     witness, dependency = fix.decisions
     assert fix.decisions_for("survives-crash(1)") == (witness,)
     assert fix.decisions_for("no-lost-write of SQL") == (dependency,)
     assert fix.decisions_for("no-split-brain") == ()
-    needed_by_none = replace(fix, decisions=(*fix.decisions, "add a node"))
+    needed_by_none = replace(fix, decisions=(*fix.decisions, "add a node"), parts={})
     assert needed_by_none.decisions_for("survives-crash(1)") == (witness, "add a node")
 
 
@@ -106,7 +108,7 @@ def test_a_search_that_runs_out_of_work_says_so(example, name):
 
 
 def test_an_error_in_the_search_does_not_cost_the_verdict(example, monkeypatch):
-    monkeypatch.setattr(advice, "find_advice", lambda *_: 1 / 0)
+    monkeypatch.setattr("quorate.analysis.fixes.find_advice", lambda *_: 1 / 0)
     found = checked(example("corosync-split-brain")).advice
     assert found.not_finished == ("no-split-brain",)
     assert "ZeroDivisionError" in found.tried
@@ -126,3 +128,26 @@ def test_the_engines_refute_every_edit_that_the_replay_in_python_rules_out(examp
         if claim.title == title and advice._is_broken_again(claim, old)
     ]
     assert {by_title(solve(edit, LIMITS))[title].verdict for edit in ruled_out} == {"refuted"}
+
+
+def test_an_unknown_result_that_the_fix_settles_is_part_of_the_failure(example):
+    report = checked(example("pacemaker-late-fencing")).report
+    [failure] = report.by_cause.findings
+    assert failure.effects == report.marked(Mark.UNKNOWN) != []
+    assert "unknown" not in report.tally
+
+
+@pytest.mark.parametrize(
+    ("name", "word"),
+    [
+        ("pacemaker-late-fencing", "150"),
+        pytest.param("sql-no-witness", "share", marks=pytest.mark.slow),
+    ],
+)
+def test_the_search_goes_on_after_a_fix_that_compare_rejects(example, monkeypatch, name, word):
+    path = example(name)
+    family = type(read_one([path], None).family)
+    monkeypatch.setattr(family, "safeguards", lambda self, c: {"it": word not in self.dump(c)})
+    found = checked(path).advice
+    assert not found.not_helped
+    assert word not in " ".join(found.repairs[0].decisions)

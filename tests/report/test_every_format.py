@@ -16,7 +16,6 @@ from quorate.analysis.examples import cluster_examples, spec_examples
 from quorate.checker.advice import without_search
 from quorate.checker.failures import Parts
 from quorate.checker.results import Mark
-from quorate.report.findings import by_fix
 from quorate.report.formats.annotations import annotations
 from quorate.report.formats.junit import junit_text
 from quorate.report.formats.markdown import markdown_text
@@ -114,7 +113,7 @@ def test_every_format_agrees_with_the_terminal(name, pytester):
     [counts] = printed(r"^(?:PASS|FAIL): (.*?)\.(?: Add -v.*)?$")
     caveat = printed("has not been validated against a real cluster|were not validated")
     assert len(places) == len(printed(r"^  Fix: .*\(verified")) == len(printed(r"^ +\d+ \| "))
-    assert len(places) == len(by_fix(report.marked(Mark.FAIL)))
+    assert len(places) == len(report.by_cause.marked(Mark.FAIL))
     assert bool(failures) == terminal.returncode == tested.ret
     assert len(caveat) == (path.suffix != ".py")
 

@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, TypeAlias
 
+from quorate.checker.claim import Claim
 from quorate.checker.family import Loaded
 from quorate.checker.notes import Note
 from quorate.checker.parallel.run import Limits
@@ -31,10 +32,8 @@ def shared_causes(
         parts = {**repair.parts, repair.decisions: repair.config}
         for decisions in sorted(parts, key=len):
             changed = with_config(loaded, parts[decisions])
-            repaired = (r for r in results if {*decisions} & {*repair.decisions_for(r.title)})
-            services = {result.claim.about for result in repaired}
-            titles = {r.claim.title for r in unproved if services & {"", r.claim.about}}
-            proved = _proved(changed, titles.difference(causes, repair.unsettled), limits)
+            skipped = {*causes, *repair.unsettled}
+            proved = _proved(changed, [r for r in unproved if r.claim.title not in skipped], limits)
             causes = dict.fromkeys((*proved, *_gone(loaded, changed, unproved)), decisions) | causes
     for service in _with_several_warnings(loaded, unproved, causes):
         removed = {
@@ -49,15 +48,15 @@ def shared_causes(
 def with_config(loaded: Loaded[Any], config: Any) -> Loaded[Any]:
     """Return the changed cluster, with new versions of the notes that follow from its settings."""
     notes_on, place = loaded.family.notes_on, Place(loaded.source)
-    outdated = {*map(_topic, notes_on(loaded.config, place))}
-    unreported = outdated.difference(map(_topic, loaded.notes))
-    notes = [note for note in loaded.notes if _topic(note) not in outdated]
-    notes += (note for note in notes_on(config, place) if _topic(note) not in unreported)
+    outdated = {*map(_content, notes_on(loaded.config, place))}
+    unreported = outdated.difference(map(_content, loaded.notes))
+    notes = [note for note in loaded.notes if _content(note) not in outdated]
+    notes += (note for note in notes_on(config, place) if _content(note) not in unreported)
     return replace(loaded, config=config, notes=tuple(notes))
 
 
-def _topic(note: Note) -> tuple[str, ...]:
-    return note.id, *note.about
+def _content(note: Note) -> tuple[str, str]:
+    return note.id, note.text
 
 
 def _gone(
@@ -65,20 +64,29 @@ def _gone(
 ) -> Iterator[str | Note]:
     """Yield the warnings that do not arise after a change. An unknown result needs a proof."""
     for note in (note for note in loaded.notes if note.is_warning):
-        namesakes = (new for new in changed.notes if new.id == note.id)
-        if all(note.about and {*note.about}.isdisjoint(new.about) for new in namesakes):
+        names = {*note.about, *note.subjects}
+        namesakes = ({*new.about, *new.subjects} for new in changed.notes if new.id == note.id)
+        if all(names and others and names.isdisjoint(others) for others in namesakes):
             yield note
     if titles := {r.title for r in unproved if r.mark is Mark.WARNING and r.trace is not None}:
-        yield from titles - _titles(changed)
+        yield from titles - _claims(changed).keys()
 
 
-def _titles(loaded: Loaded[Any]) -> set[str]:
+def _claims(loaded: Loaded[Any]) -> dict[str, Claim]:
     on_request = loaded.family.claims_on_request(loaded.config)
-    return {claim.title for claim in (*Selection.of(loaded).claims(), *on_request)}
+    return {claim.title: claim for claim in (*Selection.of(loaded).claims(), *on_request)}
 
 
-def _proved(loaded: Loaded[Any], titles: set[str], limits: Limits) -> set[str]:
-    if not (titles := titles and titles & _titles(loaded)):
+def _proved(loaded: Loaded[Any], earlier: Sequence[Result], limits: Limits) -> set[str]:
+    """Return the titles of the `earlier` results that are proved for the changed cluster."""
+    claims, symmetry_class = _claims(loaded) if earlier else {}, loaded.family.symmetry_class
+
+    def may_differ(old: Result) -> bool:
+        key = symmetry_class(old.claim) if old.trace is not None else None
+        return key is None or key != symmetry_class(claims[old.claim.title])
+
+    titles = {old.claim.title for old in earlier if old.claim.title in claims and may_differ(old)}
+    if not titles:
         return set()
     selection = Selection(loaded.family, loaded.config, (*sorted(titles),), doubts=loaded.doubts)
     results = solve(selection, replace(limits, hints=None, render=False))
@@ -92,6 +100,8 @@ def _with_several_warnings(
     warnings = (r for r in unproved if r.mark is Mark.WARNING and r.title not in explained)
     counts = Counter(result.claim.about for result in warnings)
     notes = (note for note in loaded.notes if note.is_warning and note not in explained)
-    counts.update(service for note in notes for service in note.about)
+    counts += Counter(
+        service for note in notes for service in {*note.about, *counts.keys() & note.subjects}
+    )
     services = [service for service, count in counts.items() if service and count > 1]
     return services if len(services) <= _MOST_SERVICES else []

@@ -73,6 +73,9 @@ class Pacemaker(PacemakerFiles, QuorumFamily[Config]):
         config, notes = read_files(paths, supplement)
         return config, [*notes_on(config, shown(paths[0])), *with_dependents(config, notes)]
 
+    def notes_on(self, config: Config, place: Place) -> Iterable[Note]:
+        return [*notes_on(config, place.source), *super().notes_on(config, place)]
+
     def cluster_of(self, config: Config) -> Cluster:
         return config.corosync
 

@@ -74,6 +74,9 @@ class Proxmox(ProxmoxFiles, QuorumFamily[Config]):
         config, found = read_config(paths, supplement)
         return config, [*notes(config, shown(paths[0])), *found]
 
+    def notes_on(self, config: Config, place: Place) -> Iterable[Note]:
+        return [*notes(config, place.source), *super().notes_on(config, place)]
+
     def cluster_of(self, config: Config) -> Cluster:
         return config.cluster
 

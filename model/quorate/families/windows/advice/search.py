@@ -261,8 +261,9 @@ class Search:
         if any(is_broken_by_one(claim) for claim in claims if claim.title in needed):
             return True
         # A new node can add to the warning about a role, which the role's own fix then removes.
-        known = {(note.id, note.about) for note in self.doubts if note.about}
-        doubts = [note for note in self._doubts(option) if (note.id, note.about) not in known]
+        roles = {*option.cluster.group_names}
+        known = {note.id for note in self.doubts if roles.intersection(note.subjects)}
+        doubts = [note for note in self._doubts(option) if note.id not in known]
         return has_new_doubts(self.doubts, doubts)
 
     def _doubts(self, option: Option) -> list[Note]:
@@ -430,14 +431,17 @@ class Search:
         parts_for = cache(partial(self._parts, option))
         for title in sorted(repair.repaired) if option.decisions[1:] else ():
             about = self.before[title].claim.about
+            essential = set[str]()
             for part in parts_for(about):
-                if not self._left(part, about, {title}) and (
-                    not is_small or self.is_harmless(part)
-                ):
-                    needs[title] = part.texts
-                    if is_small:
-                        parts[part.texts] = changed_to(self.imported, part.cluster)
-                    break
+                if not essential <= {*part.texts} or self._left(part, about, {title}):
+                    continue
+                if is_small and not self.is_harmless(part):
+                    essential = {*part.texts}
+                    continue
+                needs[title] = part.texts
+                if is_small:
+                    parts[part.texts] = changed_to(self.imported, part.cluster)
+                break
         return replace(repair, needs=needs, parts=parts)
 
     def _parts(self, option: Option, about: str) -> list[Option]:
