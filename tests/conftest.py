@@ -199,7 +199,7 @@ def _room_for_searches() -> Iterator[None]:
 @pytest.fixture
 def without_fixes(monkeypatch: pytest.MonkeyPatch) -> None:
     """Skip the search for a fix, which takes most of the time of a failing check."""
-    monkeypatch.setattr("quorate.checker.advice.first_fix", lambda *_: None)
+    monkeypatch.setattr("quorate.analysis.fixes.first_fix", lambda *_: None)
 
 
 Results = dict[tuple[Query, float, bool, bool], Result]

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from quorate.analysis.check import check_each
+from quorate.analysis.check import check_each, ignore
 from quorate.analysis.inputs import read_one
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
@@ -18,7 +18,9 @@ QUICK_SEEDS = (4, 6, 36, 44)
 
 
 def checked(path):
-    [cluster] = check_each([read_one([path], None)], limits=Limits(processes=1), plain=True)
+    [cluster] = check_each(
+        [read_one([path], None)], (), None, Limits(processes=1), ignore, plain=True
+    )
     return cluster
 
 
