@@ -182,6 +182,9 @@ def gate_commands(folder: Path) -> Iterator[Benchmark]:
         yield Benchmark(command, name, arguments)
         spawn = {"QUORATE_START_METHOD": "spawn"}
         yield Benchmark(command, f"{name}, with spawn", arguments, environment=spawn)
+    for name in ("long-trace.toml", "one-subnet.toml"):
+        design = ROOT / "tests" / "testdata" / "designs" / name
+        yield Benchmark("check", f"{name}: a role lacks an address", ["check", design])
 
 
 def repository_commands(folder: Path) -> Iterator[Benchmark]:

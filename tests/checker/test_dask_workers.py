@@ -65,7 +65,9 @@ def test_each_query_is_answered_once_when_a_worker_is_killed(tmp_path, scheduler
     assert asked == Counter(map(id, queries))
     found = {f.query.claim.name: f for f in results if f.query.kind is QueryKind.CLAIM}
     assert "exited with status 7" in found.pop("dies").answer.reason
-    assert found.pop("hangs").answer == Unknown("timed out after 3 seconds", "portfolio")
+    assert found.pop("hangs").answer == Unknown(
+        "timed out after 3 seconds; raise --timeout to allow more time", "portfolio"
+    )
     assert all(result.as_expected for result in found.values())
 
 

@@ -80,7 +80,7 @@ def test_a_claim_that_crashes_is_unknown_and_the_others_are_answered(
 def test_a_claim_that_is_not_answered_in_its_time_costs_no_other_claim(tmp_path: Path) -> None:
     file = claim_file(tmp_path, "named('bad', hangs), SOUND")
     answers = claims(found(file, seconds=2.0))
-    assert why(answers["bad"]) == "timed out after 2 seconds"
+    assert why(answers["bad"]) == "timed out after 2 seconds; raise --timeout to allow more time"
     assert answers["bad"].seconds == pytest.approx(4.0, abs=1.5)
     assert answers["one-client-writes"].as_expected
 

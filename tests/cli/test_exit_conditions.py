@@ -241,8 +241,9 @@ def test_a_cluster_that_is_too_large_for_its_time_ends_as_unknown(tmp_path: Path
     reasons = (
         "timed out after 0.5 seconds",
         "could not be built within 0.5 seconds",
-        "timed out before the result could be validated",
+        "the search for a proof or a counterexample timed out",
     )
+    assert "--timeout" in run.stdout
     assert any(reason in run.stdout for reason in reasons)
 
 

@@ -6,7 +6,8 @@ import pytest
 import z3
 
 from quorate.checker.decide import Checker
-from quorate.engines import settling
+from quorate.checker.portfolio import Engines, Unbounded
+from quorate.engines import bmc, settling
 from quorate.evidence.replay import replay_refutation
 from quorate.system import Action, ActionKind, Ceases, LeadsTo, Proved, Refuted, System, Unknown
 from tests.corpus.toys import number
@@ -74,3 +75,9 @@ def test_a_claim_that_no_run_could_break_is_refused():
         found = Checker(system, patience).decide(malformed, 6)
         assert not isinstance(found, Proved)
         assert "the action 'climb' is" in found.reason
+
+
+def test_a_bounded_search_says_why_it_stopped_with_time_left():
+    system, claim = climber(TOP)
+    engines = Engines(searchers=(bmc.search,), provers=(), unbounded=Unbounded(most_bits=1))
+    assert "too large" in Checker(system, patience, engines).decide(claim, 1).obstacle

@@ -13,6 +13,7 @@ from quorate.evidence.invariants import claim_obligations
 from quorate.evidence.obligation import Discharged, Obligation, Role
 from quorate.evidence.proof_checker import ProofChecker
 from quorate.families.windows.config import QUORUM_RULES
+from quorate.families.windows.groups.bits import in_marks
 from quorate.families.windows.membership import Membership
 from quorate.system import Bits, Definition, Integer, Single, Variable
 from tests.corpus.cases import ONLY, SHARE, SPLIT, cluster, run
@@ -355,3 +356,13 @@ def test_one_undecided_case_prevents_the_proof(monkeypatch, undecided):
     node = Variable("node", Single(("a",)))
     step = Obligation(Role.CONSECUTION, "step", (z3.BitVec("wide", 65) != 0,), inputs=(node,))
     assert not contradicts(ProofChecker(()), step)
+
+
+def test_hiding_large_counters_neither_adds_nor_loses_a_contradiction():
+    part, whole = z3.BitVecs("part whole", 24)
+
+    def is_contradiction(*formulas):
+        return contradicts(ProofChecker(()), Obligation(Role.PROGRESS, "asked", formulas))
+
+    assert not is_contradiction(in_marks(part) != in_marks(whole))
+    assert is_contradiction(part == 0, in_marks(part) != 0)

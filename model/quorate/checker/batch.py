@@ -19,7 +19,7 @@ from quorate.checker.hints import Hint
 from quorate.checker.model import Model
 from quorate.checker.portfolio import ChoosesEngines, Engines
 from quorate.checker.query import NeverHappens, Query, QueryKind
-from quorate.checker.results import MODEL, Result
+from quorate.checker.results import MODEL, MORE_TIME, TIMED_OUT, Result
 from quorate.checker.specs.bounds import Bounds
 from quorate.checker.specs.explicit_batch import ExplicitBatch, with_small_sizes
 from quorate.checker.specs.files import SpecScenario
@@ -181,6 +181,8 @@ def _symbolic(
         answer = accept(asked, verdict) if isinstance(verdict, Proved) else verdict
     except (Exception, SystemExit) as error:
         return Result(query, _unknown(_NOT_CHECKED, error), clock.elapsed(), {})
+    if isinstance(answer, Unknown) and answer.engine != MODEL and clock.remaining() <= 0:
+        answer = Unknown(TIMED_OUT, answer.engine)
     is_certified = certify and query.kind is not QueryKind.MUTANT
     if is_certified and isinstance(verdict, Proved) and not isinstance(answer, Unknown):
         try:
@@ -219,6 +221,8 @@ def _for_any_size(
         recalled = clock.tried(partial(hint.recall_for_any_size, prover, claim)) if hint else None
         verdict = recalled or prover.prove(claim)
         if isinstance(verdict, Unknown):
+            if clock.remaining() <= 0:
+                verdict = Unknown(f"{verdict.reason}; {MORE_TIME}", verdict.engine)
             return Result(query, verdict, clock.elapsed(), {})
         proof, engine = verdict
         if hint:

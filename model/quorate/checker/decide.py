@@ -31,7 +31,7 @@ from quorate.system import (
     Unknown,
     Verdict,
 )
-from quorate.system.connectives import Not, Or
+from quorate.system.connectives import And, Not, Or
 from quorate.system.interpreter import Interpreter
 from quorate.system.steps import possible
 from quorate.workers.race import LOG, announce
@@ -166,6 +166,7 @@ class Checker:
                 return proof
             if unbounded:
                 return self._decided_by(unbounded, never, depth_bound, verdict)
+            return self._at_bound(verdict, depth_bound)
         return verdict
 
     def confirm(self, claim: Property, proposed: Proved | Refuted) -> Verdict:
@@ -249,7 +250,19 @@ class Checker:
                 return quick
             why = proof.reason if isinstance(claim, Always) else offered
             return Unknown(f"{why}; {searched.reason}", searched.engine)
+        if isinstance(searched, HoldsTo):
+            return self._at_bound(searched, depth_bound)
         return self.acceptor.checked(claim, searched)
+
+    def _at_bound(self, verdict: HoldsTo, depth_bound: int) -> HoldsTo:
+        """Adds the reason why only a bounded search ran, unless that search timed out."""
+        if verdict.depth < depth_bound or self.remaining_seconds() <= 0:
+            return verdict
+        size, remedy = "is too large", "check a version with fewer nodes or resources"
+        if not self.system.is_finite:
+            size, remedy = "has too many states", "give its integers bounds"
+        obstacle = f"the model {size} for a proof, so only short traces were searched; {remedy}"
+        return replace(verdict, obstacle=obstacle)
 
     def _unbounded(self, claim: Property) -> Unbounded | None:
         unbounded = self.engines.unbounded
@@ -360,19 +373,22 @@ class Checker:
                 return at_rest
         return None
 
-    def _by_deadlock(self, claim: LeadsTo, depth_bound: int) -> Proved | Refuted | None:
+    def _by_deadlock(self, claim: LeadsTo, depth_bound: int) -> Verdict | None:
         """Decides a claim whose ranking function rules out loops, so that only a deadlock before
         the goal can violate it. That is much easier to decide than whether there is a lasso."""
         if not claim.ranking or claim.fairness or not self._unbounded(claim):
             return None
-        enabled = (possible(self.system.action[name]) for name in claim.fair)
-        goes_on = Always(claim.name, Or(Not(claim.waiting), claim.goal, *enabled), claim.instances)
+        can_step = Or(*(possible(self.system.action[name]) for name in claim.fair))
+        comes_to_rest = replace(claim, goal=Or(claim.goal, And(claim.waiting, Not(can_step))))
+        if self.acceptor.error_in_proof(comes_to_rest, Proved(self.known, "ranking")):
+            return None
+        goes_on = Always(claim.name, Or(Not(claim.waiting), claim.goal, can_step), claim.instances)
         verdict = self._not_offered(goes_on, depth_bound, None)
         if isinstance(verdict, Refuted):
             for_ever = replace(verdict.trace, loop_start=len(verdict.trace))
             verdict = Refuted(for_ever, verdict.engine, shortest=False)
         verdict = self.acceptor.checked(claim, verdict)
-        return verdict if isinstance(verdict, Proved | Refuted) else None
+        return None if isinstance(verdict, Unknown) else verdict
 
     def _offered_proof(self, claim: Property) -> Proved | EvidenceError | None:
         """A proof made only of what the author of the model offers, lemmas and perhaps a ranking

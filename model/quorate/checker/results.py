@@ -36,6 +36,20 @@ IMPORTER = "importer"
 MODEL = "model"
 """The same for a fault of the model, which no other proof may hide."""
 
+MORE_TIME = "raise --timeout to allow more time"
+TIMED_OUT = f"the search for a proof or a counterexample timed out; {MORE_TIME}"
+
+_METHODS = {
+    "abc": "invariant search",
+    "bmc": "bounded search",
+    "explicit": "state search",
+    "ic3": "invariant search",
+    "ic3 over counts": "invariant search",
+    "judge": "proof check",
+    "settling": "simulation",
+    "spacer": "invariant search",
+}
+"""Plain words for the engines whose names only specialists know."""
 
 _T = TypeVar("_T")
 
@@ -286,6 +300,12 @@ class Result:
                 assert_never(self.answer)
 
     @property
+    def method(self) -> str:
+        """How the answer was found, in plain words. JSON has the engine's own name."""
+        engine = self.answer.engine.removesuffix(" of lassos")
+        return _METHODS.get(engine, engine)
+
+    @property
     def reason(self) -> str:
         """Why the claim is neither proved nor refuted; empty if it is."""
         match self.answer:
@@ -297,8 +317,8 @@ class Result:
                 return "every fault has its own [[accept]] entry"
             case NeverHappens(situation=situation):
                 return self.why_never or f"this situation is proved to be unreachable: {situation}"
-            case HoldsTo():
-                return f"{self.verdict_text}; the result for longer traces is unknown"
+            case HoldsTo(obstacle=obstacle):
+                return obstacle or TIMED_OUT
             case ProofFound() | Refuted():
                 return ""
             case _:

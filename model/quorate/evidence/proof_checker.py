@@ -129,7 +129,7 @@ class ProofChecker:
         small = [
             core
             for core in cores
-            if _is_small(core) and not self.discharged.has(core, self.definitions)
+            if _is_about_bits(core, _NARROW) and not self.discharged.has(core, self.definitions)
         ]
         if len(small) < _SEVERAL:
             return
@@ -164,6 +164,8 @@ class ProofChecker:
     def _answer_as_written(self, obligation: Obligation, seconds: float) -> Any:
         """Asks z3 about the obligation's formulas as they are written. With few members, a new
         solver costs more than theorems and the start do."""
+        if obligation.role is Role.THEOREM and _is_about_bits(obligation, _WIDE):
+            return _ask(_blasted(), obligation.formulas, seconds)
         if self._members >= _MANY or not obligation.written_out:
             return _ask(z3.SimpleSolver(), obligation.formulas, seconds)
         self._arithmetic.push()
@@ -310,14 +312,14 @@ def _core(obligation: Obligation) -> Obligation | None:
     return replace(obligation, formulas=obligation.core, core=()) if is_part else None
 
 
-def _is_small(obligation: Obligation) -> bool:
-    """Whether the obligation is about Booleans and small sets only."""
+def _is_about_bits(obligation: Obligation, widest: int) -> bool:
+    """Whether the obligation is only about Booleans, and sets of at most `widest` members."""
     try:
         nodes = [*map(TermNode.of, obligation.formulas)]
     except TypeError:
         return False
     return not any(node.has_numbers for node in nodes) and all(
-        head.is_constant and head.width <= _NARROW for head in symbols(*obligation.formulas)
+        head.is_constant and head.width <= widest for head in symbols(*obligation.formulas)
     )
 
 

@@ -1,6 +1,6 @@
 """Verdicts: the answers of engines. A closed union, matched exhaustively."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from quorate.system.systems import Lemma
 from quorate.system.traces import Trace
@@ -32,6 +32,8 @@ class HoldsTo:
 
     depth: int
     engine: str
+    obstacle: str = field(default="", compare=False)
+    """Why more time would not help, and what to try instead. Empty if more time may help."""
 
 
 @dataclass(frozen=True)

@@ -7,6 +7,7 @@ also happens if the process that started it is killed.
 
 import contextlib
 import logging
+import math
 import os
 import pickle
 import queue
@@ -77,8 +78,9 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
     if not engines or remaining_seconds() <= 0:
         return
     data = system_data(replace(system, lemmas=())), property_data(claim), lemmas_data(known)
-    # Each gets the CPU time that it would have on this machine if nothing else ran.
-    seconds = remaining_seconds() * min(1, (os.cpu_count() or 1) / len(engines))
+    # The engines share the CPU time of all cores, and one that ends leaves its rest to the others.
+    seconds, cores = remaining_seconds(), os.cpu_count() or 1
+    shared = _SHARE * seconds * cores if cores < len(engines) else math.inf
     answers = queue.SimpleQueue[tuple[str, bytes]]()
     running: dict[str, _Process] = {}
     try:
@@ -92,11 +94,13 @@ def race(  # noqa: PLR0917 - whom, and what every searcher is given
                 yield Unknown(f"no process could be started for {name}: {error.strerror}", name)
         LOG.info("%s: started %s", claim.name, ", ".join(running))
         announce(*running)
-        measured = time.monotonic()
+        measured, started = time.monotonic(), dict(running)
         while running and remaining_seconds() > 0:
-            if time.monotonic() > measured + _USAGE_TICK:
+            if time.monotonic() > measured + min(_USAGE_TICK, shared / len(engines) / 10):
+                spent = sum(process.cpu for name, process in started.items() if name not in running)
+                allowed = min(seconds, (shared - spent) / len(running))
                 for name in [*running]:
-                    if reason := running[name].exceeded(seconds, megabytes):
+                    if reason := running[name].exceeded(allowed, megabytes):
                         running.pop(name).end()
                         yield Unknown(f"{name} {reason}", name)
                 measured = time.monotonic()
@@ -151,7 +155,7 @@ class _Process:
             target=lambda: answers.put((name, self._exchange(task))), daemon=True
         )
         self._thread.start()
-        self._looked_at, self._cpu, self._asleep = time.monotonic(), 0.0, 0.0
+        self._looked_at, self.cpu, self._asleep = time.monotonic(), 0.0, 0.0
 
     def _exchange(self, task: bytes) -> bytes:
         assert self._process.stdin is not None
@@ -164,9 +168,9 @@ class _Process:
     def exceeded(self, seconds: float, megabytes: int) -> str:
         """The limit that it is past, in words. Sleep counts, but not waiting for a core."""
         now, cpu = time.monotonic(), cpu_seconds(self._process.pid, with_descendants=True)
-        if cpu == self._cpu:
+        if cpu == self.cpu:
             self._asleep += now - self._looked_at
-        self._looked_at, self._cpu = now, cpu
+        self._looked_at, self.cpu = now, cpu
         if self._megabytes() > megabytes:
             return f"needed more than {megabytes} MB of memory"
         return "timed out" if cpu + self._asleep > seconds else ""

@@ -23,7 +23,7 @@ from quorate.checker.parallel.executor import (
     Work,
 )
 from quorate.checker.query import Query, QueryKind
-from quorate.checker.results import Result
+from quorate.checker.results import MORE_TIME, Result
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel
 from quorate.errors import InputError
@@ -143,6 +143,8 @@ class _Progress:
         is_built, reason = batch in self._built, failure.reason
         if failure.timed_out and failure.begun and not is_built:
             reason = f"the model could not be built within {self._work.seconds:g} seconds"
+        if failure.timed_out and failure.begun:
+            reason += f"; {MORE_TIME}"
         yield from _unknown(queries[:1], reason, failure.seconds)
         crashes = 0 if is_built else batch.crashes + 1
         if not is_built and (failure.timed_out or crashes >= 2):
