@@ -187,7 +187,7 @@ def test_a_promise_that_is_not_kept_is_reported_with_its_arithmetic_and_drawn(tm
     run = quorate("check", file, "--claim", "survives-crash(2)", "-o", tmp_path / "out")
     assert run.returncode == 1
     assert "REFUTED in 2 steps" in run.stdout
-    assert "1 of 3 votes, quorum is 2" in run.stdout
+    assert "1 of 3 votes (2 needed)" in run.stdout
     pictures = sorted(path.name for path in (tmp_path / "out").iterdir() if path.is_file())
     assert pictures == ["survives-crash-2--promising.dot", "survives-crash-2--promising.svg"]
     root = ET.parse(tmp_path / "out" / pictures[1]).getroot()

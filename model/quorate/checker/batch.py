@@ -25,6 +25,7 @@ from quorate.checker.specs.explicit_batch import ExplicitBatch, with_small_sizes
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel
 from quorate.checker.specs.python_model import PythonModel
+from quorate.checker.trimming import trimmed
 from quorate.engines import random_walks
 from quorate.errors import EvidenceError, TruthValueError
 from quorate.evidence.certificates.making import any_size_certificate, certificate
@@ -168,7 +169,7 @@ def _symbolic(
         if recalled:
             verdict = recalled
         elif not isinstance(model, SpecModel):
-            verdict = _verdict(checker, query, asked)
+            verdict = trimmed(checker, query, claim, _verdict(checker, query, asked))
         elif isinstance(asked, Sometimes):
             verdict = checker.reach(asked, query.claim.path, query.claim.depth_bound, walk=True)
         else:

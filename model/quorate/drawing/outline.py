@@ -22,7 +22,7 @@ class Outline:
 
     `steps[0]` describes the initial state. The first sentence of `conclusion` is the headline, and
     the others explain it. The steps after `loop_start` repeat forever. `actors` are the lanes of a
-    sequence diagram.
+    sequence diagram. Each of the `summaries` stands for a range of routine steps.
     """
 
     heading: Heading
@@ -31,14 +31,20 @@ class Outline:
     loop_start: int | None = None
     actors: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
+    summaries: tuple[tuple[range, str], ...] = ()
 
     def lines(self) -> list[str]:
         """The start, the numbered steps, the end and the notes."""
         start, *steps = self.steps
-        width = len(str(len(steps)))
+        rows = {number: (str(number), step.text) for number, step in enumerate(steps, 1)}
+        for numbers, summary in self.summaries:
+            rows[numbers[0]] = f"{numbers[0]}-{numbers[-1]}", summary
+            for number in numbers[1:]:
+                del rows[number]
+        width = max((len(label) for label, _ in rows.values()), default=0)
         return [
             f"{START}: {start.text}",
-            *(f"{number:>{width}}. {step.text}" for number, step in enumerate(steps, 1)),
+            *(f"{label:>{width}}. {text}" for label, text in rows.values()),
             f"{END}: {' '.join(self.conclusion)}",
             *(f"Note: {note}" for note in self.notes),
         ]

@@ -1,5 +1,6 @@
 """How sentences write the names of nodes, sites and the witness, and how those of claims end."""
 
+import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
@@ -56,19 +57,31 @@ class OrderedNames:
         return enumerated([*words[:3], f"{sum(map(len, runs[3:]))} others"])
 
     def _runs(self, ordered: Sequence[str]) -> list[list[str]]:
-        """Joins three or more names that follow each other in the order."""
+        """Joins three or more names that follow each other, both in the order and by number."""
         runs: list[list[str]] = []
         for name in ordered:
-            if runs and self._position[runs[-1][-1]] + 1 == self._position[name]:
+            if runs and self._follows(runs[-1][-1], name):
                 runs[-1].append(name)
             else:
                 runs.append([name])
         pieces = ([run] if len(run) > 2 else [[name] for name in run] for run in runs)
         return [piece for several in pieces for piece in several]
 
+    def _follows(self, previous: str, name: str) -> bool:
+        stem, number = _numbered(previous)
+        is_next = self._position[previous] + 1 == self._position[name]
+        return is_next and _numbered(name) == (stem, number + 1)
+
     def _run(self, run: Sequence[str]) -> str:
         first = self.form(run[0])
         return first if len(run) == 1 else f"{first} to {self.form(run[-1])}"
+
+
+def _numbered(name: str) -> tuple[str, int]:
+    """Split a name into its stem and its last number, for which a final letter can stand in."""
+    if match := re.search(r"(\d{1,9})(\D*)$", name):
+        return name[: match.start()] + match[2], int(match[1])
+    return name[:-1], ord(name[-1])
 
 
 @dataclass(frozen=True)
@@ -118,6 +131,14 @@ class ClusterNames:
     def listed(self, members: Collection[str]) -> str:
         """The nodes in words, abbreviated if there are many."""
         return self._nodes.listed(members)
+
+    def by_sites(self, members: Collection[str]) -> str:
+        """Like `listed`, but many nodes that fill their sites are "the 7 nodes in A and B"."""
+        sites = {node.site for node in self.cluster.nodes if node.name in members}
+        inside = [node for node in self.cluster.nodes if node.site in sites]
+        if None in sites or len(members) <= LISTED or len(members) < len(inside):
+            return self.listed(members)
+        return f"the {len(members)} nodes in {self._sites.listed([*filter(None, sites)])}"
 
 
 STRICT = "-if-strict"

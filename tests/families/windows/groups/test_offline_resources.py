@@ -22,7 +22,7 @@ CLUSTER = Cluster("c", (Node("A"), Node("B")), NodeMajority(), groups=(FILES,))
 @pytest.mark.parametrize(
     ("driven", "said"),
     [
-        ({"IP", "Name"}, "IP offline and everything that depends on it offline"),
+        ({"IP", "Name"}, "IP offline"),
         ({"Disk 7", "IP", "Name"}, "Disk 7 and IP offline and everything that depends on them"),
         ((), "Disk 7 and IP offline and everything that depends on them"),
     ],

@@ -206,7 +206,7 @@ def test_a_group_does_not_outlive_the_only_site_in_which_it_has_an_address(stora
         "If site X fails, G cannot start: no remaining possible owner can host the IP addresses"
         in said
     )
-    assert "C and D are in none of the subnets of IP X." in said
+    assert "C and D are not in the subnet of IP X." in said
 
 
 @pytest.mark.slow

@@ -41,7 +41,7 @@ from quorate.report.text.what_if import (
     WhatIf,
     WhatIfOutcome,
 )
-from quorate.text import LISTED, abridged, agreeing, enumerated, escaped, number_of, written
+from quorate.text import LISTED, abridged, agreeing, enumerated, escaped, written
 
 _OF_OWNERS = frozenset(
     {"next-owner", "right-owner", "anti-affinity", "never-together", "comes-back-after-crash"}
@@ -626,41 +626,35 @@ class _Answer:
     def _last_sentence(self) -> str:
         if (running := self._most_fragile) is None:
             return "no further failure is needed: the cluster has stopped"
-        which = f" in outcome {[*self._fatal].index(running) + 1}" if len(self._fatal) > 1 else ""
+        which = f"in outcome {[*self._fatal].index(running) + 1}, " if len(self._fatal) > 1 else ""
         what = "the cluster" if self.script.cluster.pool is None else "the cluster or its pool"
         what = what if len(running) == 1 else "all clusters"
         links = "; link failures were not checked" if self.script.cluster.sites[1:] else ""
-        failures = self._failures(self._fatal[running])
+        failures = "; ".join(self._failures(self._fatal[running], what))
         if self.script.cluster.pool and any(self.script.faulty[-1].drained & n for n in running):
             failures += "; less may be enough if a drained node's drives are in maintenance mode"
-        return f"smallest further failure that stops {what}{which}: {failures}{links}"
+        return f"{which}{failures}{links}"
 
-    def _failures(self, fatal: Mapping[Failure, bool]) -> str:
-        names, texts = self.outcomes.names, []
-        for is_certain in (True, False):
-            failures = [failure for failure, certain in fatal.items() if certain is is_certain]
-            singles = [name for f in failures if _size(f) == 1 for name in f.nodes]
-            parts = []
-            if singles:
-                parts.append(f"{'any of ' if len(singles) > 1 else ''}{names.listed(singles)}")
-            # An example comes last, so that nothing reads as a part of it.
-            for failure in sorted(failures, key=_size):
-                if failure.site is not None:
-                    parts.append(f"the site {names.site(failure.site)}")
-                elif _size(failure) > 1:
-                    both = names.listed(failure.nodes)
-                    if failure.witness:
-                        both += " with the witness"
-                    parts.append(
-                        f"{number_of(_size(failure), 'component')} at once, such as {both}"
-                    )
-                elif failure.witness:
-                    parts.append("the witness")
+    def _failures(self, fatal: Mapping[Failure, bool], victim: str) -> Iterator[str]:
+        names = self.outcomes.names
+        for is_certain, verb in ((True, "stops"), (False, "may stop")):
+            singles = [f for f, certain in fatal.items() if certain is is_certain and _size(f) == 1]
+            nodes = [node for failure in singles for node in failure.nodes]
+            parts = [*map(names.node, nodes)]
+            if len(nodes) > LISTED:
+                parts = [f"any of {names.listed(nodes)}"]
+            parts += ("the witness" for failure in singles if failure.witness)
+            parts += (f"site {names.site(failure.site)}" for failure in singles if failure.site)
             if parts:
-                texts.append(
-                    f"{'' if is_certain else 'in some cases '}losing {', or '.join(parts)}"
+                yield f"losing {enumerated(parts, 'or')} next {verb} {victim}"
+        for failure, is_certain in fatal.items():
+            if _size(failure) > 1:
+                otherwise = "otherwise, " if len(fatal) > 1 else ""
+                count = f"{'' if is_certain else 'at least '}{_size(failure)} more failures at once"
+                lost = names.listed(failure.nodes) + (
+                    " with the witness" if failure.witness else ""
                 )
-        return "; ".join(texts)
+                yield f"{otherwise}it takes {count} to stop {victim}, such as losing {lost}"
 
 
 @dataclass(frozen=True, order=True)

@@ -176,7 +176,9 @@ def where_copied(template: ClaimTemplate) -> ClaimTemplate:
         template,
         sentence=f"{template.sentence}, if storage that is replicated between sites lets only "
         "one site write at a time, even while the sites cannot reach each other",
-        provided=SideCondition("replicated storage lets only one site write at a time"),
+        provided=SideCondition(
+            "the role's storage has a single copy, or lets only one site write at a time"
+        ),
     )
 
 

@@ -40,6 +40,7 @@ class Explanation(Run):
             self.loop_start,
             self.cluster.node_names,
             tuple(narrator.caveats()),
+            tuple(narrator.summaries()),
         )
 
     def text(self) -> str:

@@ -11,6 +11,7 @@ from quorate.families.windows.config import Group
 from quorate.families.windows.config.missing_dependencies import missing_dependencies
 from quorate.families.windows.config.needs import pinned_rivals
 from quorate.families.windows.groups.explanation.facts import Fact, Kind
+from quorate.families.windows.groups.explanation.hindrances import stranded_addresses
 from quorate.families.windows.groups.explanation.names import GroupNames
 from quorate.families.windows.groups.explanation.run import Run
 from quorate.families.windows.groups.explanation.situation_text import STATE_WORDS, lacking_in_words
@@ -30,7 +31,7 @@ SUPPORTING = {
         "from starting {things:it|them}"
     ),
     Kind.OWNERS: "only {nodes} may own {group}",
-    Kind.SUBNET: "{nodes} {nodes:is|are} in none of the subnets of {things}",
+    Kind.SUBNET: "{nodes} {nodes:is|are} not in the subnet of {things}",
     Kind.PATHS: "only {nodes} {nodes:has|have} a path to {things}",
     Kind.COPIES: "{sites:the only copy|copies} of {things} {sites:is|are} in {sites}",
     Kind.STANDBY: (
@@ -149,6 +150,13 @@ class FactWords:
     def cycle(self) -> str:
         first, *rest = map(self.names.thing, self.fact.things)
         return f"{first} depends on " + ", which depends on ".join([*rest, first])
+
+    @property
+    def addresses(self) -> str:
+        addresses = stranded_addresses(self.run, self.fact.group)
+        return (
+            f"{agreeing(addresses, 'address', 'addresses')} {self.names.things_listed(addresses)}"
+        )
 
     @property
     def lacking(self) -> str:

@@ -243,6 +243,14 @@ def missing_before(cluster: Cluster, now: Situation, group: str) -> Iterator[tup
             yield missing
 
 
+def not_online(cluster: Cluster, now: GroupSituation) -> frozenset[str]:
+    """The resources that are not online, except spare addresses for the other nodes' subnets."""
+    (group,) = cluster.groups_named([now.name])
+    node = cluster.nodes[cluster.node_names.index(now.owner)]
+    expected = group.online_at(node) if group.is_whole_on(node) else frozenset(now.states)
+    return expected - now.in_state(ResourceState.ONLINE)
+
+
 def is_under_way(now: Situation, group: str) -> bool:
     """Whether the group has started, so that one of its resources is active or has failed."""
     state = now.group(group)

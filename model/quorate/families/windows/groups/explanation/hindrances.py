@@ -32,11 +32,12 @@ class HindranceKind(enum.Enum):
 @dataclass(frozen=True)
 class Hindrance:
     """A reason why a group makes no progress. `names` are the resources, the disks and volumes, or
-    the groups that it waits for."""
+    the groups that it waits for. `node` is its owner."""
 
     kind: HindranceKind
     group: str
     names: tuple[str, ...] = ()
+    node: str = ""
 
 
 def hindrances(run: Run) -> Iterator[Hindrance]:
@@ -46,6 +47,12 @@ def hindrances(run: Run) -> Iterator[Hindrance]:
         return
     for group in _concerned(run):
         yield from _Held(run, group).hindrances()
+
+
+def stranded_addresses(run: Run, group: str) -> tuple[str, ...]:
+    """The addresses that hold up the group because its last owner is not in their subnet."""
+    of_subnets = (found for found in hindrances(run) if found.kind is HindranceKind.NO_SUBNET)
+    return next((hindrance.names for hindrance in of_subnets if hindrance.group == group), ())
 
 
 def _concerned(run: Run) -> Sequence[Group]:
@@ -181,4 +188,4 @@ class _Held:
                 yield self._because(HindranceKind.WAITS, missing)
 
     def _because(self, keeps: HindranceKind, names: tuple[str, ...] = ()) -> Hindrance:
-        return Hindrance(keeps, self.group.name, names)
+        return Hindrance(keeps, self.group.name, names, self._now.owner)

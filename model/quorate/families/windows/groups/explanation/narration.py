@@ -8,6 +8,7 @@ from typing import assert_never
 from quorate.families.windows.groups.explanation.caveats import Caveat, CaveatKind, caveats
 from quorate.families.windows.groups.explanation.fact_text import FactWords
 from quorate.families.windows.groups.explanation.facts import Fact, Kind
+from quorate.families.windows.groups.explanation.folding import stretches, summary
 from quorate.families.windows.groups.explanation.hindrances import (
     Hindrance,
     HindranceKind,
@@ -21,10 +22,10 @@ from quorate.families.windows.groups.explanation.step_text import (
     sentence_of,
     who_goes_with_it,
 )
-from quorate.families.windows.groups.explanation.steps import Entry
+from quorate.families.windows.groups.explanation.steps import CauseKind, Entry, entries
 from quorate.families.windows.groups.explanation.support import chosen
-from quorate.families.windows.groups.explanation.violations import violated
-from quorate.text import agreeing, capital, written
+from quorate.families.windows.groups.explanation.violations import STRANDED, violated
+from quorate.text import agreeing, capital, enumerated, written
 
 
 def caveat_in_words(names: GroupNames, caveat: Caveat) -> str:
@@ -170,21 +171,25 @@ def hindrance_in_words(names: GroupNames, hindrance: Hindrance) -> str:
             volumes = names.things_listed(hindrance.names)
             return f"No remaining node has a path to {volumes}, where {group} keeps data."
         case HindranceKind.NO_SUBNET:
-            addresses = names.things_listed(hindrance.names)
-            are, them = (
-                agreeing(hindrance.names, "is", "are"),
-                agreeing(hindrance.names, "it", "them"),
-            )
-            return (
-                f"{addresses} {are} in no subnet of that node, so what depends on {them} stays "
-                "offline."
-            )
+            return _wrong_subnet(names, hindrance)
         case HindranceKind.DISK_ELSEWHERE:
             disks = names.things_listed(hindrance.names)
             are = agreeing(hindrance.names, "is", "are")
             return f"{disks}, where {group} keeps data, {are} not online on the same node."
         case _:
             assert_never(hindrance.kind)
+
+
+def _wrong_subnet(names: GroupNames, hindrance: Hindrance) -> str:
+    [group] = names.cluster.groups_named([hindrance.group])
+    [node] = (node for node in names.cluster.nodes if node.name == hindrance.node)
+    needs = [
+        f"{names.thing(address.name)} needs the subnet {written(address.subnet)}"
+        for address in group.resources
+        if address.name in hindrance.names and address.subnet
+    ]
+    subnets = enumerated([*map(written, node.subnets)])
+    return f"{enumerated(needs)}, but {names.node(node.name)} is in {subnets}."
 
 
 @dataclass(frozen=True)
@@ -217,6 +222,18 @@ class Narrator:
             *(self._reasons.effect(step, effect) for effect in entry.effects),
         ]
 
+    def summaries(self) -> Iterator[tuple[range, str]]:
+        """The stretches of routine steps, each with its summary and the reason for any failover."""
+        explained = entries(self.run)
+        for stretch in stretches(self.run, self.wrong):
+            numbers = range(stretch[0].number, stretch[-1].number + 1)
+            if len(numbers) > 1:
+                causes = (cause for number in numbers for cause in explained[number].causes)
+                failures = [
+                    self._reasons.cause(c) for c in causes if c.kind is CauseKind.HAS_FAILED
+                ]
+                yield numbers, " ".join([*failures, summary(self.names, stretch)])
+
     def captions(self) -> list[str]:
         """The start and each step without their reasons, as a diagram's text alternative."""
         steps = (" ".join(self._happened(step)) for step in self.run.transitions)
@@ -242,22 +259,36 @@ class Narrator:
         """The facts that the run depends on, after the steps that led to its end."""
         return chosen(self.wrong, self.run.context.because) if self.wrong else []
 
+    @property
+    def causes(self) -> Sequence[Fact]:
+        """The supporting facts to tell. A role in the wrong subnet is explained by its hindrance,
+        whichever settings led it there."""
+        if self.wrong and self.wrong.template == STRANDED:
+            return self.wrong.rests_on
+        return self.rests_on
+
     def sentence(self, fact: Fact) -> str:
         return self.names.sentence(FactWords(self.run, self.names, fact).sentence())
 
     def reasons(self) -> list[str]:
         """Why the claim was broken, and what keeps it so. If it is not known what breaks it,
         describes the last situation."""
-        texts = [self.sentence(fact) for fact in self.rests_on]
+        texts = [self.sentence(fact) for fact in self.causes]
         if self.wrong is None:
             texts += self._end()
+        elif self.wrong.template == STRANDED:
+            return [*self.hindrances(), *texts]
         return [*texts, *self.hindrances()]
 
-    def hindrances(self, *said: HindranceKind) -> list[str]:
-        """What keeps the roles from recovering, apart from what is `said` in other words."""
-        if any(fact.kind is Kind.SUBNET for fact in self.rests_on):
-            said += (HindranceKind.NO_SUBNET,)
-        kept = (hindrance for hindrance in hindrances(self.run) if hindrance.kind not in said)
+    def hindrances(self) -> list[str]:
+        """What keeps the roles from recovering, unless the list of possible owners says so."""
+        restricted = {fact.group for fact in self.rests_on if fact.kind is Kind.OWNERS}
+        kept = (
+            hindrance
+            for hindrance in hindrances(self.run)
+            if hindrance.kind is not HindranceKind.NO_POSSIBLE_OWNER
+            or hindrance.group not in restricted
+        )
         return [hindrance_in_words(self.names, hindrance) for hindrance in kept]
 
     def _end(self) -> Iterator[str]:

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from quorate.families.windows.groups.explanation.facts import not_online
 from quorate.families.windows.groups.explanation.names import GroupNames
 from quorate.families.windows.groups.situation import GroupSituation, ResourceState, Situation
 from quorate.text import agreeing, enumerated
@@ -107,24 +108,18 @@ def _standing_of(situation: Situation, node: str) -> str:
 
 def lacking_in_words(names: GroupNames, group: GroupSituation) -> str:
     """The states of the resources that are not online although everything that they need is.
-    Resources that need them are mentioned with them. What the operator took offline is left out,
-    unless there is nothing else."""
+    What the operator took offline is left out, unless there is nothing else."""
     (configured,) = names.cluster.groups_named([group.name])
     online = group.in_state(ResourceState.ONLINE)
-    lacking = [resource for resource in configured.resources if resource.name not in online]
-    first = {r.name for r in lacking if r.depends_on.satisfied_by(online)}
-    above = {resource.name for resource in lacking} - first
-    first = first & group.driven or first
-    if not above:
-        return states_in_words(names, group)
+    lacking = not_online(names.cluster, group)
+    first = lacking & {r.name for r in configured.resources if r.depends_on.satisfied_by(online)}
+    first = first & group.driven or first or lacking
     texts = [
         f"{names.things_listed(who)} {word}"
         for state, word in STATE_WORDS.items()
         if (who := first & group.in_state(state))
     ]
-    are = "offline" if above <= group.in_state(ResourceState.OFFLINE) else "not online"
-    them = agreeing(sorted(first), "it", "them")
-    return enumerated([*texts, f"everything that depends on {them} {are}"])
+    return enumerated(texts)
 
 
 def states_in_words(names: GroupNames, group: GroupSituation) -> str:

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from quorate.checker.model import Causes
 from quorate.families.windows.config import RestartAction
 from quorate.families.windows.config.needs import left_without
-from quorate.families.windows.groups.explanation.facts import Fact, Kind, LastStep
+from quorate.families.windows.groups.explanation.facts import Fact, Kind, LastStep, most_failovers
 from quorate.families.windows.groups.situation import Phase
 
 _CONFIGURED = frozenset(
@@ -159,6 +159,12 @@ def left_failed(last: LastStep, wrong: Fact) -> Iterator[Fact]:
     restarted = (r.name for r in last.group.resources if r.restart is not RestartAction.NONE)
     if retried := tuple(name for name in restarted if name in wrong.things):
         yield last.reason(Kind.RETRIED, things=retried, nodes=wrong.nodes)
+
+
+def failovers_used_up(last: LastStep) -> Iterator[Fact]:
+    most = most_failovers(last.run.cluster, last.group, last.end)
+    if last.now.failovers >= most and last.free(last.end, last.now.owner):
+        yield last.reason(Kind.ALLOWED, count=last.now.failovers, most=most)
 
 
 def out_of_subnets(last: LastStep, wrong: Fact) -> Iterator[Fact]:

@@ -6,6 +6,7 @@ explains the placeholders in the headlines.
 
 import enum
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 
 from quorate.checker.family import Chapter
@@ -20,10 +21,15 @@ from quorate.families.windows.groups.explanation.facts import (
     LastStep,
     missing_before,
     most_failovers,
+    not_online,
 )
+from quorate.families.windows.groups.explanation.hindrances import stranded_addresses
 from quorate.families.windows.groups.explanation.run import Run
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.situation import Phase, ResourceState
+
+STRANDED = "if {group} moves to {nodes}, its {addresses} cannot come online"
+"""The headline for a role in the wrong subnet. It does not matter which faults moved it there."""
 
 
 def _circle(last: LastStep) -> Fact | None:
@@ -141,11 +147,14 @@ def _not_online(last: LastStep) -> Fact | None:
         free = last.free(last.end)
         text = "{trigger}{group} can stay down forever: no node takes it over from {nodes}"
         return last.fact(Kind.NEVER_TAKEN_OVER, text, (), owner, others=free)
-    missing = frozenset(last.group.resource_names) - last.now.in_state(ResourceState.ONLINE)
+    missing = not_online(last.run.cluster, last.now)
     if missing:
         # What the operator took offline is as it should be, and would hide what is not.
         text = "{trigger}{group} can stay on {nodes} forever with {lacking}"
-        return last.fact(Kind.NEVER_ONLINE, text, missing & last.now.driven or missing, owner)
+        wrong = last.fact(Kind.NEVER_ONLINE, text, missing & last.now.driven or missing, owner)
+        if last.run.steps and stranded_addresses(last.run, last.group.name):
+            return replace(wrong, template=STRANDED).because(*support.failovers_used_up(last))
+        return wrong
     if owner in last.end.paused and last.now.phase is Phase.SERVING:
         text = "{trigger}{group} can stay on the paused node {nodes} forever"
         return last.fact(Kind.STAYS_DRAINED, text, (), owner)
@@ -160,7 +169,7 @@ def _not_online(last: LastStep) -> Fact | None:
             return last.fact(Kind.LAST_PATH, text, (volume,), node)
     for node in needed_for_quorum(last.run.cluster):
         if node in last.end.paused:
-            text = offline + "the cluster has no quorum without that node"
+            text = offline + "the cluster has no quorum without {nodes}"
             return last.fact(Kind.LAST_VOTE, text, (), node)
     for node in needed_for_pool(last.run.cluster, last.group):
         if node in last.end.paused:

@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from itertools import groupby
 
 from quorate.drawing.dot import Drawing
 from quorate.drawing.figure import figure
@@ -12,22 +11,18 @@ from quorate.drawing.looks import Look
 from quorate.drawing.panels import Caption
 from quorate.families.windows.config import Node
 from quorate.families.windows.groups.explanation.facts import Fact, Kind
+from quorate.families.windows.groups.explanation.folding import stretches, summary
 from quorate.families.windows.groups.explanation.narration import Narrator
 from quorate.families.windows.groups.explanation.run import Run, Transition
 from quorate.families.windows.groups.explanation.situation_text import STATE_WORDS
 from quorate.families.windows.groups.explanation.step_text import sentence_of, who_goes_with_it
+from quorate.families.windows.groups.explanation.violations import STRANDED
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.picture import ordering
 from quorate.families.windows.groups.picture.headline import headline
 from quorate.families.windows.groups.situation import GroupSituation, Phase, ResourceState
-from quorate.text import abridged, enumerated, number_of
+from quorate.text import abridged, enumerated, number_of, written
 
-_ROUTINE = {
-    ActionLabel.START: "starts",
-    ActionLabel.COME_ONLINE: "starts",
-    ActionLabel.STOP: "stops",
-    ActionLabel.GO_OFFLINE: "stops",
-}
 _DESTINATIONS = {
     Kind.NO_FAILBACK: "cannot run the role",
     Kind.UNUSABLE_PREFERRED: "cannot run the role",
@@ -85,16 +80,26 @@ class Scene(Narrator):
 
     @cached_property
     def _facts(self) -> dict[Kind, Fact]:
-        return {fact.kind: fact for fact in (*self.rests_on, self.wrong) if fact}
+        return {fact.kind: fact for fact in (*self.causes, self.wrong) if fact}
 
     def _is_about(self, *kinds: Kind) -> bool:
         return any(kind in self._facts for kind in kinds)
+
+    @cached_property
+    def _is_about_subnets(self) -> bool:
+        wrong = self.wrong
+        if wrong and wrong.kind in _DESTINATIONS:
+            targets = (node for node in self.run.cluster.nodes if node.name in wrong.others)
+            return not all(map(self.run.group(wrong.group).is_whole_on, targets))
+        return self._is_about(Kind.SUBNET) or (wrong is not None and wrong.template == STRANDED)
 
     def _settings(self, node: Node) -> Iterator[str]:
         # Replicas meet through the owners of their instances, not those of their own role.
         if self.wrong is None or self.wrong.kind is Kind.REPLICAS_MEET:
             return
         group, name = self.run.group(self.wrong.group), node.name
+        if self._is_about_subnets:
+            yield from (f"subnet {written(subnet)}" for subnet in node.subnets)
         if name in group.preferred_owners and self._is_about(
             Kind.PREFERS, Kind.LIST, *_DESTINATIONS
         ):
@@ -105,7 +110,7 @@ class Scene(Narrator):
             yield "not a possible owner"
         elif self._is_about(Kind.OWNERS, Kind.NO_TARGET, Kind.NOT_POSSIBLE, Kind.UNUSABLE_TARGET):
             yield "possible owner"
-        for fact in self.rests_on:
+        for fact in self.causes:
             if fact.kind is Kind.COPIES and node.site not in fact.sites:
                 yield f"site has no copy of {self._listed(fact.things)}"
             elif fact.kind is Kind.STANDBY and node.site in fact.sites:
@@ -122,54 +127,27 @@ class Scene(Narrator):
     def _folded(self) -> Iterator[Caption]:
         """Yield the captions. A series of crashes shares one, as does a role's routine work."""
         run = self.run
-
-        def series(step: Transition) -> object:
-            repeats = run.loop_start is not None and step.number > run.loop_start
-            if step.label is ActionLabel.CRASH:
-                return step.label, repeats
-            is_decisive = step.number == run.steps and run.loop_start is None
-            if is_decisive or step.number in run.against_rules:
-                return step.number
-            moves = step.label is ActionLabel.TRANSFER and not step.stays
-            if moves or step.label in {*_ROUTINE, ActionLabel.BEGIN_FAILOVER}:
-                return step.group, step.old.owner, repeats
-            return step.number
-
         first = self._groups(0)[:1]
         yield Caption(range(1), "".join(f"{self._situation.owner(run.start, g)}." for g in first))
-        for _, same in groupby(run.transitions, series):
-            steps = [*same]
-            texts = [self._event(steps), *who_goes_with_it(self.names, steps[-1])]
-            yield Caption(range(steps[0].number, steps[-1].number + 1), " ".join(texts))
+        for steps in stretches(run, self.wrong):
+            if len(steps) > 1:
+                text = summary(self.names, steps)
+            else:
+                text = " ".join([self._event(steps[0]), *who_goes_with_it(self.names, steps[0])])
+            yield Caption(range(steps[0].number, steps[-1].number + 1), text)
 
-    def _event(self, steps: Sequence[Transition]) -> str:
-        names, last = self.names, steps[-1]
-        match last.label:
-            case ActionLabel.CRASH if len(steps) > 1:
-                return f"{names.listed({step.node for step in steps})} crash."
-            case ActionLabel.CUT_OFF if last.node not in last.after.frozen:
-                return f"{names.node(last.node)} is isolated."
+    def _event(self, step: Transition) -> str:
+        names = self.names
+        match step.label:
+            case ActionLabel.CUT_OFF if step.node not in step.after.frozen:
+                return f"{names.node(step.node)} is isolated."
             case ActionLabel.ISOLATE:
-                return f"{names.node(last.node)} enters the Isolated state."
+                return f"{names.node(step.node)} enters the Isolated state."
             case ActionLabel.DRAIN:
-                return f"The operator drains {names.node(last.node)}."
+                return f"The operator drains {names.node(step.node)}."
             case ActionLabel.BEGIN_FAILBACK if not self._is_about(Kind.WINDOW):
-                return f"A failback sends {names.group(last.group)} to {names.node(last.node)}."
-        if len(steps) == 1:
-            return sentence_of(names, last)
-        failovers = [step for step in steps if step.label is ActionLabel.BEGIN_FAILOVER]
-        if last.label is ActionLabel.TRANSFER:
-            way = f"from {names.node(last.old.owner)} to {names.node(last.node)}"
-            verb = "fails over" if failovers else "stops, and moves"
-            return f"Role {names.group(last.group)} {verb} {way}."
-        if failovers:
-            return sentence_of(names, failovers[0])
-        verbs = dict.fromkeys(_ROUTINE[step.label] for step in steps)
-        resources = {step.resource for step in steps}
-        what = names.thing(last.resource) if len(resources) == 1 else f"{len(resources)} resources"
-        if len(verbs) > 1 and len(resources) > 1:
-            what = "resources"
-        return f"{names.node(last.old.owner)} {enumerated([*verbs])} {what}."
+                return f"A failback sends {names.group(step.group)} to {names.node(step.node)}."
+        return sentence_of(names, step)
 
     def _groups(self, step: int) -> list[GroupSituation]:
         """Return the roles, starting with those that the violation names."""
@@ -205,6 +183,8 @@ class Scene(Narrator):
             return {}
         if wrong.kind in _DESTINATIONS and wrong.others:
             return dict.fromkeys(wrong.others, _DESTINATIONS[wrong.kind])
+        if wrong.template == STRANDED:
+            return dict.fromkeys(wrong.nodes, "wrong subnet")
         has_moved = wrong.kind in {Kind.WRONG_NEXT, Kind.ASTRAY, Kind.SAVED_LOST, Kind.PING_PONG}
         nodes = (self.run.end.group(wrong.group).owner,) if has_moved else wrong.nodes
         return dict.fromkeys(nodes, _LABELS.get(wrong.kind, ""))

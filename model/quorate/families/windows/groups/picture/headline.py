@@ -6,8 +6,8 @@ from quorate.drawing.figure import Headline
 from quorate.families.windows.groups.explanation.caveats import CaveatKind, caveats
 from quorate.families.windows.groups.explanation.fact_text import FactWords
 from quorate.families.windows.groups.explanation.facts import Fact, Kind
-from quorate.families.windows.groups.explanation.hindrances import HindranceKind
 from quorate.families.windows.groups.explanation.narration import Narrator, caveat_in_words
+from quorate.families.windows.groups.explanation.violations import STRANDED
 from quorate.text import LISTED, capital
 
 _SHUTDOWN = "Shutting down the drained node {nodes} would take {group} offline"
@@ -108,17 +108,18 @@ _ADVICE = {CaveatKind.CLOSING, CaveatKind.ISOLATION, CaveatKind.ANSWERING}
 
 def headline(narrator: Narrator) -> Headline:
     """Return the text around the diagram, with at most two of the report's reasons."""
-    run, names, wrong, facts = narrator.run, narrator.names, narrator.wrong, narrator.rests_on
+    run, names, wrong, facts = narrator.run, narrator.names, narrator.wrong, narrator.causes
 
     def worded(fact: Fact, template: str | None) -> str:
         fact = replace(fact, template=template or fact.template)
         return names.sentence(FactWords(run, names, fact, stands_alone=True).sentence())
 
-    title = worded(wrong, _TITLES.get(wrong.kind)) if wrong else narrator.violation()
+    title = narrator.violation()
+    if wrong and wrong.template != STRANDED:
+        title = worded(wrong, _TITLES.get(wrong.kind))
     causes = [worded(fact, _CAUSES.get(fact.kind)) for fact in facts if _is_cause(fact)]
-    said = [HindranceKind.NO_POSSIBLE_OWNER for fact in facts if fact.kind is Kind.OWNERS]
     # The broken rule is a mutant's cause, and further reasons would compete with it.
-    why = " ".join([*narrator.hindrances(*said), *causes][: 1 if run.context.mutant else 2])
+    why = " ".join([*narrator.hindrances(), *causes][: 1 if run.context.mutant else 2])
     if wrong and wrong.kind is Kind.NO_FAILBACK and wrong.others:
         title = worded(wrong, "When {others} returns, role {group} cannot fail back to it")
     if wrong and wrong.kind in _CAUSES:

@@ -5,7 +5,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
 
-from quorate.checker.claim import Claim
+from quorate.checker.claim import Claim, Topic
 from quorate.families.windows.config import Cluster, Requirements
 from quorate.families.windows.config.steps import StepError, read_steps
 from quorate.families.windows.membership.claims.claimed_cluster import (
@@ -84,12 +84,12 @@ def survives_steps(scenario: StepsScenario) -> Claim:
     cluster, script = scenario.cluster, scenario.model()
     how = "again after" if _expects_outage(script) else "without interruption through"
     cut_off = ", except on isolated nodes" if script.faulty[-1].isolated else ""
+    after = f'after the steps "{scenario.name}" (its roles are not checked)'
     return Claim(
         name=f"{ClaimName.SURVIVES_STEPS.value}({scenario.name})",
         sentence=f"{what_runs(cluster)} {how} these steps, and never as two clusters: "
         + "; ".join(map(written, scenario.steps)),
-        topic=f'Does the cluster run after the steps "{scenario.name}" '
-        "(its roles are not checked)?",
+        topic=Topic(f"Does the cluster run {after}?", "The cluster", f"runs {after}"),
         why="the configuration requires it",
         violation=f"{'two clusters run, or ' if script.forces else ''}{what_is_lost(cluster)}"
         + cut_off,

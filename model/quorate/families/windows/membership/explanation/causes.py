@@ -30,12 +30,12 @@ _OF_SITES = frozenset({Stated.WITNESS_IN, Stated.STAND_IN})
 
 def needed(run: Run) -> tuple[Configured, ...]:
     """The facts without which the run would not refute the claim. The sites of nodes matter only if
-    a site fails. If the claim itself is about two sites, they are not a reason."""
+    a site fails. If the claim itself is about two sites, they are not a reason. Nor is the
+    witness's site, if the cluster went down without the witness ever having a vote."""
     facts = run.context.because.needed if run.context.because is not None else ()
     events = (moment.event for moment in run.moments)
     site_failed = any(event is not None and event.site is not None for event in events)
-    return tuple(
-        fact
-        for fact in facts
-        if isinstance(fact, Configured) and (site_failed or fact.stated not in _OF_SITES)
-    )
+    irrelevant = set() if site_failed else {*_OF_SITES}
+    if not (run.end.partitions or any(moment.situation.votes.witness for moment in run.moments)):
+        irrelevant.add(Stated.WITNESS_IN)
+    return tuple(f for f in facts if isinstance(f, Configured) and f.stated not in irrelevant)

@@ -11,7 +11,11 @@ from quorate.families.windows.membership.explanation.conclusion import (
 )
 from quorate.families.windows.membership.explanation.entries import Part
 from quorate.families.windows.membership.explanation.run import Run
-from quorate.families.windows.membership.explanation.vote_text import arithmetic, witness_words
+from quorate.families.windows.membership.explanation.vote_text import (
+    against_quorum,
+    arithmetic,
+    witness_words,
+)
 from quorate.families.windows.membership.labels import ActionLabel
 from quorate.families.windows.versions import WITH_DYNAMIC_QUORUM
 from quorate.text import agreeing, but_here
@@ -120,7 +124,7 @@ def _stopped(run: Run, conclusion: Conclusion) -> Iterator[str]:
     for part in conclusion.stopped:
         tally = part.tally
         last |= tally.members
-        sum_ = f"{arithmetic(tally)}, quorum is {tally.needed}"
+        sum_ = against_quorum(tally)
         enough = f", which is enough{but_here(run.context.mutant)}" if tally.enough else ""
         yield f"{run.names.listed(tally.members)} stopped with {sum_}{enough}."
     earlier = run.end.up - last
@@ -134,9 +138,7 @@ def _idle(run: Run, idle: Idle) -> str:
     who = run.names.listed(tally.members)
     listen = agreeing(tally.members, "is up", "are up and can reach each other")
     would = agreeing(tally.members, "it has", "they have")
-    if tally.holds_witness:
-        would = f"with the witness, which no node holds, {would}"
-    sum_ = f"{arithmetic(tally)}, quorum is {tally.needed}"
+    sum_ = against_quorum(tally)
     if not tally.enough:
         why = ", which is not enough to form a cluster"
     elif idle.forbidden and witness is not None:

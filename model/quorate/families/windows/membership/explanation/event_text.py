@@ -1,5 +1,6 @@
 """Sentences about events: what happened, before its consequences."""
 
+from collections.abc import Sequence
 from itertools import pairwise
 from typing import assert_never
 
@@ -8,7 +9,7 @@ from quorate.families.windows.membership.explanation.entries import Entry
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.vote_text import witness_words
 from quorate.families.windows.membership.labels import ActionLabel, Halt
-from quorate.families.windows.membership.situation import Event, Situation
+from quorate.families.windows.membership.situation import Event, Moment, Situation
 from quorate.families.windows.names import ClusterNames
 from quorate.text import agreeing, capital, written
 
@@ -151,15 +152,32 @@ def shared_fault(run: Run, entry: Entry) -> list[str]:
 
 def faults_in_words(run: Run) -> str:
     """The faults of a run, in order and in the present tense, to follow "if" or "after"."""
-    faults = _faults(run)
+    faults = _during_maintenance(run) or _faults(run, run.moments)
     return f"{written(run.risk)} fails, so that {faults}" if run.risk else faults
 
 
-def _faults(run: Run) -> str:
+def _during_maintenance(run: Run) -> str:
+    """Return "B crashes while A is stopped" if the only planned stop comes first and lasts."""
+    faults = [
+        (n, m.event) for n, m in enumerate(run.moments) if m.event and m.event.label in FAULTS
+    ]
+    stops = [fault for fault in faults if fault[1].label is ActionLabel.PLANNED_STOP]
+    if len(faults) < 2 or stops != faults[:1]:
+        return ""
+    [(number, stop)] = stops
+    before, *since = run.moments[number - 1 :]
+    if stop.reboot or any(stop.nodes & moment.situation.up for moment in since):
+        return ""
+    is_off = stop.shutdown or before.situation.witness_up > since[0].situation.witness_up
+    state = "shut down" if is_off else "stopped"
+    return f"{_faults(run, since)} while {run.names.listed(stop.nodes)} is {state}"
+
+
+def _faults(run: Run, moments: Sequence[Moment]) -> str:
     """Consecutive crashes are joined."""
     texts: list[str] = []
     crashed: set[str] = set()
-    for before, moment in pairwise(run.moments):
+    for before, moment in pairwise(moments):
         event = moment.event
         if held := moment.situation.quarantined - before.situation.quarantined:
             texts += _crashed(run, crashed - held)
@@ -174,7 +192,7 @@ def _faults(run: Run) -> str:
         crashed = set()
         texts.append(_befell(run, event, before.situation, moment.situation))
     # Without a comma, "stops A and B crashes" reads as if both nodes were stopped.
-    events = (moment.event for moment in run.moments if moment.event)
+    events = (moment.event for moment in moments[1:] if moment.event)
     stops = (event.label is ActionLabel.PLANNED_STOP and not event.reboot for event in events)
     joiner = ", and " if any(stops) else " and "
     return joiner.join([*texts, *_crashed(run, crashed)]) or "nothing fails"
@@ -269,7 +287,8 @@ def _site_failed(names: ClusterNames, event: Event, after: Situation) -> str:
     lost = [names.listed(nodes)] if nodes else []
     if names.cluster.site_of_witness == event.site and not after.witness_up:
         lost.append("the witness")
-    with_all = f", taking down {' and '.join(lost)}" if lost else ""
+    joiner = ", as well as " if len(nodes) > 1 else " and "
+    with_all = f", taking down {joiner.join(lost)}" if lost else ""
     return f"Site {names.site(event.site)} fails{with_all}."
 
 

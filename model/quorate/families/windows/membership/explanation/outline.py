@@ -25,6 +25,7 @@ from quorate.families.windows.membership.explanation.entries import (
     cuts,
     networks,
 )
+from quorate.families.windows.membership.explanation.focus import Focus, focus_of
 from quorate.families.windows.membership.explanation.reason_text import cause_in_words
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.step_text import opening, step
@@ -35,9 +36,9 @@ from quorate.families.windows.names import ClusterNames
 from quorate.text import written
 
 
-def of_entry(run: Run, entry: Entry) -> list[str]:
+def of_entry(run: Run, entry: Entry, focus: Focus) -> list[str]:
     """All sentences about a step or the start."""
-    return list((opening if entry.event is None else step)(run, entry))
+    return list((opening if entry.event is None else step)(run, entry, focus))
 
 
 def of_end(run: Run, conclusion: Conclusion) -> list[str]:
@@ -67,6 +68,7 @@ def violation(run: Run, conclusion: Conclusion) -> str:
 
 def data(run: Run) -> dict[str, Any]:
     """The complete explanation, for `json.dumps`. Sets become lists in the configured order."""
+    focus = focus_of(run)
     return {
         "title": run.context.title,
         "claim": run.context.sentence,
@@ -76,17 +78,17 @@ def data(run: Run) -> dict[str, Any]:
         "deviation": run.context.mutant,
         "loop_start": run.loop_start,
         "votes": _votes(run.start.votes),
-        "steps": [_step(run, entry) for entry in explain(run)],
+        "steps": [_step(run, entry, focus) for entry in explain(run)],
         "conclusion": _conclusion(run, conclude(run)),
     }
 
 
-def _step(run: Run, entry: Entry) -> dict[str, Any]:
+def _step(run: Run, entry: Entry, focus: Focus) -> dict[str, Any]:
     return {
         "number": entry.number,
         "action": entry.event.label.value if entry.event is not None else None,
         "names": _choices(run.names, entry.event),
-        "sentences": of_entry(run, entry),
+        "sentences": of_entry(run, entry, focus),
         "reasons": _reasons(run.names, entry),
         "situation": _situation(run.names, entry.after),
     }
@@ -236,9 +238,9 @@ def _overruling(names: ClusterNames, situation: Situation) -> dict[str, Any]:
 
 
 def outline(run: Run) -> Outline:
-    conclusion = conclude(run)
+    conclusion, focus = conclude(run), focus_of(run)
     steps = (
-        OutlineStep(" ".join(of_entry(run, entry)), _actors(run.names, entry.event))
+        OutlineStep(" ".join(of_entry(run, entry, focus)), _actors(run.names, entry.event))
         for entry in explain(run)
     )
     return Outline(

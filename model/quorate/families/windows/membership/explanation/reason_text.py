@@ -6,10 +6,14 @@ from typing import assert_never
 
 from quorate.families.windows.membership.explanation.causes import Configured, Stated, needed
 from quorate.families.windows.membership.explanation.conclusion import Conclusion, Idle
-from quorate.families.windows.membership.explanation.entries import Part
+from quorate.families.windows.membership.explanation.entries import Part, Tally
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.steps import explain
-from quorate.families.windows.membership.explanation.vote_text import arithmetic, witness_words
+from quorate.families.windows.membership.explanation.vote_text import (
+    against_quorum,
+    arithmetic,
+    witness_words,
+)
 from quorate.families.windows.membership.labels import ActionLabel, Miscounting
 from quorate.text import agreeing
 
@@ -125,6 +129,14 @@ def only_vote(run: Run) -> Iterator[str]:
         yield f"With two nodes and no witness, dynamic quorum gives only one node a vote; {which}."
 
 
+def only_voter(run: Run, stopped: Tally) -> str | None:
+    """The other node to which dynamic quorum gave the only vote, if the nodes stop for that."""
+    table = run.end.votes
+    voters = [node for node, votes in table.nodes.items() if votes]
+    is_single = stopped.total == table.total == len(voters) == 1 < run.cluster.votes.total
+    return voters[0] if is_single and not stopped.enough else None
+
+
 def _either_may_vote(run: Run, names: Collection[str]) -> bool:
     """No setting says which of these nodes keeps its vote."""
     cluster = run.cluster
@@ -151,7 +163,7 @@ def formed_overruled(run: Run, joined: frozenset[str], forced_in: int) -> Iterat
 
 def stopped_with(run: Run, part: Part) -> str:
     who = run.names.listed(part.members)
-    return f"{who} stopped with {arithmetic(part.tally)}, quorum is {part.tally.needed}"
+    return f"{who} stopped with {against_quorum(part.tally)}"
 
 
 def no_help(run: Run, part: Part) -> Iterator[str]:
@@ -167,8 +179,7 @@ def no_help(run: Run, part: Part) -> Iterator[str]:
     if witness is None or tally.holds_witness or not 0 < short <= run.end.votes.witness:
         return
     device = witness_words(witness.kind).device
-    on_it = Configured(Stated.WITNESS_ON, frozenset({witness.on_node or ""}))
-    if on_it in needed(run):
+    if any(fact.stated in {Stated.WITNESS_ON, Stated.WITNESS_IN} for fact in needed(run)):
         return
     if not end.witness_up and witness.on_node is not None and witness.on_node not in end.up:
         yield f"The {device} witness was on {run.names.node(witness.on_node)}."
@@ -183,14 +194,13 @@ def no_help(run: Run, part: Part) -> Iterator[str]:
 def idle_votes(run: Run, idle: Idle) -> str:
     who = run.names.listed(idle.tally.members)
     has = agreeing(idle.tally.members, "has", "have")
-    with_it = ", with the witness," if idle.tally.holds_witness else ""
     tally, quorum = arithmetic(idle.tally), f"quorum is {idle.tally.needed}"
     if idle.forbidden:
         own = agreeing(idle.tally.members, "its", "their")
         return (
             f"{who} {has} {tally}, but the witness's version tag is newer than {own} configuration."
         )
-    return f"{who} {has}{with_it} {tally}, and {quorum}."
+    return f"{who} {has} {tally}, and {quorum}."
 
 
 def cause_in_words(run: Run, fact: Configured) -> str:

@@ -16,6 +16,7 @@ from quorate.families.windows.membership.explanation.event_text import (
     happened,
     shared_fault,
 )
+from quorate.families.windows.membership.explanation.focus import Focus
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.vote_text import (
     newest_or_not,
@@ -147,14 +148,16 @@ def breach(run: Run, entry: Entry) -> Iterator[str]:
             assert_never(entry.breach)
 
 
-def step(run: Run, entry: Entry) -> Iterator[str]:
+def step(run: Run, entry: Entry, focus: Focus) -> Iterator[str]:
     """All sentences about a step. requires: an entry that is not the start."""
     yield from shared_fault(run, entry)
     yield happened(run.names, entry)
     yield from _lost_paths(run, entry)
-    yield from _what_followed(run, entry)
+    if focus.votes:
+        yield from _what_followed(run, entry, focus)
     yield from breach(run, entry)
-    yield from replicas(run.names, entry)
+    if focus.versions:
+        yield from replicas(run.names, entry)
     if entry.all_stopped and entry.number != run.steps:
         yield "The cluster is down."
 
@@ -169,17 +172,19 @@ def _lost_paths(run: Run, entry: Entry) -> Iterator[str]:
         yield f"{run.names.listed(up)} {paths} to the witness."
 
 
-def _what_followed(run: Run, entry: Entry) -> Iterator[str]:
+def _what_followed(run: Run, entry: Entry, focus: Focus) -> Iterator[str]:
     """The sentences about an event's consequences, in order. Arbitration comes before counting. But
     nodes that lack a majority even with the witness stop at once, and only then is the witness
     released or taken."""
-    stops = [part for part in entry.parts if part.stops]
-    others = [part for part in entry.parts if not part.stops]
+    parts = [p for p in entry.parts if focus.versions or p.status is not PartStatus.COMMITS]
+    stops = [part for part in parts if part.stops]
+    others = [part for part in parts if not part.stops]
     handover = entry.holding.handover if entry.holding is not None else None
     let_go = handover in {Handover.LET_GO, Handover.FREE}
-    first, then = (stops, others) if let_go else ([], [*entry.parts])
+    first, then = (stops, others) if let_go else ([], parts)
     yield from (part_in_words(run, part) for part in first)
-    yield from holding(run.names, entry)
+    if focus.versions or entry.after.votes.witness:
+        yield from holding(run.names, entry)
     yield from (part_in_words(run, part) for part in then)
     for part in stops:
         yield from _no_path(run, entry, part)
@@ -196,7 +201,7 @@ def _no_path(run: Run, entry: Entry, part: Part) -> Iterator[str]:
         yield f"{run.names.listed(members)} {has} no path to the witness."
 
 
-def opening(run: Run, entry: Entry) -> Iterator[str]:
+def opening(run: Run, entry: Entry, focus: Focus) -> Iterator[str]:
     names, start = run.names, run.start
     everyone = frozenset(run.cluster.node_names)
     if start.partitions != (everyone,):
@@ -216,12 +221,26 @@ def opening(run: Run, entry: Entry) -> Iterator[str]:
         yield f"The only node, {names.listed(everyone)}, runs."
     else:
         yield f"{_everyone(run)} run in one partition: {names.listed(everyone)}."
+    if not focus.votes:
+        return
     yield _votes(run)
+    if _witness_abstains(run):
+        yield names.sentence(
+            f"{_witness(run)} has no vote for now, because the number of voting nodes is odd "
+            "(dynamic witness)"
+        )
     if run.cluster.witness is not None and not start.witness_up:
         yield "The witness has failed."
-    else:
+    elif focus.versions or start.votes.witness:
         yield from holding(names, entry)
-    yield from replicas(names, entry)
+    if focus.versions:
+        yield from replicas(names, entry)
+
+
+def _witness_abstains(run: Run) -> bool:
+    """Whether Windows has removed the witness's vote to keep the total odd (rule Q12)."""
+    votes = run.start.votes
+    return run.cluster.votes.witness > votes.witness and votes.total % 2 == 1
 
 
 def _everyone(run: Run) -> str:
@@ -251,7 +270,7 @@ def _votes(run: Run) -> str:
             + (" each" if len(nodes) > 1 else "")
             for each, nodes in sorted(by_number.items(), reverse=True)
         ]
-    if witness:
+    if witness and not _witness_abstains(run):
         shares.append(f"{witness} has {number_of(votes.witness, 'vote')}")
     return f"{enumerated(shares)}: {total}"
 

@@ -26,6 +26,7 @@ from quorate.families.windows.membership.explanation.reason_text import (
     idle_votes,
     minority_votes,
     only_vote,
+    only_voter,
     split_votes,
     stopped_with,
     why_no_disk,
@@ -570,8 +571,12 @@ def _forced_since(run: Run) -> int:
 
 def _stopping_votes(run: Run, sums: tuple[Tally, ...]) -> str:
     """The votes with which nodes stopped. If these were enough, another sentence explains it."""
+    if len(sums) == 1 and (voter := only_voter(run, sums[0])):
+        stop = _subject(run, sums[0].members, "stops", "stop")
+        return f"{stop}, because dynamic quorum gave the only vote to {run.names.node(voter)}"
     texts = [
-        f"{_subject(run, votes.members, 'stops', 'stop')} with {arithmetic(votes)}"
+        f"{run.names.by_sites(votes.members)} {agreeing(votes.members, 'stops', 'stop')} "
+        f"with {arithmetic(votes)}"
         for votes in sums
     ]
     short = {votes.needed for votes in sums if not votes.enough}
@@ -591,7 +596,7 @@ def _already_lost(run: Run) -> str:
 def _still_counted(run: Run, sums: tuple[Tally, ...]) -> str:
     """Why votes were not adjusted although nodes were lost before the last step. With a witness,
     the last node keeps the old votes (rule Q13)."""
-    if not run.cluster.votes_change or not run.steps:
+    if not run.cluster.votes_change or not run.steps or run.risk:
         return ""
     before = run.moments[-2].situation
     tables = [before.votes_for(votes.members) for votes in sums if not votes.enough]

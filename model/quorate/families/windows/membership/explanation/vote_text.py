@@ -7,23 +7,19 @@ from quorate.families.windows.config import Cluster, WitnessKind
 from quorate.families.windows.membership.explanation.entries import Part, PartStatus, Tally
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.names import ClusterNames
-from quorate.text import agreeing, but_here, capital, number_of
+from quorate.text import agreeing, but_here, number_of
 
 
 def arithmetic(tally: Tally) -> str:
-    """The sum of node and witness votes out of all votes, such as "2 + 1 of 5 votes"."""
-    votes = (tally.votes, tally.witness_votes if tally.holds_witness else 0)
-    mine = " + ".join(str(count) for count in votes if count) or "0"
-    return f"{mine} of {number_of(tally.total, 'vote')}"
+    """The votes out of all votes, such as "3 of 5 votes including the witness"."""
+    share = f"{tally.votes + tally.witness_votes} of {number_of(tally.total, 'vote')}"
+    if not tally.witness_votes:
+        return share
+    return f"{share} {'including' if tally.votes else 'from'} the witness"
 
 
-def counting(tally: Tally, *, stops: bool = False) -> str:
-    """The verb before the numbers. One node holds the witness, but all of its partition
-    have the vote. Nodes that are about to `stops` could have held it, and lose it then."""
-    has = agreeing(tally.members, "has", "have")
-    if not tally.holds_witness:
-        return has
-    return f"could hold the witness and {has}" if stops else f"{has}, with the witness,"
+def against_quorum(tally: Tally) -> str:
+    return f"{arithmetic(tally)} ({tally.needed} needed)"
 
 
 @dataclass(frozen=True)
@@ -82,41 +78,36 @@ def newest_or_not(kind: WitnessKind, newest: bool) -> str:
 def part_in_words(run: Run, part: Part) -> str:
     """The sentence about a part's votes and their result. Readers can check every number in it by
     hand."""
-    tally, follows = part.tally, agreeing(part.members, *_RESULTS[part.status])
-    sum_ = f"{arithmetic(tally)}, quorum is {tally.needed}"
-    here = but_here(run.context.mutant) or ", against the rules"
-    who, inside = _who(run.names, part)
-    if part.stops:
-        if not tally.enough:
-            return f"{who} {sum_}: {follows}."
+    return run.names.sentence(_counted(run, part))
+
+
+def _counted(run: Run, part: Part) -> str:
+    tally, result = part.tally, agreeing(part.members, *_RESULTS[part.status])
+    votes = f"{_subject(run.names, part)} {against_quorum(tally)}"
+    exception = but_here(run.context.mutant) or ", against the rules"
+    if part.stops and tally.enough:
         if part.outdated:
-            theirs = agreeing(part.members, "its", "their")
-            here = f", but the witness's version tag is newer than {theirs} configuration"
-        return f"{who} {sum_}, which is enough{here}: {follows}."
-    if tally.enough:
-        joined = part.status is PartStatus.IS_JOINED
-        return f"{who} {sum_}." if joined else f"{who} {sum_}: {follows}."
+            their = agreeing(part.members, "its", "their")
+            exception = f", but the witness's version tag is newer than {their} configuration"
+        return f"{votes}, which is enough{exception}: {result}"
+    if part.stops or tally.enough:
+        return votes if part.status is PartStatus.IS_JOINED else f"{votes}, so {result}"
     if part.status is PartStatus.IS_FORCED:
-        return f"{capital(follows)} although {inside} {sum_}."
+        return f"{result} although {votes}"
     if part.forced:
-        started = "the partition was started with forced quorum"
-        return f"{capital(follows)} although {inside} {sum_}: {started}."
-    return f"{who} {sum_}, which is not enough{here}: {follows}."
+        return f"{result} although {votes}: the partition was started with forced quorum"
+    return f"{votes}, which is not enough{exception}: {result}"
 
 
-def _who(names: ClusterNames, part: Part) -> tuple[str, str]:
-    """The subject that counts votes, for the start of a sentence and for inside one."""
+def _subject(names: ClusterNames, part: Part) -> str:
+    """The nodes that count their votes, with the verb."""
     match part.status:
         case PartStatus.IS_JOINED:
-            with_it = ", with the witness," if part.tally.holds_witness else ""
-            who = f"Together they have{with_it}"
-            return who, f"{who[:1].lower()}{who[1:]}"
+            return "together they have"
         case PartStatus.FORMS | PartStatus.COMMITS | PartStatus.IS_FORCED:
-            they = agreeing(part.members, "it", "they")
-            return f"{capital(they)} {counting(part.tally)}", f"{they} {counting(part.tally)}"
+            return agreeing(part.members, "it has", "they have")
         case PartStatus.RUNS | PartStatus.GOES_ON | PartStatus.STOPS:
-            who = f"{names.listed(part.members)} {counting(part.tally, stops=part.stops)}"
-            return who, who
+            return f"{names.by_sites(part.members)} {agreeing(part.members, 'has', 'have')}"
         case _:
             assert_never(part.status)
 

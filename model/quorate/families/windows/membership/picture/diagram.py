@@ -48,7 +48,7 @@ def told(
     states: States, text: Headline, steps: Sequence[Step], services: Sequence[Card] = ()
 ) -> Drawing:
     """Draw the steps, of which the first is the start. The last panel gets the `services`."""
-    stretches = _folded(states.run, steps)
+    stretches = _folded(states, steps)
     captions = [_caption(states.run, stretch) for stretch in stretches]
     *panels, last = (_panel(states, stretch[-1]) for stretch in stretches)
     scene = scene_of(states.run.names, [*panels, replace(last, services=services or last.services)])
@@ -72,11 +72,23 @@ def _panel(states: States, step: Step) -> Panel:
     return replace(panel, nodes=cards)
 
 
-def _folded(run: Run, steps: Sequence[Step]) -> list[list[Step]]:
+def _folded(states: States, steps: Sequence[Step]) -> list[list[Step]]:
     """Divide the steps among the panels. The start, the last step and a loop's start stay apart."""
+    run = states.run
     if run.risk and run.steps:
         return [[steps[0]], [*steps[1:]]]
-    stretches = [[step] for step in steps]
+    stretches = [[steps[0]]]
+    for step in steps[1:]:
+        event = run.moments[step.moment].event
+        if (
+            event
+            and event.label is ActionLabel.ADJUST_VOTES
+            and not states.shows_votes
+            and stretches[1:]
+        ):
+            stretches[-1].append(step)
+        else:
+            stretches.append([step])
 
     lasting = _lasting_faults(run, steps)
 

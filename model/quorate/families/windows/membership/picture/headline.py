@@ -12,6 +12,7 @@ from quorate.families.windows.membership.explanation.reason_text import (
     idle_votes,
     minority_votes,
     no_help,
+    only_voter,
 )
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.violations import Fact, Violation
@@ -63,6 +64,10 @@ def headline(run: Run, end: Conclusion, fact: Fact | None) -> Headline:
     notes = [*map(capital, caveats_in_words(run, end))]
     if fact is None:
         return Headline(violation(run, end), why_quorum(run, end), run.heading, notes)
+    if fact.kind is Violation.VOLUME_OFFLINE:
+        notes.append(
+            "A volume is stored in many pieces. The cylinders show a piece that goes offline."
+        )
     return Headline(_title(run, end, fact), _why(run, end, fact), run.heading, notes)
 
 
@@ -149,15 +154,15 @@ def _why_down(run: Run, end: Conclusion) -> Iterator[str]:
         return
     part = max(end.stopped, key=lambda part: part.tally.votes + part.tally.witness_votes)
     tally, table = part.tally, run.end.votes
-    have = f"{run.names.listed(part.members)} {agreeing(part.members, 'has', 'have')}"
+    have = f"{run.names.by_sites(part.members)} {agreeing(part.members, 'has', 'have')}"
     present = tally.votes + tally.witness_votes
-    voters = [node for node, votes in table.nodes.items() if votes]
     if tally.enough:
-        yield f"{have} enough votes, but {agreeing(part.members, 'stops', 'stop')}."
+        stop = agreeing(part.members, "stops", "stop")
+        yield run.names.sentence(f"{have} enough votes, but {stop}")
     elif not run.cluster.rule.nodes_vote:
         yield "In Disk Only mode, the disk has the only vote."
-    elif tally.total == table.total == len(voters) == 1 < run.cluster.votes.total:
-        yield f"Dynamic quorum gave the only vote to {run.names.listed(voters)}, so {have} none."
+    elif voter := only_voter(run, tally):
+        yield f"Dynamic quorum gave the only vote to {run.names.node(voter)}, so {have} none."
     else:
         has = f"{have} only {present}" if present else f"{have} none"
         if len(end.stopped) > 1:
@@ -174,7 +179,10 @@ def _why_down(run: Run, end: Conclusion) -> Iterator[str]:
     elif is_lost and witness and witness.on_node and witness.on_node not in run.end.up:
         yield f"The witness was on {run.names.node(witness.on_node)}."
     elif run.cluster.votes.witness and not table.witness and not tally.enough:
-        failed = "" if run.end.witness_up else "failed "
-        yield f"Dynamic quorum had removed the {failed}witness's vote."
+        if any(moment.situation.votes.witness for moment in run.moments):
+            failed = "" if run.end.witness_up else "failed "
+            yield f"Dynamic quorum had removed the {failed}witness's vote."
+        else:
+            yield "The witness has no vote beside an odd number of voting nodes."
     else:
         yield from no_help(run, part)

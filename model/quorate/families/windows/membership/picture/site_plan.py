@@ -23,7 +23,7 @@ def scene_of(names: ClusterNames, panels: Sequence[Panel]) -> Scene:
     cluster, witness, sites = names.cluster, names.cluster.witness, []
     for name in (*(site.name for site in cluster.sites), None):
         nodes = tuple(node.name for node in cluster.nodes if node.site == name)
-        has_witness = witness is not None and cluster.site_of_witness == name
+        has_witness = panels[0].witness is not None and cluster.site_of_witness == name
         if nodes or has_witness:
             sites.append(Site("" if name is None else names.site(name), nodes, has_witness))
     return Scene(sites, panels, names.listed, _SHAPES[witness.kind] if witness else "box")

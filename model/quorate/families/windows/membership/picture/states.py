@@ -8,12 +8,17 @@ from functools import cached_property
 from quorate.drawing.looks import Look
 from quorate.drawing.panels import Card
 from quorate.drawing.quorum import Panel, Votes
-from quorate.families.windows.membership.explanation.conclusion import conclude
 from quorate.families.windows.membership.explanation.entries import Entry
+from quorate.families.windows.membership.explanation.focus import (
+    OF_STORAGE,
+    versions_matter,
+    votes_matter,
+)
 from quorate.families.windows.membership.explanation.run import Run
 from quorate.families.windows.membership.explanation.steps import explain
 from quorate.families.windows.membership.explanation.violations import Fact, Violation
 from quorate.families.windows.membership.picture.site_plan import weight, witness_card
+from quorate.families.windows.membership.picture.storage import with_storage
 from quorate.families.windows.membership.situation import Situation
 
 _CULPRITS = {
@@ -51,15 +56,22 @@ class States:
 
     def panel(self, step: int) -> Panel:
         entry, fact = self.entries[step], self.fact if step == self.run.steps else None
-        return Panel(
+        panel = Panel(
             {node: self._node(entry, node, fact) for node in self.run.cluster.node_names},
             entry.after.links,
             self._witness(entry.after, fact),
             entry.after.witness_paths,
-            self._folded([*self._votes(entry)]),
+            self._folded([*self._votes(entry)]) if self.shows_votes else (),
             [*self._failed_sites(step)],
             [Card(fact.lost, ("offline",), Look.WRONG)] if fact and fact.lost else [],
         )
+        if self.fact and self.fact.kind in OF_STORAGE:
+            return with_storage(panel, self.run, self.fact, step)
+        return panel
+
+    @cached_property
+    def shows_votes(self) -> bool:
+        return votes_matter(self.run, self.fact)
 
     def _node(self, entry: Entry, node: str, fact: Fact | None) -> Card:
         now, names = entry.after, self.run.names
@@ -76,6 +88,8 @@ class States:
             culprits = fact.sets if fact.kind is Violation.STRANGERS else fact.sets[:1]
             if any(node in nodes for nodes in culprits):
                 details, look = [_CULPRITS[fact.kind]], Look.WRONG
+        if not self.shows_votes:
+            return Card(names.node(node), (*state, *details), look)
         # The weight has to come from the same vote table as the count below the node.
         has_stopped = node in entry.before.running & now.up
         counts_itself = node in now.running or has_stopped or now.copies
@@ -108,7 +122,7 @@ class States:
             [role] = cluster.groups_named([self.run.context.about])
             if node not in cluster.can_run(role):
                 yield "no automatic failover" if role.has_replicas else "cannot run the role"
-        elif kind in {Violation.POOL_OFFLINE, Violation.VOLUME_OFFLINE}:
+        elif kind in OF_STORAGE:
             yield "drives online" if node in now.running else "drives lost"
         elif kind is Violation.FORCED_LOST:
             if any(map(now.is_overruled, cluster.node_names)):
@@ -120,13 +134,7 @@ class States:
 
     @cached_property
     def _versions_matter(self) -> bool:
-        kinds = {Violation.WITNESS_DIFFERS}
-        kinds |= {kind for kind in Violation if kind.chapter is Violation.OUTDATED.chapter}
-        return (
-            (self.fact is not None and self.fact.kind in kinds)
-            or any(part.outdated and part.tally.enough for e in self.entries for part in e.parts)
-            or any(idle.forbidden and idle.tally.enough for idle in conclude(self.run).idle)
-        )
+        return versions_matter(self.run, self.fact)
 
     def _shows_versions(self, now: Situation) -> bool:
         cluster = self.run.cluster
@@ -212,4 +220,4 @@ def _side(run: Run, nodes: frozenset[str]) -> str:
     for site in run.cluster.sites:
         if len(nodes) > 1 and nodes == frozenset(run.cluster.nodes_in(site.name)):
             return run.names.site(site.name)
-    return run.names.listed(nodes)
+    return run.names.by_sites(nodes)
