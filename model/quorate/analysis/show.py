@@ -3,7 +3,7 @@
 import codecs
 import sys
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -49,7 +49,11 @@ class ShownTrace:
         )
         end = end if run.judged else "but the final state was not checked"
         replayed = f"Replayed in the interpreter: every step is valid, {end}."
-        lines = (self.explanation.text(), run.notice, None if run.why_outdated else replayed)
+        story = self.explanation.text()
+        if isinstance(self.explanation, Outlined) and (outline := self.outline).summaries:
+            # Reports fold routine steps, so this is the place to read all of them.
+            story = replace(outline, summaries=()).text()
+        lines = (story, run.notice, None if run.why_outdated else replayed)
         return "".join(f"{line}\n" for line in lines if line)
 
     def to_json(self) -> dict[str, Any]:

@@ -218,8 +218,10 @@ class _Layout:
         boxes = []
         for _ in self.scene.panels[0].copies.get(site.name, ()):
             frame, (width, height) = self.frames[site], card_size(self.copies)
-            box = Box("", frame.middle[0] - width / 2, frame.bottom, width, height + 2 * _PADDING)
-            self.frames[site] = replace(frame, height=frame.height + box.height + _PADDING)
+            # Without a site, the copies stand outside the frame that is drawn around the nodes.
+            y = frame.bottom + (0 if site.name or boxes else _PADDING)
+            box = Box("", frame.middle[0] - width / 2, y, width, height + 2 * _PADDING)
+            self.frames[site] = replace(frame, height=box.bottom + _PADDING - frame.y)
             boxes.append(box)
         return boxes
 

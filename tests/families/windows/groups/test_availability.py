@@ -425,7 +425,7 @@ TOLD = [
     (
         in_subnets(one_group(*named("and")), A="n", B="s", C="s"),
         CRASH,
-        "south is in no subnet of that node, so what depends on it stays offline.",
+        "north needs the subnet n, but B is in s.",
     ),
     (
         disk_in_another_group(),

@@ -23,12 +23,12 @@ CLUSTER = Cluster("c", (Node("A"), Node("B")), NodeMajority(), groups=(FILES,))
     ("driven", "said"),
     [
         ({"IP", "Name"}, "IP offline"),
-        ({"Disk 7", "IP", "Name"}, "Disk 7 and IP offline and everything that depends on them"),
-        ((), "Disk 7 and IP offline and everything that depends on them"),
+        ({"Disk 7", "IP", "Name"}, "Disk 7 and IP offline"),
+        ((), "Disk 7 and IP offline"),
     ],
     ids=["the disk is wanted offline", "nothing is", "all of it is"],
 )
 def test_resources_taken_offline_do_not_hide_the_violation(driven, said):
     states = dict.fromkeys(FILES.resource_names, ResourceState.OFFLINE)
     group = GroupSituation("Files", "A", Phase.SERVING, states, driven=frozenset(driven))
-    assert lacking_in_words(GroupNames(CLUSTER), group).startswith(said)
+    assert lacking_in_words(GroupNames(CLUSTER), group) == said

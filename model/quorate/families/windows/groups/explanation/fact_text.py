@@ -7,7 +7,7 @@ plural form that agrees with the field `Fact.nodes`.
 import re
 from dataclasses import dataclass
 
-from quorate.families.windows.config import Group
+from quorate.families.windows.config import Group, ResourceKind
 from quorate.families.windows.config.missing_dependencies import missing_dependencies
 from quorate.families.windows.config.needs import pinned_rivals
 from quorate.families.windows.groups.explanation.facts import Fact, Kind
@@ -153,10 +153,9 @@ class FactWords:
 
     @property
     def addresses(self) -> str:
-        addresses = stranded_addresses(self.run, self.fact.group)
-        return (
-            f"{agreeing(addresses, 'address', 'addresses')} {self.names.things_listed(addresses)}"
-        )
+        if len(self.config.of_kind(ResourceKind.ADDRESS)) == 1:
+            return "its IP address"
+        return self.names.things_listed(stranded_addresses(self.run, self.fact.group))
 
     @property
     def lacking(self) -> str:

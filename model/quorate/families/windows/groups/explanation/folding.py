@@ -2,13 +2,12 @@
 
 from collections.abc import Iterator, Sequence
 
-from quorate.families.windows.groups.explanation.facts import Fact, Kind
+from quorate.families.windows.groups.explanation.facts import Fact, Kind, not_online
 from quorate.families.windows.groups.explanation.names import GroupNames
 from quorate.families.windows.groups.explanation.run import Run, Transition
 from quorate.families.windows.groups.explanation.step_text import sentence_of, who_goes_with_it
 from quorate.families.windows.groups.explanation.violations import Topic, Violation
 from quorate.families.windows.groups.labels import ActionLabel
-from quorate.families.windows.groups.situation import ResourceState
 from quorate.text import enumerated
 
 _VERBS = {
@@ -76,16 +75,16 @@ def _of_role(names: GroupNames, steps: Sequence[Transition]) -> str:
     failover = next((step for step in steps if step.label is ActionLabel.BEGIN_FAILOVER), None)
     arrival = next((step for step in steps if step.label in _ARRIVALS), None)
     owner = names.node(last.new.owner)
-    work = [*_work(names, steps[steps.index(arrival) :] if arrival else steps)]
     if arrival is None:
+        work = [*_work(names, steps)]
         if failover or not work:
             return sentence_of(names, failover or last)
         return f"{owner} {enumerated(work)}."
     verb = "fails over" if failover or arrival.label is ActionLabel.TAKE_OVER else "moves"
     move = f"Role {names.group(last.group)} {verb} from {names.node(arrival.old.owner)} to {owner}"
-    if {*last.new.states.values()} == {ResourceState.ONLINE}:
+    if not not_online(names.cluster, last.new):
         return f"{move}, and comes online there."
-    return f"{move}, which {enumerated(work)}." if work else f"{move}."
+    return f"{move}, and comes partly online." if last.new.active else f"{move}."
 
 
 def _work(names: GroupNames, steps: Sequence[Transition]) -> Iterator[str]:

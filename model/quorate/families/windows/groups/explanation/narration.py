@@ -52,9 +52,8 @@ def caveat_in_words(names: GroupNames, caveat: Caveat) -> str:
             goes = agreeing(caveat.names, "goes", "go")
             listed = names.groups_listed(caveat.names)
             return (
-                f"from Windows Server 2016 on, it is not documented which node {groups} {listed} "
-                f"{goes} to if the cluster has several sites; with one site, it would not be the "
-                "node shown here."
+                f"it is not documented which node {groups} {listed} {goes} to in a cluster with "
+                "several sites (Windows Server 2016 and later), so this trace shows one possibility."
             )
         case CaveatKind.RULE:
             listed = names.groups_listed(caveat.names)

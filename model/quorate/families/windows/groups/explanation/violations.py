@@ -28,7 +28,7 @@ from quorate.families.windows.groups.explanation.run import Run
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.situation import Phase, ResourceState
 
-STRANDED = "if {group} moves to {nodes}, its {addresses} cannot come online"
+STRANDED = "if {group} moves to {nodes}, {addresses} cannot come online"
 """The headline for a role in the wrong subnet. It does not matter which faults moved it there."""
 
 
@@ -169,7 +169,7 @@ def _not_online(last: LastStep) -> Fact | None:
             return last.fact(Kind.LAST_PATH, text, (volume,), node)
     for node in needed_for_quorum(last.run.cluster):
         if node in last.end.paused:
-            text = offline + "the cluster has no quorum without {nodes}"
+            text = offline + "the cluster has no quorum without that node"
             return last.fact(Kind.LAST_VOTE, text, (), node)
     for node in needed_for_pool(last.run.cluster, last.group):
         if node in last.end.paused:

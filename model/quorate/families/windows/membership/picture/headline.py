@@ -92,7 +92,7 @@ def trigger(run: Run) -> str:
     """Return the opening of a title, such as "If A crashes"."""
     faults = f"{written(run.risk)} fails" if run.risk else faults_in_words(run)
     count = sum(m.event is not None and m.event.label in FAULTS for m in run.moments)
-    if len(faults) > _LONGEST_FAULTS and count > 1 and not run.risk:
+    if len(faults) > _LONGEST_FAULTS and count > 2 and not run.risk:
         return f"After {count} faults"
     return f"If {faults}"
 

@@ -28,11 +28,11 @@ def with_storage(panel: Panel, run: Run, fact: Fact, step: int) -> Panel:
         cards: dict[str, list[Card]] = {}
         for nodes in holders:
             site = next(node.site for node in pool.nodes if node.name in nodes)
-            name = f"{'Copy' if is_mirror else 'Data'} on {run.names.listed(nodes)}"
-            card = (
-                Card(name, ("online",)) if nodes in online else Card(name, ("offline",), Look.DOWN)
-            )
-            cards.setdefault(run.names.site(site) if site else "", []).append(card)
+            label = run.names.site(site) if site else ""
+            place = f"in {label}" if len(nodes) > 1 else f"on {run.names.listed(nodes)}"
+            state, look = ("online", Look.ACTIVE) if nodes in online else ("offline", Look.DOWN)
+            card = Card(f"{'Copy' if is_mirror else 'Data'} {place}", (state,), look)
+            cards.setdefault(label, []).append(card)
         if is_mirror:
             remaining = f"{len(online)} of {len(holders)} copies"
         panel = replace(panel, copies=cards, witness=None, witness_paths=())
