@@ -425,7 +425,7 @@ TOLD = [
     (
         in_subnets(one_group(*named("and")), A="n", B="s", C="s"),
         CRASH,
-        "north needs the subnet n, but B is in s.",
+        "south needs the subnet s, but A is in n.",
     ),
     (
         disk_in_another_group(),

@@ -77,6 +77,6 @@ def in_subnets(*subnets: tuple[str, ...]) -> Cluster:
 def test_replicated_storage_adds_a_single_writer_condition(cluster, copied):
     claims = {claim.name: claim for claim in claims_about(cluster, Requirements())}
     for name in ("no-dual-activity", "one-owner"):
-        assert ("a single copy, or lets only one site write" in claims[name].given) is copied
+        assert ("replicated storage lets only one site write" in claims[name].given) is copied
         assert ("replicated between sites" in claims[name].sentence) is copied
     assert "one-answers" not in claims or not claims["one-answers"].given

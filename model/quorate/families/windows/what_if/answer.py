@@ -321,7 +321,7 @@ class _Answer:
             "No automatic failover": enumerated(pinned),
             "Next step": self._advice_on_votes(histories, locations),
             "Briefly": "; ".join(brief),
-            "Stops next if": len(self._fatal) > 1 and self._failures(fatal),
+            "Next failure": len(self._fatal) > 1 and "; ".join(self._failures(fatal, running)),
         }
         data = {
             "example": example,
@@ -627,15 +627,15 @@ class _Answer:
         if (running := self._most_fragile) is None:
             return "no further failure is needed: the cluster has stopped"
         which = f"in outcome {[*self._fatal].index(running) + 1}, " if len(self._fatal) > 1 else ""
-        what = "the cluster" if self.script.cluster.pool is None else "the cluster or its pool"
-        what = what if len(running) == 1 else "all clusters"
         links = "; link failures were not checked" if self.script.cluster.sites[1:] else ""
-        failures = "; ".join(self._failures(self._fatal[running], what))
+        failures = "; ".join(self._failures(self._fatal[running], running))
         if self.script.cluster.pool and any(self.script.faulty[-1].drained & n for n in running):
             failures += "; less may be enough if a drained node's drives are in maintenance mode"
         return f"{which}{failures}{links}"
 
-    def _failures(self, fatal: Mapping[Failure, bool], victim: str) -> Iterator[str]:
+    def _failures(self, fatal: Mapping[Failure, bool], running: Running) -> Iterator[str]:
+        victim = "the cluster" if self.script.cluster.pool is None else "the cluster or its pool"
+        victim = victim if len(running) == 1 else "all clusters"
         names = self.outcomes.names
         for is_certain, verb in ((True, "stops"), (False, "may stop")):
             singles = [f for f, certain in fatal.items() if certain is is_certain and _size(f) == 1]

@@ -177,7 +177,9 @@ def where_copied(template: ClaimTemplate) -> ClaimTemplate:
         sentence=f"{template.sentence}, if storage that is replicated between sites lets only "
         "one site write at a time, even while the sites cannot reach each other",
         provided=SideCondition(
-            "the role's storage has a single copy, or lets only one site write at a time"
+            # Certificates store this text. Reports print the part, which presumes no replication.
+            "replicated storage lets only one site write at a time",
+            parts=("the role's storage has a single copy, or lets only one site write at a time",),
         ),
     )
 

@@ -24,7 +24,7 @@ from quorate.families.windows.groups.explanation.step_text import (
 )
 from quorate.families.windows.groups.explanation.steps import CauseKind, Entry, entries
 from quorate.families.windows.groups.explanation.support import chosen
-from quorate.families.windows.groups.explanation.violations import STRANDED, violated
+from quorate.families.windows.groups.explanation.violations import is_stranded, violated
 from quorate.text import agreeing, capital, enumerated, written
 
 
@@ -53,7 +53,7 @@ def caveat_in_words(names: GroupNames, caveat: Caveat) -> str:
             listed = names.groups_listed(caveat.names)
             return (
                 f"it is not documented which node {groups} {listed} {goes} to in a cluster with "
-                "several sites (Windows Server 2016 and later), so this trace shows one possibility."
+                "several sites (Windows Server 2016 and later), so the trace shows one choice."
             )
         case CaveatKind.RULE:
             listed = names.groups_listed(caveat.names)
@@ -262,7 +262,7 @@ class Narrator:
     def causes(self) -> Sequence[Fact]:
         """The supporting facts to tell. A role in the wrong subnet is explained by its hindrance,
         whichever settings led it there."""
-        if self.wrong and self.wrong.template == STRANDED:
+        if self.wrong and is_stranded(self.wrong):
             return self.wrong.rests_on
         return self.rests_on
 
@@ -275,7 +275,7 @@ class Narrator:
         texts = [self.sentence(fact) for fact in self.causes]
         if self.wrong is None:
             texts += self._end()
-        elif self.wrong.template == STRANDED:
+        elif is_stranded(self.wrong):
             return [*self.hindrances(), *texts]
         return [*texts, *self.hindrances()]
 

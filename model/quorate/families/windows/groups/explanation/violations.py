@@ -28,8 +28,13 @@ from quorate.families.windows.groups.explanation.run import Run
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.situation import Phase, ResourceState
 
-STRANDED = "if {group} moves to {nodes}, {addresses} cannot come online"
-"""The headline for a role in the wrong subnet. It does not matter which faults moved it there."""
+_MOVED_OFF_SUBNET = "if {group} moves to {nodes}, {addresses} cannot come online"
+_OFF_SUBNET = "{group} cannot run on {nodes}, because {addresses} cannot come online there"
+
+
+def is_stranded(wrong: Fact | None) -> bool:
+    """Whether the role is in the wrong subnet, in which case the faults before do not matter."""
+    return wrong is not None and wrong.template in {_MOVED_OFF_SUBNET, _OFF_SUBNET}
 
 
 def _circle(last: LastStep) -> Fact | None:
@@ -152,8 +157,10 @@ def _not_online(last: LastStep) -> Fact | None:
         # What the operator took offline is as it should be, and would hide what is not.
         text = "{trigger}{group} can stay on {nodes} forever with {lacking}"
         wrong = last.fact(Kind.NEVER_ONLINE, text, missing & last.now.driven or missing, owner)
-        if last.run.steps and stranded_addresses(last.run, last.group.name):
-            return replace(wrong, template=STRANDED).because(*support.failovers_used_up(last))
+        if stranded_addresses(last.run, last.group.name):
+            has_moved = owner != last.run.start.group(last.group.name).owner
+            text = _MOVED_OFF_SUBNET if has_moved else _OFF_SUBNET
+            return replace(wrong, template=text).because(*support.failovers_used_up(last))
         return wrong
     if owner in last.end.paused and last.now.phase is Phase.SERVING:
         text = "{trigger}{group} can stay on the paused node {nodes} forever"

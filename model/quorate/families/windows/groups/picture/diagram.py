@@ -16,7 +16,7 @@ from quorate.families.windows.groups.explanation.narration import Narrator
 from quorate.families.windows.groups.explanation.run import Run, Transition
 from quorate.families.windows.groups.explanation.situation_text import STATE_WORDS
 from quorate.families.windows.groups.explanation.step_text import sentence_of, who_goes_with_it
-from quorate.families.windows.groups.explanation.violations import STRANDED
+from quorate.families.windows.groups.explanation.violations import is_stranded
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.picture import ordering
 from quorate.families.windows.groups.picture.headline import headline
@@ -91,7 +91,7 @@ class Scene(Narrator):
         if wrong and wrong.kind in _DESTINATIONS:
             targets = (node for node in self.run.cluster.nodes if node.name in wrong.others)
             return not all(map(self.run.group(wrong.group).is_whole_on, targets))
-        return self._is_about(Kind.SUBNET) or (wrong is not None and wrong.template == STRANDED)
+        return self._is_about(Kind.SUBNET) or is_stranded(wrong)
 
     def _settings(self, node: Node) -> Iterator[str]:
         # Replicas meet through the owners of their instances, not those of their own role.
@@ -183,7 +183,7 @@ class Scene(Narrator):
             return {}
         if wrong.kind in _DESTINATIONS and wrong.others:
             return dict.fromkeys(wrong.others, _DESTINATIONS[wrong.kind])
-        if wrong.template == STRANDED:
+        if is_stranded(wrong):
             return dict.fromkeys(wrong.nodes, "wrong subnet")
         has_moved = wrong.kind in {Kind.WRONG_NEXT, Kind.ASTRAY, Kind.SAVED_LOST, Kind.PING_PONG}
         nodes = (self.run.end.group(wrong.group).owner,) if has_moved else wrong.nodes

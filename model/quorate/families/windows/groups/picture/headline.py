@@ -7,7 +7,7 @@ from quorate.families.windows.groups.explanation.caveats import CaveatKind, cave
 from quorate.families.windows.groups.explanation.fact_text import FactWords
 from quorate.families.windows.groups.explanation.facts import Fact, Kind
 from quorate.families.windows.groups.explanation.narration import Narrator, caveat_in_words
-from quorate.families.windows.groups.explanation.violations import STRANDED
+from quorate.families.windows.groups.explanation.violations import is_stranded
 from quorate.text import LISTED, capital
 
 _SHUTDOWN = "Shutting down the drained node {nodes} would take {group} offline"
@@ -115,7 +115,7 @@ def headline(narrator: Narrator) -> Headline:
         return names.sentence(FactWords(run, names, fact, stands_alone=True).sentence())
 
     title = narrator.violation()
-    if wrong and wrong.template != STRANDED:
+    if wrong and not is_stranded(wrong):
         title = worded(wrong, _TITLES.get(wrong.kind))
     causes = [worded(fact, _CAUSES.get(fact.kind)) for fact in facts if _is_cause(fact)]
     # The broken rule is a mutant's cause, and further reasons would compete with it.

@@ -133,8 +133,9 @@ def only_voter(run: Run, stopped: Tally) -> str | None:
     """The other node to which dynamic quorum gave the only vote, if the nodes stop for that."""
     table = run.end.votes
     voters = [node for node, votes in table.nodes.items() if votes]
-    is_single = stopped.total == table.total == len(voters) == 1 < run.cluster.votes.total
-    return voters[0] if is_single and not stopped.enough else None
+    is_single = stopped.total == table.total == len(voters) == 1
+    may_vote = any(run.cluster.votes.nodes[node] for node in stopped.members)
+    return voters[0] if is_single and may_vote and not stopped.enough else None
 
 
 def _either_may_vote(run: Run, names: Collection[str]) -> bool:

@@ -224,6 +224,9 @@ def opening(run: Run, entry: Entry, focus: Focus) -> Iterator[str]:
     if not focus.votes:
         return
     yield _votes(run)
+    if voteless := [node.name for node in run.cluster.nodes if not node.votes]:
+        are = agreeing(voteless, "is", "are")
+        yield f"{names.listed(voteless)} {are} configured without a vote."
     if _witness_abstains(run):
         yield names.sentence(
             f"{_witness(run)} has no vote for now, because the number of voting nodes is odd "
