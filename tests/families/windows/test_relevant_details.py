@@ -3,15 +3,18 @@
 import pytest
 
 import quorate
+from quorate.analysis.show import show
 from quorate.families.windows.config import Cluster, Node, NodeMajority, Site
 from quorate.families.windows.names import ClusterNames
 from tests.families.windows.groups.example_runs import ping_pong
+
+pytestmark = pytest.mark.usefixtures("without_fixes", "asked_once")
 
 CLOUD = 'quorum.mode = "node-and-cloud-majority"\nwitness.name = "W"\n'
 
 
 @pytest.fixture
-def refuted(tmp_path, without_fixes, asked_once):
+def refuted(tmp_path):
     def counterexample(name, settings):
         path = tmp_path / "cluster.toml"
         path.write_text(f'version = "2022"\n{settings}')
@@ -36,7 +39,7 @@ def test_a_subnet_failure_is_told_and_drawn_with_subnets(refuted):
     )
     assert "subnet b" in run.picture()
     assert "2-4. Role G fails over from A to B" in run.text
-    assert "4. Q is online on B." in quorate.show(run.line).text()
+    assert "4. Q is online on B." in show(run.line).text()
 
 
 @pytest.mark.slow

@@ -46,7 +46,7 @@ def explanation_sentences(explanation) -> list[list[str]]:
 
 @pytest.mark.parametrize("name", ALL)
 def test_explanations_are_explained_as_written_down(name: str, rewrite: bool) -> None:
-    path, said = TOLD / f"{name}.txt", ALL[name]().text()
+    path, said = TOLD / f"{name}.txt", replace(ALL[name]().outline(), summaries=()).text()
     if rewrite:
         path.write_text(said, encoding="utf-8")
     assert said == path.read_text(encoding="utf-8")
