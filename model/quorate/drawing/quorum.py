@@ -215,7 +215,7 @@ class _Layout:
 
     def _place_copies(self, site: Site) -> list[Box]:
         """Stack the site's copies below its nodes, and extend its frame around them."""
-        boxes = []
+        boxes: list[Box] = []
         for _ in self.scene.panels[0].copies.get(site.name, ()):
             frame, (width, height) = self.frames[site], card_size(self.copies)
             # Without a site, the copies stand outside the frame that is drawn around the nodes.

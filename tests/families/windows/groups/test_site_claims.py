@@ -109,8 +109,7 @@ def test_a_run_shows_the_site_that_is_lost_and_what_with_it():
     explanation = asked(claim).explanation()
     assert explanation is not None
     said = explanation.text()
-    assert "1. C crashes." in said
-    assert "2. D crashes." in said
+    assert "1-2. C and D crash." in said
     assert "If site Y fails, G can reach no copy of disk. The only copy of disk is in Y." in said
     assert "The loss of C and D represents the failure of site Y." in said
 
