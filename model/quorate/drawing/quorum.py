@@ -215,11 +215,13 @@ class _Layout:
 
     def _place_copies(self, site: Site) -> list[Box]:
         """Stack the site's copies below its nodes, and extend its frame around them."""
-        boxes = []
+        boxes: list[Box] = []
         for _ in self.scene.panels[0].copies.get(site.name, ()):
             frame, (width, height) = self.frames[site], card_size(self.copies)
-            box = Box("", frame.middle[0] - width / 2, frame.bottom, width, height + 2 * _PADDING)
-            self.frames[site] = replace(frame, height=frame.height + box.height + _PADDING)
+            # Without a site, the copies stand outside the frame that is drawn around the nodes.
+            y = frame.bottom + (0 if site.name or boxes else _PADDING)
+            box = Box("", frame.middle[0] - width / 2, y, width, height + 2 * _PADDING)
+            self.frames[site] = replace(frame, height=box.bottom + _PADDING - frame.y)
             boxes.append(box)
         return boxes
 

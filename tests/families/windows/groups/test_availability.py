@@ -425,7 +425,7 @@ TOLD = [
     (
         in_subnets(one_group(*named("and")), A="n", B="s", C="s"),
         CRASH,
-        "south is in no subnet of that node, so what depends on it stays offline.",
+        "south needs the subnet s, but A is in n.",
     ),
     (
         disk_in_another_group(),

@@ -6,6 +6,7 @@ explains the placeholders in the headlines.
 
 import enum
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 
 from quorate.checker.family import Chapter
@@ -20,10 +21,20 @@ from quorate.families.windows.groups.explanation.facts import (
     LastStep,
     missing_before,
     most_failovers,
+    not_online,
 )
+from quorate.families.windows.groups.explanation.hindrances import stranded_addresses
 from quorate.families.windows.groups.explanation.run import Run
 from quorate.families.windows.groups.labels import ActionLabel
 from quorate.families.windows.groups.situation import Phase, ResourceState
+
+_MOVED_OFF_SUBNET = "if {group} moves to {nodes}, {addresses} cannot come online"
+_OFF_SUBNET = "{group} cannot run on {nodes}, because {addresses} cannot come online there"
+
+
+def is_stranded(wrong: Fact | None) -> bool:
+    """Whether the role is in the wrong subnet, in which case the faults before do not matter."""
+    return wrong is not None and wrong.template in {_MOVED_OFF_SUBNET, _OFF_SUBNET}
 
 
 def _circle(last: LastStep) -> Fact | None:
@@ -141,11 +152,16 @@ def _not_online(last: LastStep) -> Fact | None:
         free = last.free(last.end)
         text = "{trigger}{group} can stay down forever: no node takes it over from {nodes}"
         return last.fact(Kind.NEVER_TAKEN_OVER, text, (), owner, others=free)
-    missing = frozenset(last.group.resource_names) - last.now.in_state(ResourceState.ONLINE)
+    missing = not_online(last.run.cluster, last.now)
     if missing:
         # What the operator took offline is as it should be, and would hide what is not.
         text = "{trigger}{group} can stay on {nodes} forever with {lacking}"
-        return last.fact(Kind.NEVER_ONLINE, text, missing & last.now.driven or missing, owner)
+        wrong = last.fact(Kind.NEVER_ONLINE, text, missing & last.now.driven or missing, owner)
+        if stranded_addresses(last.run, last.group.name):
+            has_moved = owner != last.run.start.group(last.group.name).owner
+            text = _MOVED_OFF_SUBNET if has_moved else _OFF_SUBNET
+            return replace(wrong, template=text).because(*support.failovers_used_up(last))
+        return wrong
     if owner in last.end.paused and last.now.phase is Phase.SERVING:
         text = "{trigger}{group} can stay on the paused node {nodes} forever"
         return last.fact(Kind.STAYS_DRAINED, text, (), owner)
