@@ -5,7 +5,7 @@ of all single faults are compared too.
 """
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain
 
@@ -213,6 +213,7 @@ def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
     """Yield the faults that stop something that they did not stop before."""
     gone = [old for step, old in before.impacts.items() if step not in after.impacts]
     survived = {old.kind for old in before.impacts.values() if not old.is_fatal}
+    confined = before.layout.unsafe_failovers - after.layout.unsafe_failovers
     for step, new in after.impacts.items():
         renamed = (one for one in gone if one.kind == new.kind and one.nodes & new.nodes)
         old = before.impacts.get(step) or max(
@@ -224,6 +225,9 @@ def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
         namesakes = [one for one in gone if one.kind == new.kind and not new.new_outage(one)]
         if namesakes and not old:
             gone.remove(namesakes[0])  # The node or site was renamed or replaced.
+        elif confined and not _without(new, confined).new_outage(old):
+            effect = f"{stopped} can now go down instead of making an unsupported failover"
+            yield _of_fault(Mark.WARNING, new, effect, after)
         elif (new.kind in survived or (new.fault.takes_witness and not new.nodes)) and not (
             old and old.unknown
         ):
@@ -233,6 +237,11 @@ def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
             # No such fault was known to be survived, as when sites are first described.
             effect = "a split brain is possible" if is_split else f"{stopped} can go down"
             yield _of_fault(Mark.WARNING, new, f"{effect}, which was not known before", after)
+
+
+def _without(impact: Impact, services: Iterable[str]) -> Impact:
+    """Return the impact without the outages of these services."""
+    return replace(impact, services={**impact.services, **dict.fromkeys(services, 0)})
 
 
 def _newly_accepted(before: Revision, after: Revision) -> Iterator[Regression]:

@@ -43,9 +43,9 @@ def test_a_missing_address_does_not_hide_the_missing_node():
     report = checked(DESIGNS / "one-subnet.toml").report
     quorum, address = report.by_cause.findings
     assert quorum.fix.changes[0] == "add the node N4 in Two"
-    assert address.ids == ["comes-back-after-crash"]
-    assert "a new IP address in 10.2.0.0/24" in address.fix.changes[0]
-    assert all(name in address.also for name in ("can-be-drained", "owner-without-subnet"))
+    assert address.text == "If G2 moves to N3, its IP address cannot come online."
+    assert "a new IP address in subnet 10.2.0.0/24" in address.fix.changes[0]
+    assert all(name in address.also for name in ("can-run-without-site", "owner-without-subnet"))
     assert report.tally.startswith("2 failures")
     assert len(report.to_json()["findings"]) == 2 + len(address.effects) + len(quorum.effects)
 
@@ -53,3 +53,38 @@ def test_a_missing_address_does_not_hide_the_missing_node():
 def test_a_new_node_must_avoid_the_failure_domain():
     [failure] = checked(DESIGNS / "one-ups.toml").report.marked(Mark.FAIL)
     assert failure.fix.changes == ("add the node ERP-N4, but not on UPS A",)
+
+
+def written(path, tables="", role="", server=""):
+    (path / "c.toml").write_text(
+        f"""version = "2022"
+        nodes = ["A", "B", "C"]
+        quorum.mode = "node-majority"
+        {tables}
+        [[groups]]
+        name = "Files"
+        {role}
+        resources = [
+          {{ name = "disk", kind = "disk" }},
+          {{ name = "server", depends_on = "[disk]", writes_to = ["disk"], {server} }},
+        ]""",
+        encoding="utf-8",
+    )
+    return path / "c.toml"
+
+
+def test_warnings_with_one_cause_are_one_finding_in_a_pass(tmp_path):
+    role = 'preferred_owners = ["C", "A"]\nfailback = "immediate"'
+    report = checked(written(tmp_path, role=role, server='possible_owners = ["A", "B"]')).report
+    [merged] = (finding for finding in report.by_cause.findings if finding.effects)
+    assert {*merged.ids, *merged.effects[0].ids} == {"preferred-owners-usable", "can-fail-back"}
+    assert report.mark is Mark.PASS
+
+
+@pytest.mark.parametrize(("seconds", "changes"), [(60, 1), (15, 2)])
+def test_a_failure_does_not_hide_the_fix_for_an_objective(tmp_path, seconds, changes):
+    path = written(tmp_path, f"objectives.takeover = {seconds}", server='possible_owners = ["A"]')
+    cluster = checked(path)
+    failures = cluster.report.by_cause.marked(Mark.FAIL)
+    assert [len(failure.fix.changes) for failure in failures] == [1] * changes
+    assert not cluster.advice.not_helped

@@ -104,10 +104,7 @@ def name_on(*clauses: tuple[str, ...]) -> Resource:
 
 
 EITHER = "make name depend on any one of its IP addresses (OR) instead of all of them"
-MORE = (
-    "give name another IP address, in a subnet of C, and make it depend on any one of its "
-    "addresses (OR)"
-)
+MORE = "give name an OR dependency on a new IP address in subnet 2"
 RESTART = "restart {} when it fails, and let its role fail over"
 
 

@@ -177,10 +177,7 @@ def test_an_address_is_added_before_it_is_needed_and_removed_after():
     nodes = (Node("A", subnets=("10",)), Node("B", subnets=("30",)))
     name = replace(NAME, depends_on=Dependency((("10",),)))
     cluster = Cluster("web", nodes, NodeMajority(), groups=(Group("Web", (ADDRESSES[0], name)),))
-    more = (
-        "give name another IP address, in a subnet of B, "
-        "and make it depend on any one of its addresses (OR)"
-    )
+    more = "give name an OR dependency on a new IP address in subnet 30"
     set_to = "Set-ClusterResourceDependency -Resource 'name' -Dependency"
     assert lines(more, cluster) == (
         [

@@ -386,7 +386,8 @@ def _more_addresses(cluster: Cluster, place: int, number: int) -> Iterator[Decis
     resources = [*group.resources, *new]
     resources[number] = replace(resource, depends_on=Dependency((either, *others)))
     yield Decision(
-        f"give {resource.name} an OR dependency on a new IP address in {enumerated(missing)}",
+        f"give {resource.name} an OR dependency on a new IP address in "
+        f"{agreeing(missing, 'subnet', 'each of')} {enumerated(missing)}",
         _with_group(cluster, place, replace(group, resources=tuple(resources))),
         guidance.MORE_ADDRESSES,
     )

@@ -30,6 +30,8 @@ def place_of_fix(before: Imported, edit: Edit[Imported], claim: Claim) -> Place 
     names = before.cluster.group_names
     role = [("groups", names.index(claim.about))] if claim.about in names else []
     paths = [*_differences(spelled_out(before), spelled_out(_alone(before, edit, claim)), ())]
+    # A new possible owner also joins the preferred owners, which are not the cause.
+    paths.sort(key=lambda path: "preferred_owners" in path)
     ranked = [path for top in (*_CAUSES, *role, ()) for path in paths if path[: len(top)] == top]
     return next(filter(None, written_places(before.origin, ranked)), None)
 
