@@ -35,6 +35,14 @@ def test_every_guide_has_the_same_sections(family):
     ]
 
 
+def test_the_settings_in_the_windows_guide_fit_its_export(tmp_path):
+    page = (DOCS / "guides/windows.md").read_text(encoding="utf-8")
+    [example] = re.findall(r"(?s)```toml\n(sites.*?)```", page)
+    (tmp_path / "with.toml").write_text(example, encoding="utf-8")
+    cluster = quorate.load(DOCS / "cluster.json", tmp_path / "with.toml").config.cluster
+    assert [node.site for node in cluster.nodes] == ["Berlin", "Bonn"]
+
+
 @pytest.mark.slow
 def test_the_example_of_promises_is_asked_of_two_nodes_with_a_qdevice(tmp_path):
     page = (DOCS / "settings.md").read_text(encoding="utf-8")

@@ -1,10 +1,13 @@
 """`quorate init` writes example specs, recommended designs that pass, and clusters that fail."""
 
+import json
 import re
 import shlex
+import tomllib
 from pathlib import Path
 
 import pytest
+from jsonschema import Draft202012Validator
 
 from tests.cli.running import quorate, refused
 from tests.cli.test_default_output import height
@@ -22,6 +25,7 @@ DESIGNS = (
     "etcd-kubernetes",
     "etcd-three-zones",
     "failover-cluster-instance",
+    "file-server",
     "hyper-v",
     "pacemaker-drbd",
     "pacemaker-sap-hana",
@@ -89,6 +93,17 @@ def test_a_spec_is_not_written_under_a_name_that_check_would_take_for_a_cluster(
     assert not list(tmp_path.iterdir())
 
 
+@pytest.mark.parametrize("name", ["file-server", "patroni-same-site", "repository"])
+def test_a_toml_file_names_a_schema_that_accepts_it(tmp_path, name):
+    quorate("init", name, cwd=tmp_path)
+    [file] = tmp_path.rglob("*.toml")
+    text = file.read_text(encoding="utf-8")
+    schema = file.parent / text.splitlines()[0].removeprefix("#:schema ")
+    validator = Draft202012Validator(json.loads(schema.read_bytes()))
+    validator.validate(tomllib.loads(text))
+    assert not validator.is_valid(tomllib.loads(f"sights = []\n{text}"))
+
+
 def test_an_existing_file_is_kept(tmp_path):
     own = tmp_path / "hyper-v.toml"
     own.write_text("mine", encoding="utf-8")
@@ -106,7 +121,7 @@ def test_an_existing_file_is_kept(tmp_path):
 def test_each_design_passes_the_command_that_init_prints(tmp_path, name):
     written = quorate("init", name, cwd=tmp_path)
     program, *arguments = shlex.split(written.stdout.splitlines()[-1])
-    assert (program, arguments) == ("quorate", ["check", next(tmp_path.iterdir()).name])
+    assert (program, arguments) == ("quorate", ["check", next(tmp_path.glob("[!.]*")).name])
     assert Path(arguments[1]).stem == name
     checked = quorate(*arguments, cwd=tmp_path)
     assert checked.returncode == 0, checked.stdout

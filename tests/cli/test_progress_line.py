@@ -34,16 +34,26 @@ def test_it_names_what_is_asked(monkeypatch):
     progress = Progress(lines.append, total=7, done=1, started=0.0)
     progress.waiting(QUERIES)
     progress.waiting(QUERIES[:1])
-    said = "1 of 7 answers, 12 s, waiting for no-split-brain and 1 more"
+    said = "1 of 7 queries, 12 s, waiting for no-split-brain and 1 more"
     assert lines[0] == said
     assert lines[1].endswith("waiting for no-split-brain")
+
+
+def test_a_label_stays_while_nested_queries_are_counted(monkeypatch):
+    monkeypatch.setattr(selection, "monotonic", lambda: 2.0)
+    lines = []
+    progress = Progress(lines.append, total=2, started=0.0)
+    with progress.doing("searching"), progress.doing():
+        progress.waiting(QUERIES[1:])
+    counted = "searching: 0 of 2 queries, 2 s, waiting for no-split-brain"
+    assert lines == ["searching", "searching", counted, "searching", ""]
 
 
 @pytest.mark.usefixtures("terminal")
 def test_it_is_shown_before_the_first_answer_and_cleared_in_the_end(capsys, monkeypatch):
     watcher = Progress(StatusLine().write, total=2)
     watcher.waiting(QUERIES)
-    assert "0 of 2 answers, 0 s, waiting for no-split-brain" in capsys.readouterr().err
+    assert "0 of 2 queries, 0 s, waiting for no-split-brain" in capsys.readouterr().err
     results = [Result(query, Unknown("", ""), 0.0, {}) for query in QUERIES[::-1]]
     monkeypatch.setattr(selection, "run", lambda *_, **__: results)
     chosen = handmade.selection(cluster(2), Requirements(), ("no-split-brain",))

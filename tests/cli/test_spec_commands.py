@@ -243,3 +243,17 @@ def test_a_bad_log_is_refused_in_one_sentence(log, line, expected):
 )
 def test_a_bad_option_is_refused_in_one_sentence(option, expected):
     assert expected in refused(quorate("simulate", TWO_PHASE, option))
+
+
+@pytest.mark.parametrize(
+    ("arguments", "meant"),
+    [
+        (("export", "cluster.toml"), "export-script"),
+        (("replay", "quorate1:" + "A" * 5000), "show"),
+        (("show", "spec.py"), "replay"),
+        (("verify",), "check"),
+    ],
+)
+def test_a_mistaken_command_names_the_right_one(tmp_path, arguments, meant):
+    (tmp_path / "spec.py").touch()
+    assert f"use quorate {meant} " in refused(quorate(*arguments, cwd=tmp_path)).replace(",", " ")

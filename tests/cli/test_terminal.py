@@ -61,5 +61,5 @@ def test_a_pipe_gets_no_colour(conf):
 @pytest.mark.sampled
 def test_advise_and_compare_show_progress_and_clear_it(conf, command, files):
     said = quorate(command, *[conf] * files, "--jobs", 1).stderr
-    assert re.search(r"\d+ of \d+ answers, \d+ s, waiting for ", said)
+    assert re.search(r"\d+ of \d+ queries, \d+ s, waiting for ", said)
     assert not said.splitlines()[-1].strip()

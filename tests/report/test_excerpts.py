@@ -109,6 +109,15 @@ def test_a_setting_beside_a_secret_is_quoted(tmp_path: Path, line: str) -> None:
     assert _quoted(tmp_path, f"requirepass hunter2\n{line}\n", 2)[0] == f"  2 | {line}"
 
 
+def test_a_long_line_is_quoted_from_its_key_unless_any_part_is_unknown(tmp_path):
+    place = Place(str(tmp_path / "input"), 1, "roles[0].resources[1].depends_on")
+    line = f'{{ name = "{"SQL " * 50}", type = "File Server", depends_on = "[Data disk]" }},'
+    (tmp_path / "input").write_text(line, "utf-8")
+    assert excerpt(place, vocabulary())[0] == '  1 | ... depends_on = "[Data disk]" },'
+    (tmp_path / "input").write_text(line.replace("name", "password"), "utf-8")
+    assert not excerpt(place, vocabulary())
+
+
 def test_invisible_characters_are_escaped(tmp_path: Path) -> None:
     assert _quoted(tmp_path, "site \x07\u202e", 1)[0] == r"  1 | site \x07\u202e"
 

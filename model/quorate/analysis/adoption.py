@@ -14,6 +14,7 @@ from quorate.analysis.examples import gate_file
 from quorate.analysis.found import Found, configuration_of
 from quorate.analysis.loading import PROJECT_FILE
 from quorate.analysis.project import Entry, Omission, Project
+from quorate.analysis.schemas import write_with_schema
 from quorate.analysis.survey import anchor_of, listed, unlisted
 from quorate.analysis.tree import git
 from quorate.checker.results import Mark
@@ -22,13 +23,12 @@ from quorate.families.deployment.recognition import text_of
 from quorate.families.deployment.sources import source_of
 from quorate.families.kit.toml import MOST_IN_A_NAME
 from quorate.report.coverage import Gap
-from quorate.report.files.writing import refuse_unwritable, write
+from quorate.report.files.writing import refuse_unwritable
 from quorate.report.reports import CheckReport
 from quorate.report.text.results import some
 
 _HEADING = """\
 # What quorate checks in this repository. Paths begin at this folder.
-# `quorate schema project` prints the schema of this file.
 """
 _WHY_BASELINE = {
     Mark.FAIL: "It fails today, so only a change for the worse is stopped.",
@@ -85,7 +85,7 @@ def adopt(root: Path, progress: Show) -> Adoption:
     kept = [root / name for name in files if os.path.lexists(root / name)]
     new = {root / name: text for name, text in files.items() if root / name not in kept}
     for path, text in new.items():
-        write(path, text)
+        write_with_schema(path, text)
     remarks = [f"{Place.of(path)} already exists, so add `{command}` to it." for path in kept]
     used = sorted(str(project.relative(path)) for one in clusters for path in one.files_read)
     if ignored := (git(root, "check-ignore", "--", *used) or "").splitlines():

@@ -21,7 +21,9 @@ from quorate.families.pacemaker.recognition import CIB_FORMS, forms_of
 from quorate.text import enumerated
 
 _QUORUM = re.compile(rb"""(?m)^\s*\[?\s*quorum\b|^[\w.]*mode *= *["'](?:node|disk)-""")
-_SETTINGS = re.compile(rb"(?m)^[ \t\[]*+(?:survives|objectives|sites|risks)[ \t]*+[\].=]")
+_SETTINGS = re.compile(
+    rb"(?m)^[ \t\[]*+(?:survives|objectives|sites|risks|failure_domains)[ \t]*+[\].=]"
+)
 
 
 def supplement_of(family: Family[Any], *paths: Path) -> Path | None:

@@ -15,6 +15,7 @@ from quorate.checker.model import Explanation
 from quorate.checker.specs.files import Settings
 from quorate.checker.trace_lines import Families, Replayed
 from quorate.drawing.chain import Link, chain_picture
+from quorate.errors import InputError, Place
 from quorate.report.files.diagram import diagram_file
 from quorate.report.reports import Diagram
 from quorate.system import Bits, Enumeration, Single, Sort, Value
@@ -76,7 +77,11 @@ def show(
 def line_of(trace: str) -> str:
     """The trace line in this text, or in the file that it names."""
     text = trace if line_in(trace) is not None else _read(trace)
-    return line_in(text) or text
+    line = line_in(text)
+    if line is None and trace.lower().endswith((".py", ".jsonl", ".itf.json")):
+        reason = "this file has no trace line; to check a log, use quorate replay SPEC LOG"
+        raise InputError(reason, Place.of(Path(trace)))
+    return line or text
 
 
 def _settings(line: str) -> Settings:

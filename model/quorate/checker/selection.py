@@ -305,11 +305,12 @@ class Progress:
     is no thread for this: whoever waits for workers calls `waiting` at least once a second."""
 
     show: Callable[[str], object] = lambda _: None
-    unit: str = "answers"
+    unit: str = "queries"
     total: int = 0
     done: int = 0
     started: float = field(default_factory=monotonic)
     engines: Sequence[str] = ()
+    _work: str = field(default="", init=False, repr=False)
 
     def running(self, engines: Sequence[str]) -> None:
         """Records the engines that work on the first query of the next `waiting` call."""
@@ -318,19 +319,24 @@ class Progress:
     def waiting(self, queries: Sequence[Query]) -> None:
         seconds = monotonic() - self.started
         if seconds >= PATIENCE:
-            first = escaped(queries[0].title) if queries else "the end"
+            first = escaped(queries[0].claim.title) if queries else "the end"
             first += f" ({', '.join(self.engines)})" if queries and self.engines else ""
             more = f" and {len(queries) - 1} more" if len(queries) > 1 else ""
             count = f"{self.done} of {self.total} {self.unit}"
-            self.show(f"{count}, {seconds:.0f} s, waiting for {first}{more}")
+            label = f"{self._work}: " if self._work else ""
+            self.show(f"{label}{count}, {seconds:.0f} s, waiting for {first}{more}")
 
     @contextmanager
     def doing(self, work: str = "") -> Iterator[None]:
-        self.show(work)
+        """Labels the lines until the block ends. Without `work`, an outer label stays."""
+        outer = self._work
+        self._work = work or outer
+        self.show(self._work)
         try:
             yield
         finally:
-            self.show("")
+            self._work = outer
+            self.show(outer)
 
 
 class SharedAnswers:

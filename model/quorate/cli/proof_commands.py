@@ -23,13 +23,16 @@ from quorate.cli.shared import (
     with_settings,
 )
 from quorate.cli.streams import Printer, ProgressLog, StatusLine, complain
+from quorate.errors import InputError, Place
 from quorate.report.formats import Formats
 from quorate.report.text import specs as spec_text
 from quorate.report.text import verify as verify_text
 
+_PROOFS = Path("proofs")
+
 
 @click.command()
-@click.argument("path", type=PATH, default=Path("proofs"))
+@click.argument("path", type=PATH, default=_PROOFS)
 @path_option("-o", "--output", "gallery", text="Folder for the gallery of counterexamples.")
 @click.option(
     "--all-diagrams",
@@ -58,9 +61,15 @@ def verify(
     quorate also lists the guards that no property needs.
 
     Every hint is checked again, so a stale or damaged hint only costs time.
+
+    To check clusters, use "quorate check". In your own repository, "make verify" runs "quorate
+    check" and "quorate compare", not this command.
     """
     formats.ready([path])
     with publishing_errors(formats):
+        if path == _PROOFS and not path.exists():
+            reason = "there is no such folder; to check your clusters, use quorate check ."
+            raise InputError(reason, Place.of(path))
         shown = not (as_json or quiet)
         status = (ProgressLog() if shown and not sys.stderr.isatty() else StatusLine(shown)).write
         report = verify_claims(

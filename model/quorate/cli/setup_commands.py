@@ -8,7 +8,7 @@ import click
 from click.shell_completion import get_completion_class
 
 from quorate.analysis.examples import cluster_examples, files_of, repository_example, spec_examples
-from quorate.analysis.project import SCHEMA
+from quorate.analysis.schemas import SCHEMAS, write_with_schema
 from quorate.checker.installed import default_family, families
 from quorate.cli.completion import ASKS_FOR_COMPLETION
 from quorate.cli.shared import (
@@ -17,7 +17,7 @@ from quorate.cli.shared import (
 )
 from quorate.cli.streams import StatusLine
 from quorate.errors import InputError, Place, input_arguments
-from quorate.report.files.writing import json_text, write
+from quorate.report.files.writing import json_text
 from quorate.report.formats.schema import results_schema
 from quorate.report.text import summary
 from quorate.report.text.table import flowing
@@ -34,7 +34,8 @@ _FAILS = "Fails: "
 def init(name: str | None, output: Path | None) -> None:
     """Write an example cluster, repository or spec that you can edit and check.
 
-    Without NAME, the command lists the examples. It never replaces an existing file.
+    Without NAME, the command lists the examples. It never replaces an existing file. Beside each
+    TOML file, it writes a hidden JSON Schema for your editor.
 
     In a repository that already has clusters, run "quorate init ci". It checks them, and writes
     quorate.toml, the target "make verify" and a GitHub workflow.
@@ -66,7 +67,7 @@ def init(name: str | None, output: Path | None) -> None:
     if os.path.lexists(path):
         raise InputError("this file already exists; name another one with -o", Place.of(path))
     for file, text in files_of(examples[name], str(path)).items():
-        write(Path(file), text)
+        write_with_schema(Path(file), text)
     if name == "repository":
         commit = ["git init -b main", "git add .", 'git commit -m "Add the clusters"']
         commands = [f"cd {input_arguments(str(path), None)}", *commit, "make verify"]
@@ -116,16 +117,15 @@ def export_script(kind: str | None, via: Literal["compose", "kubectl"] | None = 
 
 
 @click.command()
-@click.argument("what", type=click.Choice(["cluster", "project", "results"]), default="cluster")
+@click.argument("what", type=click.Choice([*SCHEMAS, "results"]), default="cluster")
 @click.option("--json", is_flag=True, expose_value=False, help="No effect: the output is JSON.")
 def schema(what: str) -> None:
     """Print the JSON Schema of cluster files or of results.
 
-    Choose cluster (the default) for the Windows cluster file, project for quorate.toml, or results
-    for the output of --json.
+    Choose cluster (the default) for the Windows cluster file, settings for the settings file of any
+    cluster, project for quorate.toml, or results for the output of --json.
     """
-    schemas = {"results": results_schema, "project": SCHEMA.copy}
-    document = schemas[what]() if what in schemas else default_family().config_schema()
+    document = results_schema() if what == "results" else SCHEMAS[what]()
     click.echo(json_text(document), nl=False)
 
 

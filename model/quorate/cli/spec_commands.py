@@ -17,17 +17,35 @@ from quorate.checker.specs.files import Settings
 from quorate.checker.specs.logs import json_lines
 from quorate.cli.shared import PATH, json_option, with_settings
 from quorate.drawing.layout import svg
-from quorate.errors import Place
+from quorate.errors import InputError, Place
 from quorate.report.files.itf_folder import earlier_traces, write_traces
 from quorate.report.files.writing import json_text, refuse_unwritable_file, write
 
 _TRACE_SUFFIXES = (".jsonl", ".json", ".svg")
+_PROBABLY_MEANT = {
+    "export": "to export a running cluster, use quorate export-script, and to turn an export into "
+    "a cluster file, use quorate convert",
+    "replay": "to replay a counterexample, use quorate show TRACE",
+    "simulate": "to simulate faults in a cluster, use quorate what-if FILE STEP",
+    "graph": "to draw a cluster, use quorate review FILE",
+}
+"""What to suggest if a command is given something other than a spec."""
+
+
+def _spec_file(context: click.Context, _: click.Parameter, path: Path | None) -> Path | None:
+    if path and path.suffix.lower() != ".py":
+        command = str(context.command.name)
+        reason = f"{command} needs the Python file of a spec; {_PROBABLY_MEANT[command]}"
+        if not os.path.exists(path):
+            raise InputError(reason)  # The argument may be a trace line, which is too long to show.
+        raise InputError(reason, Place.of(path))
+    return path and require_input(path)
 
 
 def with_spec(command: Callable[..., Any]) -> Callable[..., Any]:
     """Adds SPEC, --spec, --size and --const, as the arguments of the functions in `analysis`."""
 
-    @click.argument("spec", type=PATH, callback=lambda _, __, path: path and require_input(path))
+    @click.argument("spec", type=PATH, callback=_spec_file)
     @click.option(
         "--spec", "name", metavar="CLASS", help="The spec to use if the file has several."
     )
@@ -169,6 +187,8 @@ def replay(*, as_json: bool, **options: Any) -> None:
 
     LOG is in the Informal Trace Format (ITF), or in JSON Lines with the keys action, arguments and
     state. If a line omits some of these, quorate searches for values that fit.
+
+    To replay a counterexample from a report, use "quorate show".
     """
     result = replayed(**options)
     click.echo(json_text(result.to_json()).rstrip() if as_json else "\n".join(result.lines()))
@@ -186,7 +206,10 @@ def replay(*, as_json: bool, **options: Any) -> None:
 )
 @click.option("-o", "--output", type=PATH, required=True, help="Folder for the files.")
 def export(output: Path, **options: Any) -> None:
-    """Write SPEC as TLA+ or AIGER, for other model checkers."""
+    """Write SPEC as TLA+ or AIGER, for other model checkers.
+
+    To export a cluster's configuration, use "quorate export-script".
+    """
     for name, content in exported(**options).items():
         write(output / name, content)
         click.echo(Place.of(output / name))

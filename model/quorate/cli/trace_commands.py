@@ -47,6 +47,8 @@ def show(
     TRACE is a line from a report that starts with "quorate1:", a file that contains such a line, or
     - for stdin. Every step is replayed against the model first. If the current model no longer
     allows a stored trace, the remaining steps are marked "Not replayed".
+
+    To check a program's log against a spec, use "quorate replay".
     """
     shown = show_trace(trace, claims, diagram=diagram)
     if shown.diagram and shown.diagram.error:

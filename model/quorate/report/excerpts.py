@@ -17,7 +17,8 @@ from quorate.text import escaped
 
 WITHHELD = "(The line is not shown, because it has text that could be a secret.)"
 
-_LONGEST = 160
+_LONGEST = 1000
+_SHOWN = 160
 _COMMENT = re.compile(r"(?:<?#|<!--|/\*|(?<!\S)(?://|;)).*")
 _XML_ID = re.compile(r'(?<= )id="[\w.-]+"(?= name=)')
 """The id of a name-value pair in a CIB, which the model does not keep."""
@@ -114,8 +115,16 @@ def excerpt(place: Place, vocabulary: Vocabulary, *, withheld: Sequence[str] = (
         return []
     if len(line) > _LONGEST or not vocabulary.allows(line):
         return [*withheld]
-    text, number = escaped(line.expandtabs(1)), f"{place.line:3}"
+    text, number = escaped(_abridged(line, place).expandtabs(1)), f"{place.line:3}"
     return [f"{number} | {text}", f"{' ' * len(number)} | {'^' * len(text)}"]
+
+
+def _abridged(line: str, place: Place) -> str:
+    """Cut a long line, such as an inline table, down to the part that begins at the place's key."""
+    start = line.find(f" {place.key.rpartition('.')[2]} =")
+    if len(line) > _SHOWN and start > 0:
+        line = f"...{line[start:]}"
+    return line if len(line) <= _SHOWN else f"{line[:_SHOWN]}..."
 
 
 def _lines(path: Path) -> list[str]:

@@ -49,12 +49,14 @@ class Origin:
 
     `source` is the path of the file. `text` is its TOML text; None for a document that never was a
     text, whose keys have no lines. `elsewhere` has the places of everything that comes from other
-    files or formats, and applies to everything below them too.
+    files or formats, and applies to everything below them too. `spellings` has the name under which
+    the file gives a key, if that is an alias.
     """
 
     source: str
     text: str | None = None
     elsewhere: Mapping[KeyPath, Place] = field(default_factory=dict, hash=False)
+    spellings: Mapping[KeyPath, str] = field(default_factory=dict, hash=False)
 
     @property
     def is_cluster_file(self) -> bool:
@@ -69,11 +71,25 @@ class Origin:
     def places(self, paths: Sequence[KeyPath]) -> tuple[Place, ...]:
         """The place of each key. If a key is not in the file, the line of the table that it would
         be in."""
-        lines = {} if self.text is None else lines_of(self.text, paths)
+        spelled = {path: self._as_spelled(path) for path in paths}
+        lines = {} if self.text is None else lines_of(self.text, spelled.values())
         return tuple(
-            self._elsewhere(path) or Place(self.source, lines.get(path), written(path))
+            self._elsewhere(path)
+            or Place(self.source, lines.get(spelled[path]), written(spelled[path]))
             for path in paths
         )
+
+    def respelled(self, message: str, path: KeyPath) -> str:
+        """Give the TOML in a message about `path` the spellings that the file uses."""
+        for (*table, key), alias in self.spellings.items():
+            if not table:
+                message = re.sub(rf"\[{key}(?=[.\]])", f"[{alias}", message)
+            elif tuple(table) == path[:-1]:
+                message = message.replace(f" {key} = ", f" {alias} = ")
+        return message
+
+    def _as_spelled(self, path: KeyPath) -> KeyPath:
+        return tuple(self.spellings.get(path[:end], part) for end, part in enumerate(path, 1))
 
     def _elsewhere(self, path: KeyPath) -> Place | None:
         around = (path[:length] for length in range(len(path), 0, -1))

@@ -34,6 +34,7 @@ from quorate.families.kit.cluster import (
 from quorate.families.kit.names import StepError, nearest, one_of
 from quorate.families.kit.origin import KeyPath, Origin, shortened
 from quorate.families.kit.quotable import SETTINGS_FILE
+from quorate.families.kit.spellings import SETTINGS_ALIASES, SITES_AS_TABLE, rename_aliases
 from quorate.families.kit.steps import read_steps
 from quorate.families.kit.toml import parse_toml
 from quorate.text import enumerated, written
@@ -44,7 +45,7 @@ _KINDS = {str: "text", int: "a whole number", bool: "true or false", list: "an a
 MOST_ROWS = 200
 KEYS = ("name", "sites", "nodes", "witness", "survives", "objectives", "links", "risks", "accept")
 _ACCEPT_KEYS = ("claim", "property", "fault", "group", "note", "reason")
-_KEY_NAMES = {*KEYS, *_ACCEPT_KEYS, *SETTINGS_FILE.settings.split()}
+_KEY_NAMES = {*KEYS, *_ACCEPT_KEYS, *SETTINGS_ALIASES.values(), *SETTINGS_FILE.settings.split()}
 
 
 @dataclass(frozen=True)
@@ -61,7 +62,8 @@ class Table:
     @classmethod
     def read(cls, path: Path) -> "Table":
         source, text = shown(path), read_text(path).removeprefix("\ufeff")
-        return cls(parse_toml(text, source, _KEY_NAMES), Origin(source, text))
+        values = parse_toml(text, source, _KEY_NAMES)
+        return cls(values, rename_aliases(values, Origin(source, text), SETTINGS_ALIASES))
 
     def place(self, *keys: str | int) -> Place:
         return self.origin.place((*self.path, *keys))
@@ -143,6 +145,8 @@ def supplemented(
 ) -> tuple[_C, list[Note]]:
     """Reads the `KEYS` of the table. The caller refuses or reads the others. `read` raises
     `StepError` for steps that the family does not have."""
+    if isinstance(table.values.get("sites"), dict):
+        raise InputError(SITES_AS_TABLE, table.place("sites"))
     sites = tuple(
         Site(row.text("name"), bool(row.get("manual_failover", bool)))
         for row in table.rows("sites", "name", "manual_failover")
@@ -233,7 +237,8 @@ def _availabilities(cluster: Cluster, table: Table) -> Iterator[Availability]:
 def _accepted(row: Table, faults: FaultReader) -> Accepted:
     if "note" in row.values:
         for key in (key for key in ("claim", "property", "group", "fault") if key in row.values):
-            reason = f"an [[accept]] entry cannot combine note with {key}; use separate entries"
+            spelled = row.origin.spellings.get((*row.path, key), key)
+            reason = f"an [[accept]] entry cannot combine note with {spelled}; use separate entries"
             raise InputError(reason, row.place("note"))
         return Accepted("", row.text("reason"), note=row.text("note"))
     if {"claim", "property"} <= row.values.keys():

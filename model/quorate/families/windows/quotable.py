@@ -22,7 +22,7 @@ QUOTABLE = SETTINGS_FILE | Quotable(
     set-clusterownernode set-clusterresourcedependency add-clusterresourcedependency
     add-clusterresource add-clustergroup add-clustersharedvolume add-clusterserverrole
     add-clusterfileserverrole add-clustervirtualmachinerole enable-clusterstoragespacesdirect
-    enable-clusters0d new-volume
+    enable-clusters0d new-volume roles type failure_domains
     """,
     keywords="""
     and or node disk cloud file-share majority only never immediate window start end r0 way two
@@ -30,7 +30,8 @@ QUOTABLE = SETTINGS_FILE | Quotable(
     application virtual-machine configuration restart-then-fail-over save shut-down turn-off live
     quick get-cluster get-clusternode get-clustergroup get-clusterresource cluster nowitness
     nodemajority diskwitness nodeanddiskmajority diskonly filesharewitness nodeandfilesharemajority
-    staticaddress nostorage parent type owners resource dependency provider resourcetype vmname
-    friendlyname size ip address network physical sql server availability
+    staticaddress nostorage parent owners resource dependency provider resourcetype vmname
+    friendlyname size ip address network physical sql server availability role file share generic
+    agent dhcp nodeandcloudmajority
     """,
 )

@@ -14,11 +14,13 @@ from quorate.checker.comparison import changed_lines
 from quorate.checker.files import read_text
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
-from quorate.families.windows.config import is_moved
+from quorate.families.windows.config import is_moved, name_pattern
 from quorate.families.windows.config.replicas import primary_instance
 from quorate.families.windows.readers import Imported, document, parse_native, read_document
+from quorate.families.windows.readers.dependencies import all_of
 from quorate.families.windows.readers.group_keys import REQUIRED_SECONDARIES
 from quorate.families.windows.readers.hosted_witness import runs_with_cluster
+from quorate.families.windows.readers.spellings import ALIASES
 from quorate.families.windows.readers.toml_writer import on_one_line
 from quorate.families.windows.readers.wait_keys import write_wait_keys
 from quorate.families.windows.readers.writing import comparable_text
@@ -87,12 +89,11 @@ def file_diff(before: Imported, after: Imported) -> tuple[str, str]:
             path, text = before.beside or NEW_SUPPLEMENT, ""
             if before.beside is not None and Path(path).is_file():
                 text = read_text(Path(path)).removeprefix("\ufeff")
-            keys = dict(_NOT_EXPORTED)
-            if "nodes" in tomlkit.parse(text):
+            keys, settings = dict(_NOT_EXPORTED), tomlkit.parse(text)
+            if "nodes" in settings:
                 keys["nodes"] = {"site": True}
-            if any(
-                {"replicas", "hosted_by"} & {*row} for row in tomlkit.parse(text).get("groups", ())
-            ):
+            groups = settings.get(_spelling("groups", settings), ())
+            if any({"replicas", "hosted_by"} & {*row} for row in groups):
                 keys["groups"] = {**keys["groups"], "replicas": True, REQUIRED_SECONDARIES: True}
             edited = _edited(text, _only(old, keys), _only(new, keys), obsolete)
         else:
@@ -168,22 +169,32 @@ def _update(
     for key in {**old, **new}:
         if old.get(key) == new.get(key):
             continue
+        spelled = _spelling(key, table)
         if key not in new:
-            table.pop(key, None)
+            table.pop(spelled, None)
         elif key in _ROWS and (top or key == "resources"):
-            rows = table.get(key, tomlkit.aot())
+            rows = table.get(spelled, tomlkit.aot())
             _update_rows(rows, old.get(key, ()), new[key])
-            if key not in table and rows:
-                table[key] = rows
+            if spelled not in table and rows:
+                table[spelled] = rows
         elif key == "replicas":
             _update_replicas(table, old.get(key, ()), new[key])
         elif isinstance(new[key], dict):
-            inner = table.get(key, tomlkit.table())
+            inner = table.get(spelled, tomlkit.table())
             _update(inner, old.get(key, {}), new[key])
-            if key not in table and inner:
-                table[key] = inner
-        elif key in table or key not in _IMPLIED or _has_fewer_owners(key, old, new):
-            table[key] = _item(new[key])
+            if spelled not in table and inner:
+                table[spelled] = inner
+        elif key == "depends_on" and isinstance(table.get(key), list):
+            names = name_pattern().findall(new[key])
+            table[key] = _item(names if all_of(names) == new[key] else new[key])
+        elif spelled in table or key not in _IMPLIED or _has_fewer_owners(key, old, new):
+            table[spelled] = _item(new[key])
+
+
+def _spelling(key: str, table: Mapping[str, Any]) -> str:
+    """The name under which a table of the user's file gives the key."""
+    aliases = (alias for path, alias in ALIASES.items() if path.rpartition(".")[2] == key)
+    return next((alias for alias in aliases if alias in table), key)
 
 
 def _update_replicas(

@@ -28,7 +28,8 @@ def read_acceptances(rows: Sequence[Table], imported: Imported) -> Iterator[Acce
         name, note = row["claim"] or row["property"] or "", row["note"] or ""
         for key in ("claim", "property", "group", "fault"):
             if note and row[key]:
-                reason = f"note cannot be combined with {key}; use separate entries"
+                spelled = imported.origin.spellings.get((*path, key), key)
+                reason = f"note cannot be combined with {spelled}; use separate entries"
                 raise RefusedKeyError((*path, key), reason)
         if not (note or name):
             raise RefusedKeyError(path, "this entry accepts nothing; add a property or note key")

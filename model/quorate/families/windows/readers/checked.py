@@ -7,11 +7,12 @@ from typing import Any, TypeAlias, assert_never
 
 from quorate.checker.takeovers import takeover_seconds
 from quorate.errors import InputError, Place
+from quorate.families.kit.spellings import NODE_IN_SITE, SITES_AS_TABLE
 from quorate.families.kit.toml_mistakes import ONE_WITNESS
 from quorate.families.windows.config import bare, name_pattern, nearest, with_brackets
-from quorate.families.windows.readers.dependencies import all_of, written
 from quorate.families.windows.readers.key import Key, KeyPath, RefusedKeyError, Shape, shortened
 from quorate.families.windows.readers.keys import KEYS, keys_in, name_is_enough
+from quorate.families.windows.readers.spellings import ALIASES
 
 _TRUTH = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 _SHOWN = 120
@@ -107,6 +108,8 @@ _SECOND_WITNESS = r"witness(?:es|\d+)|(?:second|secondary|backup|other)witness"
 
 def unknown_key(name: str, table: str, where: KeyPath) -> RefusedKeyError:
     """The error for the key `name` in `table`, whose place in the file is `where`."""
+    if table == "sites[]" and name == "nodes":
+        return RefusedKeyError((*where, name), f"unknown key 'nodes'; {NODE_IN_SITE}")
     if not table and re.fullmatch(_SECOND_WITNESS, bare(name)):
         return RefusedKeyError((name,), f"unknown key {shortened(name)}: {ONE_WITNESS}")
     hint, belongs = _hint(name, table, where)
@@ -135,18 +138,22 @@ def _hint(name: str, table: str, where: KeyPath) -> tuple[str, KeyPath]:
     for key in keys_in(table).values():
         if bare(name) in map(bare, key.other_names):
             return f"did you mean {key.name!r}?", (*where, key.name)
-    elsewhere = [key for key in KEYS if key.name == name]
+    elsewhere = [key for key in KEYS if name in {key.name, ALIASES.get(key.path)}]
     whole = [key for key in elsewhere if not key.table and key.shape is Shape.TABLES]
     if whole or len(elsewhere) == 1:
         key = [*whole, *elsewhere][0]
-        return _belongs(key), () if key.table else (key.name,)
+        return _belongs(key, name), () if key.table else (key.name,)
     known = keys_in(table)
+    aliases = {ALIASES[key.path]: key.name for key in known.values() if key.path in ALIASES}
+    if (alias := nearest(name, [*known, *aliases])) in aliases:
+        return f"did you mean {alias!r}?", (*where, aliases[alias])
     near = _nearest_key(name, table)
     if near is None:
         return "the valid keys here are " + ", ".join(known), ()
     if near.table == table:
         return f"did you mean {near.name!r}?", (*where, near.name)
-    return f"did you mean {near.name!r}? {_belongs(near)}", () if near.table else (near.name,)
+    hint = f"did you mean {near.name!r}? {_belongs(near, near.name)}"
+    return hint, () if near.table else (near.name,)
 
 
 def _nearest_key(name: str, table: str) -> Key | None:
@@ -170,13 +177,13 @@ def _distance(word: str, key_name: str) -> int:
     return row[-1]
 
 
-def _belongs(key: Key) -> str:
+def _belongs(key: Key, name: str) -> str:
     if not key.table:
-        return f"write {key.name!r} at the top of the file, above the first [table]"
+        return f"write {name!r} at the top of the file, above the first [table]"
     header = key.table.replace("[]", "")
     if key.table.endswith("[]"):
-        return f"{key.name!r} belongs in [[{header}]]"
-    return f"{key.name!r} belongs in [{header}]"
+        return f"{name!r} belongs in [[{header}]]"
+    return f"{name!r} belongs in [{header}]"
 
 
 def _meant(value: str, choices: Sequence[str]) -> str | None:
@@ -260,16 +267,9 @@ def _value(value: object, key: Key, where: KeyPath) -> object:
 
 
 def _checked_text(value: object, key: Key, where: KeyPath) -> str:
-    if isinstance(value, int) and str(value) in key.choices:
-        quoted = f'{key.name} = "{value}"'
-        reason = f"this must be text, not a whole number; write {quoted}"
-        raise RefusedKeyError(where, reason, meant=str(value))
-    if isinstance(value, list) and key.is_dependency and _are_names(value):
-        meant = all_of(value)
-        reason = f"this must be text, not an array; write {written(meant)}"
-        raise RefusedKeyError(where, reason, meant=meant)
     if not isinstance(value, str):
-        raise wrong_shape(Shape.TEXT.value, value, key, where)
+        wanted = "text or an array of names" if key.is_dependency else Shape.TEXT.value
+        raise wrong_shape(wanted, value, key, where)
     if not value.strip() and not key.may_be_empty:
         raise RefusedKeyError(where, f"this value is empty; write for example {key.example}")
     if not key.choices or value in key.choices:
@@ -280,10 +280,6 @@ def _checked_text(value: object, key: Key, where: KeyPath) -> str:
     if other is None:
         raise unknown_choice(value, key, where)
     return other
-
-
-def _are_names(values: list[object]) -> bool:
-    return bool(values) and all(isinstance(value, str) and value.strip() for value in values)
 
 
 def _number(value: object, key: Key, where: KeyPath) -> int:
@@ -339,6 +335,8 @@ def wrong_shape(wanted: str, value: object, key: Key, where: KeyPath) -> Refused
     """The error for a value that does not have the type that is `wanted`."""
     if key.path in {"witness", "witness.kind"} and isinstance(value, list) and len(value) > 1:
         return RefusedKeyError(where, ONE_WITNESS)
+    if key.path == "sites" and isinstance(value, dict):
+        return RefusedKeyError(where, SITES_AS_TABLE)
     meant = meant_value(value, key)
     form = right_form(meant, key) if meant is not None else ""
     write = f"write {form}" if form else f"write for example {_example(key)}"

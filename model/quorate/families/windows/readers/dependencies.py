@@ -36,8 +36,12 @@ def written(dependency: str) -> str:
 
 
 def all_of(names: Sequence[str]) -> str:
-    """The dependency on all resources in a list."""
-    return " and ".join(f"[{name.strip().strip('[]').strip()}]" for name in names)
+    """The dependency on all resources in a list. An item in brackets may name alternatives."""
+    items = map(str.strip, names)
+    return " and ".join(
+        f"({item})" if item.startswith("[") and item.endswith("]") else f"[{item}]"
+        for item in items
+    )
 
 
 def _parts(text: str, names: Sequence[str], own: str) -> Iterator[str]:

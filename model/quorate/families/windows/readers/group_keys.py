@@ -311,7 +311,7 @@ _RESOURCE = (
         default=Resource.kind.value,
         choices=tuple(kind.value for kind in ResourceKind),
         other_words=tuple((name, kind.value) for name, kind in TYPES.items()),
-        other_names=("type", "ResourceType"),
+        other_names=("ResourceType",),
     ),
     Key(
         "groups[].resources[].depends_on",

@@ -34,6 +34,7 @@ from quorate.families.windows.readers.group_keys import (
     REPLICATION_WORDS,
 )
 from quorate.families.windows.readers.key import Key, RefusedKeyError, Shape, Touches
+from quorate.families.windows.readers.spellings import ALIASES
 from quorate.families.windows.readers.wait_keys import WAIT_KEYS
 
 UNMODELLED_KEYS = (
@@ -183,7 +184,7 @@ KEYS = (
         required=True,
         choices=tuple(rule.mode for rule in QUORUM_RULES),
         other_words=MODE_WORDS,
-        other_names=("type", "QuorumType"),
+        other_names=("QuorumType",),
     ),
     Key(
         "quorum.dynamic",
@@ -224,7 +225,7 @@ KEYS = (
         "The name that reports use for the witness.",
         'name = "Q:"',
         otherwise='"disk witness", "file share witness" or "cloud witness"',
-        other_names=("path", "SharePath"),
+        other_names=("SharePath",),
     ),
     Key(
         "witness.kind",
@@ -235,7 +236,7 @@ KEYS = (
         otherwise="the kind that the mode needs",
         choices=tuple(kind.value for kind in WitnessKind),
         other_words=WITNESS_WORDS,
-        other_names=("type", "ResourceType"),
+        other_names=("ResourceType",),
     ),
     Key(
         "witness.reached_by",
@@ -683,4 +684,4 @@ KEYS = (
     ),
 )
 
-KEY_NAMES = frozenset(key.name for key in KEYS)
+KEY_NAMES = frozenset(key.name for key in KEYS).union(ALIASES.values())

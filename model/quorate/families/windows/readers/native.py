@@ -4,6 +4,7 @@ describes it."""
 
 import pathlib
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from copy import deepcopy
 from dataclasses import replace
 
 from quorate._compat.cluster_files import upgraded
@@ -85,6 +86,7 @@ from quorate.families.windows.readers.replica_modes import (
     mode_notes,
     with_replicas,
 )
+from quorate.families.windows.readers.spellings import normalise
 from quorate.families.windows.readers.storage import (
     read_storage,
     replication_notes,
@@ -134,7 +136,7 @@ def parse_native(text: str, source: str) -> Imported:
 def read_document(document: Table, source: str) -> Imported:
     """The cluster in a parsed document. Raises only `InputError`. Errors and notes name keys but no
     lines."""
-    return _native(document, Origin(source))
+    return _native(deepcopy(document), Origin(source))
 
 
 def read_converted(document: Table, origin: Origin) -> Imported:
@@ -146,6 +148,7 @@ def read_converted(document: Table, origin: Origin) -> Imported:
 def _native(document: Table, origin: Origin) -> Imported:
     """Reads a document in the native format. If `convert` wrote it, it already lists what is left
     open."""
+    origin = normalise(document, origin)
     document, remarks = upgraded(document)
     read = _read(document, origin, native_remedy)
     doubted = (
@@ -171,10 +174,12 @@ def _placed(
     """The error as the user sees it."""
     match error:
         case RefusedKeyError():
-            return InputError(error.reason, origin.place(error.path))
+            return InputError(origin.respelled(error.reason, error.path), origin.place(error.path))
         case RefusedError():
-            refusal = error.refusal
-            return error.at(origin.place(key_path(refusal.element)), remedy(refusal.reason))
+            path = key_path(error.refusal.element)
+            return error.at(
+                origin.place(path), origin.respelled(remedy(error.refusal.reason), path)
+            )
 
 
 def _imported(document: Table, origin: Origin) -> Imported:

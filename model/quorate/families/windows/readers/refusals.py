@@ -8,6 +8,7 @@ import pickle
 from collections.abc import Callable, Sequence
 from typing import Any, TypeAlias
 
+from quorate.families.kit.spellings import NODE_IN_SITE
 from quorate.families.windows.config import Reason, RefusedError
 from quorate.families.windows.readers.checked import Table
 from quorate.families.windows.readers.key import KeyPath, RefusedKeyError, key_path
@@ -75,6 +76,9 @@ def _correct(document: Table, error: Refused, left_out: set[KeyPath]) -> bool:
     target = _at(document, belongs[:-1]) if belongs else None
     if isinstance(target, dict) and belongs[-1] not in target:
         target[belongs[-1]] = value
+        if belongs[-1] != path[-1] and isinstance(value, list | dict):
+            # An error inside the value would be reported under a key that the file lacks.
+            left_out.add(belongs)
     elif meant is not None:
         around[path[-1]] = meant
         if isinstance(value, str) and isinstance(meant, str):
@@ -149,7 +153,7 @@ _REMEDIES = {
     Reason.NO_NODES: "add a [[nodes]] table",
     Reason.NO_VOTES: "give at least one node votes = 1",
     Reason.SEVERAL_VOTES: "use 0 or 1, or write version = '2008', or dynamic = false in [quorum]",
-    Reason.EMPTY_SITE: "set site = ... on its nodes or witness, or remove it from sites",
+    Reason.EMPTY_SITE: f"{NODE_IN_SITE}, or remove the site",
     Reason.NO_SITE_DECLARED: "declare it in [[sites]]",
     Reason.WITNESS_MISSING: "add a [witness] table or write mode = 'node-majority'",
     Reason.WITNESS_NOT_COUNTED: "remove the [witness] table or choose a mode that uses a witness",

@@ -1,20 +1,48 @@
 """The keys of the native format as a JSON Schema for editors."""
 
+from collections.abc import Sequence
 from typing import Any
 
 from quorate.checker.takeovers import TIME_PATTERN
-from quorate.families.windows.config import QUORUM_RULES, FailbackPolicy, QuorumRule, ResourceKind
+from quorate.families.windows.config import (
+    QUORUM_RULES,
+    FailbackPolicy,
+    QuorumRule,
+    ResourceKind,
+    WindowsVersion,
+)
 from quorate.families.windows.readers.key import Key, Shape
 from quorate.families.windows.readers.keys import WITNESS_WORDS, keys_in, name_is_enough
 from quorate.families.windows.readers.resource_types import TYPES
+from quorate.families.windows.readers.spellings import ALIASES
 
 _NOT_EMPTY = {"type": "string", "pattern": r"\S"}
+_OTHER_FORMS: dict[str, dict[str, Any]] = {
+    "version": {"enum": [int(year.value) for year in WindowsVersion if year.value.isdecimal()]},
+    "groups[].failback": {"type": "boolean"},
+    "groups[].resources[].depends_on": {"type": "array", "items": _NOT_EMPTY},
+}
+"""The values that `spellings.normalise` converts."""
 
 
-def _only_if(key: str, name: str, values: list[str]) -> dict[str, Any]:
-    """Allows `key` in a row only if its `name` is one of `values`."""
-    chosen = {"properties": {name: {"enum": values}}, "required": [name]}
-    return {"if": {"not": chosen}, "then": {"properties": {key: False}}}
+def _names(path: str) -> list[str]:
+    """The name of a key, and its alias if it has one."""
+    name = path.rpartition(".")[2]
+    return [name, ALIASES[path]] if path in ALIASES else [name]
+
+
+def _is_one_of(path: str, values: Sequence[object]) -> dict[str, Any]:
+    """Matches a table in which the key at `path` has one of the values."""
+    return {
+        "anyOf": [
+            {"properties": {name: {"enum": values}}, "required": [name]} for name in _names(path)
+        ]
+    }
+
+
+def _only_if(key: str, path: str, values: Sequence[object]) -> dict[str, Any]:
+    """Allows `key` in a row only if the key at `path` has one of the values."""
+    return {"if": {"not": _is_one_of(path, values)}, "then": {"properties": {key: False}}}
 
 
 _IN_A_WINDOW = [policy.value for policy in FailbackPolicy if policy.needs_window]
@@ -23,11 +51,14 @@ _ADDRESSES = [
     *(name for name, kind in TYPES.items() if kind is ResourceKind.ADDRESS),
 ]
 _AGREEMENTS = {
-    "groups": {
-        **_only_if("failback_window", "failback", _IN_A_WINDOW),
-        "else": {"required": ["failback_window"]},
-    },
-    "groups[].resources": _only_if("subnet", "kind", _ADDRESSES),
+    "groups[]": [
+        _only_if("failback_window", "groups[].failback", [*_IN_A_WINDOW, True]),
+        {
+            "if": _is_one_of("groups[].failback", _IN_A_WINDOW),
+            "then": {"required": ["failback_window"]},
+        },
+    ],
+    "groups[].resources[]": [_only_if("subnet", "groups[].resources[].kind", _ADDRESSES)],
 }
 """Rows in which two keys do not fit together."""
 
@@ -44,17 +75,29 @@ def json_schema() -> dict[str, Any]:
         "title": "quorate cluster file",
         "description": "A failover cluster: its nodes, its votes and what it has to survive.",
         **_table(""),
-        "allOf": [_witness_of(rule) for rule in QUORUM_RULES],
     }
 
 
 def _table(table: str) -> dict[str, Any]:
-    keys = keys_in(table)
+    properties, required, rules = {}, [], [*_AGREEMENTS.get(table, ())]
+    for name, key in keys_in(table).items():
+        properties[name] = _described(key)
+        if alias := ALIASES.get(key.path):
+            # A reference saves a second copy of the large top-level tables.
+            properties[alias] = properties[name] if table else {"$ref": f"#/properties/{name}"}
+            rules.append({"not": {"required": [name, alias]}})
+            if key.required:
+                rules.append({"anyOf": [{"required": [name]}, {"required": [alias]}]})
+        elif key.required:
+            required.append(name)
+    if not table:
+        rules += map(_witness_of, QUORUM_RULES)
     return {
         "type": "object",
-        "properties": {name: _described(key) for name, key in keys.items()},
-        "required": [name for name, key in keys.items() if key.required],
+        "properties": properties,
+        "required": required,
         "additionalProperties": False,
+        **({"allOf": rules} if rules else {}),
     }
 
 
@@ -64,7 +107,10 @@ def _described(key: Key) -> dict[str, Any]:
         sentences.append(f"Counted in {key.unit}.")
     if key.otherwise:
         sentences.append(f"If absent: {key.otherwise}.")
-    schema = {"description": " ".join(sentences), **_value(key)}
+    value = _value(key)
+    if key.path in _OTHER_FORMS:
+        value = {"anyOf": [value, _OTHER_FORMS[key.path]]}
+    schema = {"description": " ".join(sentences), **value}
     if key.default is not None:
         schema["default"] = key.default
     return schema
@@ -94,7 +140,7 @@ def _value(key: Key) -> dict[str, Any]:
                 "exclusiveMaximum": 10**9,
             }
         case Shape.TABLES:
-            row = {**_table(f"{key.path}[]"), **_AGREEMENTS.get(key.path, {})}
+            row = _table(f"{key.path}[]")
             return _array(key, {"anyOf": [_NOT_EMPTY, row]} if name_is_enough(key) else row)
 
 
@@ -117,7 +163,7 @@ def _witness_of(rule: QuorumRule) -> dict[str, Any]:
     else:
         named = rule.witness_kind.value
         words = [word for word, kind_of_it in WITNESS_WORDS if kind_of_it == named]
-        kind = {"properties": {"kind": {"enum": [named, *words]}}}
+        kind = {"properties": {name: {"enum": [named, *words]} for name in _names("witness.kind")}}
         wanted = {"properties": {"witness": kind}, "required": ["witness"]}
-    chosen = {"properties": {"mode": {"const": rule.mode}}, "required": ["mode"]}
+    chosen = _is_one_of("quorum.mode", [rule.mode])
     return {"if": {"properties": {"quorum": chosen}, "required": ["quorum"]}, "then": wanted}

@@ -17,6 +17,7 @@ from quorate.families.kit.toml import parse_toml
 from quorate.families.windows.readers.checked import Table, unknown_key, wrong_shape
 from quorate.families.windows.readers.key import Key, KeyPath, RefusedKeyError, Shape, shortened
 from quorate.families.windows.readers.keys import KEY_NAMES, keys_in
+from quorate.families.windows.readers.spellings import normalise
 
 
 @dataclass(frozen=True)
@@ -35,7 +36,8 @@ class Supplement:
         try:
             merged = merger.table(self.document, table, "", (), ())
         except RefusedKeyError as error:
-            raise InputError(error.reason, self.origin.place(error.path)) from None
+            reason = self.origin.respelled(error.reason, error.path)
+            raise InputError(reason, self.origin.place(error.path)) from None
         added_places = self.origin.places(list(merger.moved.values()))
         return merged, dict(zip(merger.moved, added_places, strict=True))
 
@@ -97,7 +99,8 @@ NO_SUPPLEMENT = Supplement({}, Origin(""))
 def read_supplement(path: pathlib.Path) -> Supplement:
     """Read a settings file (--with). Raises `InputError` if the file is not valid TOML."""
     source, text = shown(path), read_text(path).removeprefix("\ufeff")
-    return Supplement(parse_toml(text, source, KEY_NAMES), Origin(source, text))
+    document = parse_toml(text, source, KEY_NAMES)
+    return Supplement(document, normalise(document, Origin(source, text)))
 
 
 class _Merger:
@@ -201,7 +204,7 @@ def _name(row: Any) -> str:
 def _unknown_row(name: str, key: Key) -> str:
     if not name:
         return "this entry has no name; set name to the exported object that it describes"
-    what = key.path.rpartition(".")[2]
+    what = "roles" if key.path == "groups" else key.name
     return (
         f"{shortened(name)} is not one of the {what} of the export; a settings file (--with) "
         "cannot add others"
