@@ -28,8 +28,7 @@ def _settings_schema() -> Mapping[str, Any]:
     """A settings file has any part of a cluster file, and the keys that Windows lacks."""
     schema = _partial(default_family().config_schema())
     keys = schema["properties"]
-    _, node = keys["nodes"]["items"]["anyOf"]
-    node["properties"] |= _LINUX_NODE_KEYS
+    keys["nodes"]["items"]["properties"] |= _LINUX_NODE_KEYS
     keys["survives"]["properties"]["rolling-restart"] = {
         "description": "For databases: 1 requires that writes resume during a rolling restart.",
         "type": "integer",
@@ -46,7 +45,7 @@ def _partial(schema: Any) -> Any:
     if not isinstance(schema, Mapping):
         return schema
     copy = {key: _partial(value) for key, value in schema.items() if key != "allOf"}
-    if copy.get("type") == "object":
+    if "required" in copy:
         copy["required"] = [key for key in copy["required"] if key in {"name", "reason"}]
     return copy
 

@@ -114,11 +114,11 @@ BAD_GROUPS = (
         "this must be a table or a name, not a whole number",
     ),
     Bad(
-        "an array for a dependency",
-        GROUP + RESOURCE + 'depends_on = ["d"]',
+        "an array of numbers for a dependency",
+        GROUP + RESOURCE + "depends_on = [1]",
         8,
         "groups[0].resources[0].depends_on",
-        "this must be text, not an array",
+        "this must be text or an array of names, not an array",
     ),
     Bad(
         "a text for the owners",

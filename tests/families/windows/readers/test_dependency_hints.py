@@ -44,8 +44,6 @@ depends_on = """
         ("[FS IP]", "[FS IP]"),
         ("“FS IP”", "[FS IP]"),
         ("[FS IP] or [Cluster Disk 1]", "[FS IP] or [Cluster Disk 1]"),
-        ('["FS IP"]', "[FS IP]"),
-        ('["[FS IP]", "Cluster Disk 1"]', "[FS IP] and [Cluster Disk 1]"),
         ('"FS IP and Cluster Disk 1"', "[FS IP] and [Cluster Disk 1]"),
         ('"FS IP, Cluster Disk 1"', "[FS IP] and [Cluster Disk 1]"),
         ('"[FS IP] & [Cluster Disk 1]"', "[FS IP] and [Cluster Disk 1]"),

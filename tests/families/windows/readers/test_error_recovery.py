@@ -42,7 +42,7 @@ restart_threshold = 3
 
 MISTAKES = {
     'name = "Plant 3"': ("name = Plant 3", 'text needs quotes; write name = "Plant 3"'),
-    'version = "2019"': ("version = 2019", 'write version = "2019"'),
+    'version = "2019"': ('version = "2019x"', "did you mean '2019'"),
     r"name = '\\nas01\witness'": (r'name = "\\nas01\witness"', r"write name = '\\nas01\witness'"),
     'mode = "node-and': ('mod = "node-and', "did you mean 'mode'?"),
     'reached_by = ["HV1", "HV2"]': ('reached_by = ["HV1", "HV3"]', "'HV3' is not a node"),
@@ -188,7 +188,7 @@ def test_a_text_in_place_of_a_table_gets_the_table_form():
             "xyzzy =",
             ["unknown key 'xyzzy'", "this key is missing; write for example mo"],
         ),
-        ("mode =", "type =", ["unknown key 'type'; did you mean 'mode'?"]),
+        ("mode =", "QuorumType =", ["unknown key 'QuorumType'; did you mean 'mode'?"]),
         ("mode =", "# mode =", ["this key is missing; write for example mode"]),
         ("[quorum]\nmode =", "# ", ["this key is missing; write for example [quorum]"]),
         ("nodes =", "# nodes =", ["this key is missing; write for example nodes"]),

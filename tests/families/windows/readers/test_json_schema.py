@@ -38,7 +38,6 @@ def test_the_schema_describes_every_key_with_its_default(key):
         schema = schema["properties"][part.removesuffix("[]")]
         if part.endswith("[]"):
             schema = schema["items"]
-            schema = schema["anyOf"][1] if "anyOf" in schema else schema
     assert schema["description"].startswith(key.meaning)
     assert schema.get("default") == key.default
     assert key.unit in schema["description"]
@@ -52,7 +51,7 @@ def test_no_table_of_the_schema_takes_unknown_keys():
 
 def tables(schema: object):
     if isinstance(schema, dict):
-        if schema.get("type") == "object":
+        if schema.get("type") in ("object", ["object", "string"]):
             yield schema
         for value in schema.values():
             yield from tables(value)

@@ -106,7 +106,7 @@ def test_linux_settings_accept_role(tmp_path):
 
 def test_the_settings_schema_has_the_keys_of_the_other_families():
     keys = SCHEMAS["settings"]()["properties"]
-    _, node = keys["nodes"]["items"]["anyOf"]
+    node = keys["nodes"]["items"]
     assert keys.keys() >= {*KEYS}
     assert node["properties"].keys() >= {*CorosyncCluster.node_keys, *PatroniCluster.node_keys}
     assert keys["survives"]["properties"].keys() >= {*DEFAULT_PROMISES, *PARTIAL_PROMISES}

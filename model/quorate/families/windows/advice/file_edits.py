@@ -14,10 +14,9 @@ from quorate.checker.comparison import changed_lines
 from quorate.checker.files import read_text
 from quorate.checker.notes import Note, NoteKind
 from quorate.errors import InputError
-from quorate.families.windows.config import is_moved, name_pattern
+from quorate.families.windows.config import Dependency, is_moved, name_pattern
 from quorate.families.windows.config.replicas import primary_instance
 from quorate.families.windows.readers import Imported, document, parse_native, read_document
-from quorate.families.windows.readers.dependencies import all_of
 from quorate.families.windows.readers.group_keys import REQUIRED_SECONDARIES
 from quorate.families.windows.readers.hosted_witness import runs_with_cluster
 from quorate.families.windows.readers.spellings import ALIASES
@@ -186,7 +185,8 @@ def _update(
                 table[spelled] = inner
         elif key == "depends_on" and isinstance(table.get(key), list):
             names = name_pattern().findall(new[key])
-            table[key] = _item(names if all_of(names) == new[key] else new[key])
+            needs_all = str(Dependency(tuple((name,) for name in names))) == new[key]
+            table[key] = _item(names if needs_all else new[key])
         elif spelled in table or key not in _IMPLIED or _has_fewer_owners(key, old, new):
             table[spelled] = _item(new[key])
 

@@ -85,7 +85,7 @@ def _table(table: str) -> dict[str, Any]:
         if alias := ALIASES.get(key.path):
             # A reference saves a second copy of the large top-level tables.
             properties[alias] = properties[name] if table else {"$ref": f"#/properties/{name}"}
-            rules.append({"not": {"required": [name, alias]}})
+            rules.append({"if": {"required": [name]}, "then": {"properties": {alias: False}}})
             if key.required:
                 rules.append({"anyOf": [{"required": [name]}, {"required": [alias]}]})
         elif key.required:
@@ -141,7 +141,10 @@ def _value(key: Key) -> dict[str, Any]:
             }
         case Shape.TABLES:
             row = _table(f"{key.path}[]")
-            return _array(key, {"anyOf": [_NOT_EMPTY, row]} if name_is_enough(key) else row)
+            if name_is_enough(key):
+                # With anyOf, an editor would reject the whole row without naming the wrong key.
+                row |= {**_NOT_EMPTY, "type": ["object", "string"]}
+            return _array(key, row)
 
 
 def _array(key: Key, items: dict[str, Any]) -> dict[str, Any]:
