@@ -26,7 +26,7 @@ def example(tmp_path, monkeypatch):
     def write(name):
         monkeypatch.chdir(tmp_path)
         assert CliRunner().invoke(main, ["init", name]).exit_code == 0
-        [path] = tmp_path.iterdir()
+        [path] = tmp_path.glob("[!.]*")
         return path
 
     return write

@@ -45,7 +45,7 @@ EXAMPLES = [
 def example(name):
     before = {*Path().iterdir()}
     quorate("init", name)
-    [path] = {*Path().iterdir()} - before
+    [path] = {*Path().glob("[!.]*")} - before
     return path
 
 

@@ -26,7 +26,7 @@ def _in_empty_folder(tmp_path, monkeypatch):
 def example(name, changes=None):
     """Write an example, and replace some texts in all of its files."""
     quorate("init", name)
-    [path] = Path().iterdir()
+    [path] = Path().glob("[!.]*")
     for file in filter(Path.is_file, (path, *path.rglob("*"))):
         for old, new in (changes or {}).items():
             file.write_text(file.read_text("utf-8").replace(old, new), "utf-8")

@@ -76,7 +76,7 @@ def reviewed(name):
             (folder / file).write_text(text, encoding="utf-8")
         else:
             assert command("init", name, cwd=folder).returncode == 0
-        [path] = folder.iterdir()
+        [path] = folder.glob("[!.]*")
         limits = quorate.Limits(seconds=600)
         [done] = quorate.review(path, output=folder / "review", limits=limits).reviews
         assert not done.problems
