@@ -106,7 +106,7 @@ REFUSALS = {
     "verify": (("lamp.py", "lamp.vmt"), "if it describes a cluster, use quorate check"),
     "what-if": (CLUSTERS, "what-if is not supported for claim files"),
     **dict.fromkeys(
-        ("export", "graph", "replay", "simulate"), (("lamp.py",), "this is not a Python file")
+        ("export", "graph", "replay", "simulate"), (("lamp.py",), "needs the Python file of a spec")
     ),
 }
 """For each command that is not for all inputs: those that it is for, and what it tells others."""

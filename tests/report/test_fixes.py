@@ -125,7 +125,7 @@ def test_failures_with_one_fix_are_reported_together():
     texts = [quorate(*command, path).stdout for command in commands]
     for text in (*texts, markdown_text(api.check(path).reports)):
         assert text.count("Fix: add a file share witness (verified).") == 1
-        assert text.count('8 | mode = "node-majority"') == 1
+        assert text.count('9 | mode = "node-majority"') == 1
         assert "3 failures" in text
 
 
