@@ -26,7 +26,7 @@ def _in_empty_folder(tmp_path, monkeypatch):
 def example(name, changes=None):
     """Write an example, and replace some texts in all of its files."""
     quorate("init", name)
-    [path] = Path().iterdir()
+    [path] = Path().glob("[!.]*")
     for file in filter(Path.is_file, (path, *path.rglob("*"))):
         for old, new in (changes or {}).items():
             file.write_text(file.read_text("utf-8").replace(old, new), "utf-8")
@@ -125,7 +125,7 @@ def test_failures_with_one_fix_are_reported_together():
     texts = [quorate(*command, path).stdout for command in commands]
     for text in (*texts, markdown_text(api.check(path).reports)):
         assert text.count("Fix: add a file share witness (verified).") == 1
-        assert text.count('8 | mode = "node-majority"') == 1
+        assert text.count('9 | mode = "node-majority"') == 1
         assert "3 failures" in text
 
 
