@@ -151,7 +151,7 @@ def test_a_bounded_result_says_what_to_try_next(run):
 """
     result = run(endless, "--property", "is-small", "--timeout", 4)
     assert result.returncode == 3
-    assert "HOLDS TO" in result.stdout
+    assert "the search for a proof or a counterexample timed out" in result.stdout
     assert "add a @q.lemma, raise --timeout, or run quorate simulate" in result.stdout
 
 

@@ -287,7 +287,8 @@ def _incident_lemmas(
         yield Lemma("no group sets out", _all_serve(state))
     for group in state.groups:
         if group.is_confined:
-            yield from _placement_lemmas(state, group, incident)
+            name = f"the group is where it can be online ({group.key})"
+            yield Lemma(name, _is_well_placed(group))
     apart = [
         disjoint(placed.group.owner & state.members, rival.owner)
         for placed in groups
@@ -370,26 +371,16 @@ def _nobody_is_called(state: GroupsState) -> Sequence[Formula]:
     return [empty(g.returned.term) for g in state.groups if g.returned is not None]
 
 
-def _placement_lemmas(state: GroupsState, group: GroupState, incident: Incident) -> Iterator[Lemma]:
-    """Why a group whose addresses are valid only on some nodes ends up on one of them."""
-    yield Lemma(f"the group is where it can be online ({group.key})", _is_well_placed(group))
-    owners = group.group.possible_owners(state.cluster.may_belong)
-    if set(owners) == set(state.cluster.runs_whole(group.group)):
-        return
-    yield Lemma(f"moves go to possible owners ({group.key})", subset(group.target, group.possible))
-    if group.returned is not None:
-        yield Lemma(f"no failback is due ({group.key})", empty(group.returned.term))
-    is_calm = And(_is_well_placed(group), without_failures(group), *_nobody_is_called(state))
-    has_happened = Not(And(*untouched(state, incident)))
-    yield Lemma(f"only the incident misplaces the group ({group.key})", Or(has_happened, is_calm))
-
-
 def _is_well_placed(group: GroupState) -> Formula:
     """All of the group can be online on its owner, and on its target if it moves. False if it may
-    end up elsewhere."""
-    on_its_way = And(one(group.target), fits(group, group.target))
-    arrives = Or(group.is_in(Phase.SERVING), on_its_way)
-    return And(fits(group, group.owner), arrives)
+    end up elsewhere, for example by failing back to a preferred owner that cannot run it."""
+    target = group.target
+    on_its_way = And(one(target), subset(target, group.possible), fits(group, target))
+    conditions = [fits(group, group.owner), Or(group.is_in(Phase.SERVING), on_its_way)]
+    preferred = group.group.possible_owners(group.group.preferred_owners)
+    if group.returned is not None and {*preferred} - {*group.cluster.runs_whole(group.group)}:
+        conditions.append(empty(group.returned.term))
+    return And(*conditions)
 
 
 def _of_drained(state: GroupsState, group: GroupState) -> Lemma:
