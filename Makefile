@@ -37,6 +37,7 @@ help:
 	@echo 'make verify    check every property in proofs/ and draw build/gallery/;'
 	@echo '               refreshes the diagrams that diagrams/README.md shows;'
 	@echo '               build/verify.txt has one line for each query'
+	@echo 'make diagrams  the same, and search again for the fix in every diagram'
 	@echo 'make recheck   confirm the certificates of make verify in fresh solvers'
 	@echo 'make recheck-sample  the same for a sample of the small certificates'
 	@echo 'make lint      ruff and mypy'
@@ -71,9 +72,9 @@ demo: $(RUNTIME)
 verify: $(RUNTIME)
 	$(VENV)/bin/quorate verify proofs --timeout 240 -o build/gallery --certificates proofs/certificates \
 		--hints build/hints --table build/verify.txt --junit build/verify.xml
-	cd build/gallery && cp runs.txt $$(grep -o '[a-z0-9-]*--[a-z0-9-]*\.svg' ../../diagrams/README.md) ../../diagrams
-	$(VENV)/bin/python diagrams/draw.py
+	$(VENV)/bin/python diagrams/draw.py $(REDRAW)
 
+diagrams: REDRAW = --all
 diagrams: verify
 
 docs: $(SPHINX)

@@ -54,7 +54,7 @@ def test_what_one_answer_finds_wrong_no_other_calls_fine(tmp_path):
     header = answers.partition("Click a component")[0]
     assert "[survives-site(1)" in header
     assert "[no-lost-write" in header
-    assert "Yes, one at a time, but DB may lose data." in answers
+    assert "Not safely, because DB may lose data." in answers
 
 
 def test_a_proof_that_leaves_out_a_site_says_so(tmp_path):

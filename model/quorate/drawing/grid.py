@@ -5,10 +5,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import combinations, groupby, pairwise
+from math import inf
 
 from quorate.drawing.figure import Body
 from quorate.drawing.looks import COLOURS, FADED, SITE, Look
-from quorate.drawing.metrics import text_width
+from quorate.drawing.metrics import text_width, wrapped
 from quorate.drawing.panels import NAME_SIZE, Caption
 from quorate.drawing.paragraphs import text_block, words
 from quorate.drawing.shapes import (
@@ -160,13 +161,15 @@ def _lanes(grid: Grid) -> list[_Lane]:
 def _wanted_width(grid: Grid, index: int) -> float:
     tiles = [row.tiles[index] for row in grid.rows]
     texts = [text for tile in tiles for text in (*tile.lines, *tile.roles, *tile.cause.split(" "))]
-    widths = [text_width(text, _SIZE) + 5 * _PADDING for text in texts]
+    # Wrapping joins a count such as "1 of 4 votes" with spaces that are measured as wider.
+    lines = (line for text in texts for line in wrapped(text, inf, _SIZE))
+    widths = [text_width(line, _SIZE) + 5 * _PADDING for line in lines]
     longest = max(text_width(grid.columns[index].name, NAME_SIZE, True), *widths)
     return max(grid.least_width, min(longest + 2 * _GAP, _WIDEST_LANE))
 
 
 def _order(grid: Grid) -> list[int]:
-    """Order the columns so that the latest partitions stay together, and otherwise the sites."""
+    """Order the columns so that each site stays together, and if possible each partition."""
     columns, sites = grid.columns, [own.site for own in grid.columns]
     last = {own.site for own in columns if own.stands_aside}
     nodes = [index for index, own in enumerate(columns) if not own.stands_aside]
@@ -180,7 +183,25 @@ def _order(grid: Grid) -> list[int]:
         own = rank[columns[index].name]
         return [min(map(rank.__getitem__, row[index].partition), default=own) for row in rows]
 
-    return sorted(nodes, key=position) + [n for n, own in enumerate(columns) if own.stands_aside]
+    nodes.sort(key=position)
+    by_site = [
+        [index for index in nodes if sites[index] == site]
+        for site in dict.fromkeys(sites[index] for index in nodes)
+    ]
+    # A partition that spans two sites is in one piece only if its nodes meet at their border.
+    orders = (
+        [
+            index
+            for number, members in enumerate(by_site)
+            for index in (members[::-1] if number % 2 == mirrored else members)
+        ]
+        for mirrored in (None, 0, 1)
+    )
+
+    def cut_count(order: Sequence[int]) -> int:
+        return sum(len([*_cuts([row[index] for index in order])]) for row in rows)
+
+    return min(orders, key=cut_count) + [n for n, own in enumerate(columns) if own.stands_aside]
 
 
 def _cuts(tiles: Sequence[Tile]) -> Iterator[int]:
@@ -245,7 +266,8 @@ class _Span:
         labels = [(f"role {n}", r, "white", self._colours[1], ink) for n, r in enumerate(roles)]
         if tile.cause:
             labels.append(("cause", tile.cause, WRONG, WRONG, "white"))
-        blocks = [words(f"{self.key} words", tile.lines, room, _SIZE, color=ink)]
+        lines = [part for line in tile.lines for part in _clauses(line, room)]
+        blocks = [words(f"{self.key} words", lines, room, _SIZE, color=ink)]
         for name, label, fill, stroke, color in labels:
             text = words(f"{self.key} {name} words", [label], room - 4, _SIZE, color=color)
             box = Box(f"{self.key} {name}", 0, 0, room, text.height + 4, fill, stroke, 1, "rounded")
@@ -257,6 +279,12 @@ class _Span:
         box = Box(self.key, 0, 0, self.width, height, *self._colours, pen, "rounded")
         contents = self.contents.at(_PADDING, (height - self.contents.height) / 2)
         return Block(self.width, height, (box, *contents))
+
+
+def _clauses(line: str, width: float) -> list[str]:
+    """Break a line that is too long after its last comma, rather than before its last word."""
+    opening, comma, ending = line.rpartition(", ")
+    return [f"{opening},", ending] if comma and wrapped(line, width, _SIZE)[1:] else [line]
 
 
 def _spans(grid: Grid, lanes: Sequence[_Lane], row: GridRow) -> Iterator[_Span]:

@@ -356,7 +356,12 @@ def remedies(cluster: Cluster, claims: Sequence[Claim]) -> Iterator[str]:
         )
     if can_split and cluster.is_two_node:
         # With two_node, accepting the failure is the usual fix rather than a waiver.
-        yield from map(str, promises.remedies(cluster, claims, "If fencing works"))
+        yield from map(
+            str,
+            promises.remedies(
+                cluster, claims, "To accept this failure because fencing is in place"
+            ),
+        )
     else:
         yield from promises.remedies(cluster, claims)
 

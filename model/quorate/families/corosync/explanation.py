@@ -34,11 +34,11 @@ def alike(now: Standings, nodes: Iterable[str] | None = None) -> dict[Standing, 
 
 
 def arithmetic(cluster: Cluster, standing: Standing) -> str:
-    """Such as "2 of 3 expected votes, quorum is 2"."""
+    """Such as "2 of 3 expected votes (2 needed)"."""
     total, votes = standing.total, number_of(standing.expected, "expected vote")
-    device = f" ({standing.device_votes} from the QDevice)" if standing.device_votes else ""
+    device = f"{standing.device_votes} from the QDevice; " if standing.device_votes else ""
     if cluster.device and not device:
-        device = " (none from the QDevice)"
+        device = "none from the QDevice; "
     if not cluster.has_provider:
         return "no quorum provider"
     why = " because of two_node" if cluster.is_two_node and len(standing.ring) <= 2 else ""
@@ -46,14 +46,14 @@ def arithmetic(cluster: Cluster, standing: Standing) -> str:
         why += ", but auto_tie_breaker breaks the tie" if total == standing.expected // 2 else ""
     if not standing.is_quorate and total >= standing.quorum and cluster.waits_for_all:
         why += ", but wait_for_all requires every vote"
-    return f"{total} of {votes}{device}, quorum is {standing.quorum}{why}"
+    return f"{total} of {votes} ({device}{standing.quorum} needed{why})"
 
 
 def counted(cluster: Cluster, now: Standings, nodes: Iterable[str] | None = None) -> str:
     """A sentence for each ring of these nodes, or for each part of one that counts differently."""
     return " ".join(
-        f"{listed(cluster, names)} {agreeing(names, 'has', 'have')} {arithmetic(cluster, standing)}"
-        f": {'quorate' if standing.is_quorate else 'activity blocked'}."
+        f"{listed(cluster, names)} {agreeing(names, 'is', 'are')} "
+        f"{'quorate' if standing.is_quorate else 'blocked'} with {arithmetic(cluster, standing)}."
         for standing, names in alike(now, nodes).items()
     )
 
@@ -323,9 +323,8 @@ class _Ending:
         if self.is_split_brain:
             first, second = (listed(cluster, ring) for ring in rings[:2])
             headline = (
-                f"{split_brain_trigger(self.run)}, split brain is possible: {first} "
-                f"{agreeing(rings[0], 'is', 'are')} quorate in one partition, and {second} in "
-                "another."
+                f"{split_brain_trigger(self.run)}, split brain is possible: the partition of "
+                f"{first} and the partition of {second} are both quorate."
             )
             return (headline, *self._why_split())
         when = fault_trigger(cluster, self.run)

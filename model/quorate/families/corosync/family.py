@@ -37,10 +37,10 @@ from quorate.families.corosync.timers import TIMERS, timer_values
 from quorate.families.corosync.waits import MembershipChange, keeps_quorum_without, membership_wait
 from quorate.families.kit.family import ClusterFamily
 from quorate.families.kit.fix_places import best_place
-from quorate.families.kit.settings import NOT_VALIDATED
 from quorate.families.kit.supplement import Table
 from quorate.families.kit.takeovers import NO_DATA, answered, takeovers
 from quorate.families.kit.timers import Timer
+from quorate.report.text.notes import NOT_VALIDATED
 from quorate.report.text.reproduction import Reproduction
 from quorate.report.text.what_if import WhatIf
 

@@ -79,9 +79,10 @@ def without_majority(config: EtcdCluster, rules: Majority, nodes: set[Node]) -> 
             return writes_stop("the whole cluster is on one host; put members on separate hosts")
         return writes_stop(NO_SERVER)
     voters = {node for node in rules.up if rules.votes[node]}
-    reached = f"{listed(best)} can reach {rules.votes_near(best)}"
+    votes = f"only {rules.votes_near(best)}" if rules.votes_near(best) else "none"
+    reached = f"{listed(best)} can get {votes}"
     if isinstance(rules, PartialFaults) and (silent := _silent_voters(rules, voters)):
-        reached = f"{listed(best)} can get {rules.votes_near(best)}, because {silent}"
+        reached += f", because {silent}"
     details = []
     causes = {
         n: "its vote is missing"

@@ -15,13 +15,14 @@ from quorate.families.kit.partial.spec import PartialFaults
 from quorate.families.kit.placement.wording import Hit, as_drawn
 from quorate.families.kit.promises import Faults
 from quorate.families.kit.runs import Cell, Counterexample, Look, Row, RunTable, Style, named
-from quorate.families.kit.scenario import ask, listed
+from quorate.families.kit.scenario import ask, listed, names_of
 from quorate.families.kit.simulation import START
 from quorate.families.kit.spec import ClusterSpec, Node
 from quorate.families.kit.steps import titles_of
 from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.interpreter import SpecRun, SpecState, SpecStep
-from quorate.text import capital, written
+from quorate.spec.language import Role
+from quorate.text import agreeing, written
 
 _TRIGGERS = {
     "crash": "{} crashes",
@@ -41,13 +42,15 @@ class Diagnosis:
 
     The first of the `sentences` says what goes wrong, and the others say why. The diagram marks the
     `wrong` nodes, and labels nodes with their `causes`. If `consequence` is given, the headline of
-    a counterexample with counted faults or given steps is "If <its faults>, <consequence>."
+    a counterexample with counted faults or given steps is "If <its faults>, <consequence>." The
+    diagram leaves out the `unrelated_roles`.
     """
 
     sentences: Sequence[str]
     wrong: Collection[Node] = ()
     causes: Mapping[Node, str] = field(default_factory=dict)
     consequence: str = ""
+    unrelated_roles: Collection[str] = ()
 
 
 @dataclass(frozen=True)
@@ -59,6 +62,7 @@ class Narrator:
     service: str
     style: Style
     cell: Callable[[Any, Node], Cell]
+    configured_leader: str = ""
 
     def counterexample(
         self, instance: SpecInstance, run: SpecRun, diagnosis: Diagnosis, context: Context
@@ -66,15 +70,22 @@ class Narrator:
         serving = ask(instance, run.initial, lambda rules: rules.serving())
         hits = [hit for step in run.steps if (hit := Hit.of(self.cluster, step))]
         first = "".join(dict.fromkeys(f"{hit.choice}. " for hit in hits if hit.choice))
-        # A spec with partial faults may begin with an election, which is no outage.
-        if serving or not issubclass(instance.spec, PartialFaults):
-            first += f"{capital(self.service)}: {listed(serving)}."
+        if serving:
+            first += f"{listed(serving)} {agreeing(serving, 'is', 'are')} {self.service}"
+            is_as_configured = self.configured_leader in {"", *names_of(serving)}
+            first += "." if is_as_configured else " after an earlier failover."
+        elif not issubclass(instance.spec, PartialFaults):
+            # A spec with partial faults may begin with an election, which is no outage.
+            first += f"No node is {self.service}."
         absent = self.cluster.absent_members
         start = f"All members except {named(absent)} are up." if absent else START
         rows = [replace(self._row(instance, start, run.initial), detail=first)]
-        for step in run.steps:
+        reactions = {method.name for method in instance.with_role(Role.ACTION)}
+        for number, step in enumerate(run.steps, 1):
             row = self._row(instance, self.event(instance, step), step.state)
-            rows.append(replace(row, action=step.action))
+            is_folded = number > 1 and step.action in reactions and row.cells == rows[-1].cells
+            rows.append(replace(row, action=step.action, is_folded=is_folded))
+        rows = [_without_roles(row, diagnosis.unrelated_roles) for row in rows]
         drawn = as_drawn(self.cluster, hits)
         table = RunTable(self.cluster.names, rows, self.style, drawn).marked(
             {node.name for node in diagnosis.wrong},
@@ -146,6 +157,14 @@ class Narrator:
         if near == rules.up and node not in rules.isolated:
             return cell
         return replace(cell, partition=frozenset(n.name for n in near))
+
+
+def _without_roles(row: Row, roles: Collection[str]) -> Row:
+    cells = [
+        replace(cell, roles=tuple(role for role in cell.roles if role not in roles))
+        for cell in row.cells
+    ]
+    return replace(row, cells=cells)
 
 
 def _side(name: str, cell: Cell) -> Iterator[str]:

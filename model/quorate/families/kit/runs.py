@@ -55,7 +55,8 @@ class Cell:
 class Row:
     """A state, and the step into it. The diagram has the `event`, and the text the `detail` too.
     JSON also has the name of the `action`, and the keys of `data`. `witness` is the state of the
-    witness or QDevice, if there is one; its `partition` has the nodes that reach it.
+    witness or QDevice, if there is one; its `partition` has the nodes that reach it. A step that
+    `is_folded` changes no cell, so the text and the diagram add it to the step before.
     """
 
     event: str
@@ -64,6 +65,7 @@ class Row:
     action: str | None = None
     data: Mapping[str, Any] = field(default_factory=dict)
     witness: Cell | None = None
+    is_folded: bool = False
 
 
 _LEGEND = {Look.ACTIVE: "in service", Look.WAITING: "in transition", Look.IDLE: "not in service"}
@@ -213,13 +215,17 @@ def _drawn(table: RunTable) -> "Body":
         notes = (f"on {named([host])}",) if host else ()
         site = cluster.witness_site if cluster else None
         columns.append(Column((cluster or Cluster).witness_name, site, notes, stands_aside=True))
-    rows = []
+    rows: list[GridRow] = []
     for number, row in enumerate(table.rows):
         tiles = [tile(cell) for cell in row.cells]
         if has_witness:
             witness = tile(row.witness) if row.witness else Tile((), Look.IDLE)
             tiles.append(replace(witness, partition=frozenset()))
-        rows.append(GridRow(Caption(range(number, number + 1), row.event), tiles))
+        caption = Caption(range(number, number + 1), row.event)
+        if row.is_folded:
+            earlier = rows.pop().caption
+            caption = Caption(range(earlier.steps.start, number + 1), f"{earlier.text} {row.event}")
+        rows.append(GridRow(caption, tiles))
     return drawn(Grid(columns, rows, None, style.partition_word, style.width))
 
 

@@ -154,6 +154,11 @@ class SpecScenario:
         return True
 
     @property
+    def configured_leader(self) -> str:
+        """The node that should lead at the start of a counterexample, if the files name one."""
+        return ""
+
+    @property
     def instance(self) -> SpecInstance:
         return built(self.problem)
 
@@ -175,7 +180,7 @@ class SpecScenario:
         faults = None
         if isinstance(self, Restrictable) and (scope := self.fault_scope):
             faults = (scope.excludes, scope.choices(self.fault_actions()))
-        return _SymmetryClass(self.problem, (question, search, faults))
+        return _SymmetryClass(self.problem, (question, search, faults, self.configured_leader))
 
     def to_json(self) -> dict[str, Any]:
         return stored.stored(self.family, self)

@@ -81,7 +81,7 @@ class AnyFaults(_Splits):
 
     @q.fault
     def restart(self, node: Node) -> None:
-        """{node} starts."""
+        """{node} restarts."""
         q.require(node not in self.up)
         self.resume({node})
 

@@ -149,6 +149,15 @@ class SpecFamily(ClusterFamily[_C]):
         """
         return {}, ()
 
+    def _configured_leader(self, config: _C) -> str:
+        """Return the node that the files name for the spec's open constant `first`, if any."""
+        return ""
+
+    def _assumed_by_trace(self, config: _C, assuming: str) -> str:
+        """Return the part of a property's assumptions that a counterexample relies on."""
+        # Only a proof needs the cluster to settle: a counterexample has settled.
+        return "" if assuming.startswith(_IT_SETTLES.sentence.removesuffix(")")) else assuming
+
     def _delays(self, config: _C) -> tuple[type[Delays], ...]:
         """Return the mixins with which `what-if` lets timers expire around the steps."""
         return ()
@@ -549,6 +558,10 @@ class ClusterScenario(SpecScenario, Restrictable):
     def problem(self) -> SpecProblem:
         return self._family._problem(self.subject, self.faults, {})
 
+    @property
+    def configured_leader(self) -> str:
+        return self._family._configured_leader(self.subject)
+
     def fault_actions(self) -> Sequence[FaultAction]:
         return actions_for(self.subject, self.faults.kinds)
 
@@ -558,14 +571,20 @@ class ClusterScenario(SpecScenario, Restrictable):
     @property
     def _narrator(self) -> Narrator:
         family = self._family
-        return Narrator(self.subject, self.faults, family.service, family.style, family.cell)
+        return Narrator(
+            self.subject,
+            self.faults,
+            family.service,
+            family.style,
+            family.cell,
+            self.configured_leader,
+        )
 
     def explanation(self, instance: SpecInstance, run: SpecRun, context: Context) -> Counterexample:
         last = run.steps[-1].state if run.steps else run.initial
         diagnosis = ask(instance, last, partial(self._diagnosis, context))
-        if context.assuming.startswith(_IT_SETTLES.sentence.removesuffix(")")):
-            # Only a proof needs that: this run has settled.
-            context = replace(context, assuming="")
+        assuming = self._family._assumed_by_trace(self.subject, context.assuming)
+        context = replace(context, assuming=assuming)
         return self._narrator.counterexample(instance, run, diagnosis, context)
 
     def _diagnosis(self, context: Context, rules: ClusterSpec) -> Diagnosis:

@@ -186,6 +186,15 @@ class ClusterModel(ScenarioModel):
         quick = partial(quick_engines, effort=_IC3_EFFORT)
         return replace(default, unbounded=replace(default.unbounded, quick=quick))
 
+    def configured_start(self) -> Formula | None:
+        """Implements `HasConfiguredStart`."""
+        leader = self.scenario.configured_leader
+        if not leader:
+            return None
+        [first] = (symbol for symbol in self.compiled.system.variables if symbol.name == "first")
+        index = self.scenario.subject.names.index(leader)
+        return self.grounding.formula(fo.equal(first(), fo.literal(index, first.result)))
+
     def confirm(self, trace: Trace, claim: Property) -> None:
         super().confirm(trace, replace(claim, name=claim.name.removesuffix(_SETTLED)))
 

@@ -342,7 +342,7 @@ def _why_down(scenario: Subsystem, placed: Placed, lost: str, phase: str) -> Ite
     elif has_quorum:
         why = fencing.why_not_fenced(lost)
         yield f"{trigger}, {name} {down}: no device can fence {node} ({why})."
-        yield f"{node} stays UNCLEAN, and no resource starts until it is fenced (rule F3)."
+        yield f"{node} stays UNCLEAN, and no resource starts until fencing succeeds (rule F3)."
     else:
         yield f"{trigger}, {name} {down}: the other nodes have no quorum."
         yield (

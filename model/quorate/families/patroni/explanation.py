@@ -12,6 +12,7 @@ from quorate.families.kit.spec import Node
 from quorate.families.patroni.config import PatroniCluster
 from quorate.families.patroni.dcs_spec import ExternalDcs, OtherDcs
 from quorate.families.patroni.delays import StaleReplicas
+from quorate.families.patroni.quorum_spec import QuorumCommit
 from quorate.families.patroni.spec import Patroni
 from quorate.families.patroni.timers import early_watchdogs
 
@@ -22,6 +23,8 @@ def cell(rules: Patroni, node: Node) -> Cell:
         look = Look.WRONG
     if node in rules.unmanaged:
         lines.append("without Patroni")
+    if isinstance(rules, QuorumCommit) and node in rules.known() - rules.active - {rules.leader}:
+        lines.append("not streaming")
     if rules.has_write and node in rules.members:
         lines.append("has the write" if node in rules.has_write else "lacks the write")
     roles = []
@@ -50,6 +53,8 @@ def _role(rules: Patroni, node: Node) -> tuple[list[str], Look]:
     if node in rules.serving():
         is_right = rules.no_dual_activity() and rules.no_split_brain() and rules.no_lost_write()
         return ["primary"], Look.ACTIVE if is_right else Look.WRONG
+    if isinstance(rules, QuorumCommit) and node in rules.lacking():
+        return ["primary"], Look.WRONG
     if node in rules.primaries:
         return ["primary", "commits blocked"], Look.WAITING
     if node in rules.starting:
@@ -123,8 +128,7 @@ def _outage(config: PatroniCluster, rules: Patroni) -> Diagnosis:
     causes = {node: why_not_promoted(rules, node)[0] for node in able}
     first = min(able, key=str)
     reason = f"{listed(first)} cannot be promoted, because {why_not_promoted(rules, first)[1]}"
-    state = "is still available" if config.has_external_dcs else "still has a majority"
-    sentences = [f"{config.dcs} {state}."]
+    sentences = []
     if rules.mode == "on" and config.sites and rules.published:
         sentences.append(
             f"Patroni is not aware of sites, and may choose {listed(rules.published)} for "

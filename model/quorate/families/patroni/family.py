@@ -186,6 +186,9 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
         standbys = set(config.standbys) if now else set()
         return {"possible_firsts": {config.primary}, "first_standbys": standbys}, said
 
+    def _configured_leader(self, config: PatroniCluster) -> str:
+        return config.primary
+
     def _hypothesis(self, config: PatroniCluster, rules: Any) -> str:
         standbys = sorted(node.name for node in rules.named)
         if not (standbys and config.standbys) or standbys == sorted(config.standbys):
@@ -293,10 +296,14 @@ class Patroni(PatroniFiles, DatabaseFamily[PatroniCluster]):
 
     def diagnosis(self, config: PatroniCluster, rules: Any, method: str) -> Diagnosis:
         if isinstance(rules, QuorumCommit):
-            return quorum_claims.lost_write(rules)
-        if isinstance(rules, PartialPatroni):
-            return partial_explanation.diagnosis(config, rules, method)
-        return explanation.diagnosis(config, rules, method)
+            diagnosis = quorum_claims.lost_write(rules)
+        elif isinstance(rules, PartialPatroni):
+            diagnosis = partial_explanation.diagnosis(config, rules, method)
+        else:
+            diagnosis = explanation.diagnosis(config, rules, method)
+        # The healthy DCS members matter only in an outage, where the reader counts them.
+        is_outage = not (rules.is_available() or rules.lacking())
+        return diagnosis if is_outage else replace(diagnosis, unrelated_roles={config.dcs})
 
     def safeguards(self, config: PatroniCluster) -> dict[str, bool]:
         has_standby = config.dynamic.synchronous_mode != "off"

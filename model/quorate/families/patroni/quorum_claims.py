@@ -102,5 +102,8 @@ def lost_write(rules: QuorumCommit) -> Diagnosis:
             "without an acknowledged write.",
             "In quorum mode, the member that /sync names as the leader needs no votes.",
         ]
-    sentences.append("With synchronous_mode set to on, this cannot happen.")
+    sentences += [
+        f"The other members discard the write when they follow {lacking}.",
+        "Setting synchronous_mode to on prevents this loss.",
+    ]
     return Diagnosis(sentences, rules.lacking(), dict.fromkeys(rules.lacking(), cause))

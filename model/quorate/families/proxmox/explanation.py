@@ -268,10 +268,15 @@ class _NamedRun:
 
     def rows(self) -> Iterator[Row]:
         yield self._row(0, self._start(), frozenset())
+        votes_matter = any(
+            len(quorum.quorate_rings(votes.now)) > 1
+            or not all(standing.is_quorate for standing in quorum.alike(votes.now))
+            for votes in self._votes
+        )
         for number, step in enumerate(self.run.steps, 1):
             reset, votes = self._reset_by(number), self._votes[number]
             row = self._row(number, self._event(step, reset) or votes.event, reset)
-            yield replace(row, detail=votes.counts, action=step.action)
+            yield replace(row, detail=votes.counts if votes_matter else "", action=step.action)
 
     def _row(self, number: int, event: str, reset: frozenset[str]) -> Row:
         state, now = self._states[number], self._votes[number].now

@@ -180,7 +180,7 @@ def outage(config: SentinelCluster, rules: Sentinel, left: set[Node]) -> Diagnos
         return writes_stop(reason, left, {best: "role not saved"})
     reason = (
         f"a failover needs {needed} of {number_of(known, 'known sentinel')}, but "
-        f"{listed(best)} can reach {len(near)}"
+        f"{listed(best)} can reach {f'only {len(near)}' if near else 'none'}"
     )
     sentences = []
     if needed > known:

@@ -101,6 +101,9 @@ class Sentinel(SentinelFiles, DatabaseFamily[SentinelCluster]):
         said = f"{named([config.master])} is the initial master (check tries every server)"
         return {"possible_firsts": {config.master}}, [said]
 
+    def _configured_leader(self, config: SentinelCluster) -> str:
+        return "" if config.is_outline else config.master
+
     def _delays(self, config: SentinelCluster) -> tuple[type[Delays], ...]:
         return (StaleReplicas,)
 

@@ -193,7 +193,7 @@ class Sentinel(ClusterSpec):
 
     @q.fault
     def resynchronise(self, node: Node) -> None:
-        """{node} is the master, so its replicas resync from it."""
+        """{node} is still the master, so its replicas resync from it."""
         q.require(node in self.masters() & self.emptied and self.replicas(node) - self.emptied)
         self.overwritten |= self.replicas(node)
 

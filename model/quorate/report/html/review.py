@@ -34,6 +34,7 @@ from quorate.report.html.takeovers import takeovers_html
 from quorate.report.reports import Checked
 from quorate.report.text.availability import Estimator
 from quorate.report.text.check import variant_lines
+from quorate.report.text.notes import brief_caveat
 from quorate.report.text.results import Folded, listed
 from quorate.report.text.table import Table
 from quorate.report.text.what_if import Simulator
@@ -160,6 +161,7 @@ class Review:
 def page(review: Review) -> str:
     """The text of the file."""
     values = {"review": review, "version": __version__, "Mark": Mark}
+    values["main_caveat"] = brief_caveat(review.report.caveat)
     return render_page("page.html.j2", "player.js", "wires.js", "map.js", "download.js", **values)
 
 

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple, Protocol, runtime_checkable
 
 from quorate.checker.family import Loaded
 from quorate.errors import ALL_AS_EXPECTED, UNDECIDED
-from quorate.report.text.notes import warnings
+from quorate.report.text.notes import brief_caveat, warnings
 from quorate.report.text.table import Table, fitted_columns, flowing, labelled
 from quorate.text import enumerated, escaped
 
@@ -148,8 +148,9 @@ class Availability:
                 yield from (flowing(table.more), "") if is_explained else ("",)
         conditions = (labelled("only if", escaped(text)) for text in dict.fromkeys(self.conditions))
         yield from map(flowing, self.remarks if verbose else (*self.gaps, *conditions))
-        if self.loaded.family.caveat:
-            yield flowing(self.loaded.family.caveat)
+        caveat = self.loaded.family.caveat
+        if caveat and (verbose or brief_caveat(caveat)):
+            yield flowing(caveat)
         if not verbose:
             yield "Real availability is lower. Add -v for the assumed rates and what is left out."
 

@@ -10,6 +10,8 @@ from quorate.report.findings import Hint
 from quorate.report.text.table import flowing, labelled
 from quorate.text import capital, escaped
 
+NOT_VALIDATED = "The values of settings that the model does not use were not validated."
+
 LABELS = {
     NoteKind.WARNING: "warning",
     NoteKind.NOW: "now",
@@ -87,3 +89,8 @@ def _how_to_add(loaded: Loaded[Any], hint: SupplementHint) -> str:
     if loaded.supplement is not None:
         return f"Add these lines to {loaded.supplement}{fill_in}:"
     return f"To check this, save these lines as {hint.file}{fill_in}, and add: --with {hint.file}"
+
+
+def brief_caveat(caveat: str) -> str:
+    """Return a family's caveat for a report without -v, unless it concerns only unused settings."""
+    return "" if caveat == NOT_VALIDATED else caveat

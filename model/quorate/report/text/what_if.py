@@ -10,7 +10,7 @@ from quorate.checker.layout import PartState, Stream, VoteCount
 from quorate.checker.waits import ESTIMATE, Wait
 from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, UNDECIDED, InputError, Place
 from quorate.report.reports import Diagram, Written
-from quorate.report.text.notes import warnings
+from quorate.report.text.notes import brief_caveat, warnings
 from quorate.report.text.table import flowing, labelled
 from quorate.text import capital, enumerated, number_of
 
@@ -216,7 +216,7 @@ class WhatIf:
         yield from (f"Diagram: {Place.of(path)}" for path in self.written.drawn)
         if any(outcome.wait and outcome.wait.most for outcome in self.outcomes):
             yield flowing(ESTIMATE)
-        if family.caveat:
+        if family.caveat and (verbose or brief_caveat(family.caveat)):
             yield flowing(family.caveat)
         standing = [text for text in self.assumptions if text not in self.conditions]
         if verbose:

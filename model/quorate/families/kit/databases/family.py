@@ -35,11 +35,11 @@ from quorate.families.kit.placement.wording import hosts_in_words
 from quorate.families.kit.promises import Faults
 from quorate.families.kit.runs import Look, Style
 from quorate.families.kit.scenario import SpecProblem
-from quorate.families.kit.settings import NOT_VALIDATED
 from quorate.families.kit.simulation import WaitAndLoss
 from quorate.families.kit.spec_family import ClusterScenario, Shown, SpecFamily
 from quorate.families.kit.steps import read_steps
 from quorate.families.kit.stored import optional
+from quorate.report.text.notes import NOT_VALIDATED
 from quorate.report.text.reproduction import Reproduction
 from quorate.report.text.what_if import Violation, WhatIf
 from quorate.spec.instance import summary
@@ -297,6 +297,11 @@ class DatabaseFamily(SpecFamily[_D]):
             return problem
         constants = {**problem.constants, "copies": set(copies)}
         return SpecProblem((volatile.LosesEveryCopy, *problem.specs), problem.sizes, constants)
+
+    def _assumed_by_trace(self, config: _D, assuming: str) -> str:
+        """Keep the conditions about the files. The others only rule out further counterexamples."""
+        clauses = (condition.what for condition in config.conditions)
+        return ", and that ".join(clause for clause in clauses if clause in assuming)
 
     def _explained(self, config: _D, rules: Any, method: str) -> Diagnosis | None:
         if method == "drain_can_finish":

@@ -218,7 +218,7 @@ class Fencing:
     def _why_timed_out(self, device: FenceDevice, target: str) -> str:
         """Explain why the device is certain to time out, or return an empty string (F10)."""
         timeout, msgwait = self.timeout(device, target), self.msgwait(device)
-        times_out = f"{written(device.name)} times out after {seconds(timeout)}"
+        times_out = f"the device {written(device.name)} times out after {seconds(timeout)}"
         parts = {
             "delay": device.own_delay,
             "power_wait": self.power_wait(device),
@@ -230,7 +230,7 @@ class Fencing:
         delay = dict(device.delays).get(target, 0)
         is_late = device.name in self.tried[target] and delay >= self._total_timeout[target]
         if is_late and self.is_before(DELAYS_LENGTHEN_TIMEOUT_SINCE):
-            return f"{times_out}, and its delay for {written(target)} is {seconds(delay)}"
+            return f"{times_out}, before its delay of {seconds(delay)} has passed"
         return ""
 
     def obstacle(self, device: FenceDevice, target: str) -> str:

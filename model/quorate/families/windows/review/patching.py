@@ -96,11 +96,12 @@ class _Patching:
     def _verdict(self) -> str:
         if not self.possible:
             return "Not without downtime"
+        if self._losing:
+            return f"Not safely, because {named_groups(self._losing)} may lose data"
         excepted = _nodes([*self.stopping, *self.refused])
         but = f", but not {one_of(excepted)}" if excepted else ""
         down = f", perhaps without {named_groups(self._down)}" if self._down else ""
-        loses = f", but {named_groups(self._losing)} may lose data" if self._losing else ""
-        return f"Yes, one at a time{but}{down}{loses}"
+        return f"Yes, one at a time{but}{down}"
 
     def _outcome(self) -> Outcome:
         if self.stopping:

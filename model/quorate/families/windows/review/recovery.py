@@ -1,4 +1,4 @@
-"""The review's section about data: its copies, what each fault destroys, and the recovery drill."""
+"""The review's section about data: its copies and the recovery drill."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -6,19 +6,19 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from quorate.checker.data_loss import DataAnswer, in_words
+from quorate.checker.data_loss import DataAnswer
 from quorate.checker.results import Mark, Result
 from quorate.families.windows.config import Cluster
 from quorate.families.windows.config.copies import Damage, arrays_of, stores_of
 from quorate.families.windows.config.needs import needed_to_commit
 from quorate.families.windows.config.recovery_sites import disasters
-from quorate.families.windows.names import BY_HAND, ClusterNames
+from quorate.families.windows.names import BY_HAND
 from quorate.families.windows.recovery.losses import ASSUMED, Losses
 from quorate.report.html.pages import render
 from quorate.report.html.review import Section
 from quorate.report.text.results import some
 from quorate.report.text.table import Table
-from quorate.text import capital, enumerated, written
+from quorate.text import enumerated, written
 
 _FORCED_QUORUM = "https://learn.microsoft.com/en-us/sql/sql-server/failover-clusters/windows/wsfc-disaster-recovery-through-forced-quorum-sql-server"
 _FORCED_FAILOVER = "https://learn.microsoft.com/en-us/sql/database-engine/availability-groups/windows/perform-a-forced-manual-failover-of-an-availability-group-sql-server"
@@ -51,7 +51,8 @@ class DataSection:
             html = render(
                 __package__,
                 "recovery.html.j2",
-                tables=[self._copies(), self._table_of_faults()] if self.losses.stores else [],
+                copies=self._copies() if self.losses.stores else None,
+                assumed=ASSUMED,
                 drills=drills,
                 verdicts=[*self._verdicts()],
             )
@@ -77,28 +78,6 @@ class DataSection:
             fault: {role: self.losses.of(role, damage) for role in self.losses.stores}
             for fault, damage in faults.items()
         }
-
-    def _table_of_faults(self) -> Table:
-        alike = defaultdict[tuple[str, tuple[tuple[str, str], ...]], list[str]](list)
-        for (kind, name), answers in self._answers.items():
-            alike[kind, (*in_words(answers),)].append(name)
-        rows = tuple(
-            (self._title(kind, names), roles or "all", f"{capital(text)}.")
-            for (kind, texts), names in alike.items()
-            for roles, text in texts
-        )
-        title, remark = "What each fault destroys", f"This assumes that {ASSUMED}."
-        return Table(title, ("fault", "roles", "data"), rows, more=remark)
-
-    def _title(self, kind: str, names: Sequence[str]) -> str:
-        either = enumerated([*map(written, names)], "or")
-        if kind == "lose-site":
-            return f"Site {either} fails"
-        if kind == "lose-storage":
-            return f"Shared storage fails ({either})"
-        return (
-            f"{'One of ' if names[1:] else ''}{ClusterNames(self._cluster).listed(names)} crashes"
-        )
 
     def _copies(self) -> Table:
         users = defaultdict[tuple[str, str], list[str]](list)

@@ -10,7 +10,6 @@
   // `position` is the step of a counterexample, or the index of an outcome. Null is the default.
   const START = { steps: [], repaired: false, healthy: false, replay: "", position: null };
   const MOST_SUGGESTIONS = 6;
-  const RECENT_STEPS = 3;
   let chosen = START;
   let shown = {};
 
@@ -53,8 +52,8 @@
     return {
       ...steps[position], position, count: steps.length, mark, verdict: "Counterexample", summary: headline,
       heading: position ? `Step ${position} of ${last}.` : "Start.",
-      trace: steps.slice(0, position + 1).slice(-RECENT_STEPS).map(({ text }) => text),
-      brief: position === last ? headline : steps[position].text,
+      trace: steps.slice(Math.min(position, 1), position + 1).map(({ text }) => text),
+      brief: steps[position].text,
       why: position === last && why ? `Why: ${why}` : "",
     };
   }
