@@ -43,7 +43,11 @@ def test_patroni_has_one_assumption_about_lag(step, opening):
     ("name", "steps", "words"),
     [
         ("dag-maintenance.toml", "maintenance", "connection between the sites Dallas and LA fails"),
-        ("etcd-stall", "stall", "can get only 1, because the disks of etcd1 and etcd2 have stalled"),
+        (
+            "etcd-stall",
+            "stall",
+            "can get only 1, because the disks of etcd1 and etcd2 have stalled",
+        ),
     ],
 )
 @pytest.mark.sampled

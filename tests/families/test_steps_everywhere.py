@@ -95,7 +95,9 @@ def test_a_node_in_standby_takes_nothing_over_until_it_resumes():
 def test_a_reboot_shows_the_time_between_and_counts_as_one_step(golden):
     answer = quorate.what_if(THREE, "crash node3", "reboot node1")
     assert answer.steps == ["crash node3", "reboot node1"]
-    assert re.fullmatch(r"2\. reboot node1 \(down\)\..* blocked with .* needed\)\.", answer.course[2])
+    assert re.fullmatch(
+        r"2\. reboot node1 \(down\)\..* blocked with .* needed\)\.", answer.course[2]
+    )
     assert running(answer) == [[["node1", "node2"]]]
     golden(quorate.what_if(SQL, "reboot SQL1").course[1])
     for path, node in ((THREE, "node1"), (SQL, "SQL1"), (CEPH, "pve1"), (DRBD, "nfs1")):

@@ -107,6 +107,17 @@ def test_the_witness_stands_under_the_bracket_of_its_site() -> None:
     assert (ulm.x, ulm.x + ulm.width) == (shapes["cell 0 2"].x, shapes["cell 0 4"].right)
 
 
+def test_partitions_across_two_sites_leave_the_sites_and_the_counts_in_one_piece() -> None:
+    nodes = tuple(Node(name, n, site="Bonn" if n < 2 else "Ulm") for n, name in enumerate("abcd"))
+    count = "2 of 4 votes, needs 3"
+    row = Row("A split.", [_in(side, count) for side in ("ac", "bd", "ac", "bd")])
+    table = RunTable("abcd", [row], cluster=Cluster("metro", nodes))
+    shapes = _shapes(table)
+    assert [s.lines for key, s in shapes.items() if key.startswith("site")] == [("Bonn",), ("Ulm",)]
+    assert len(_cuts(table)) == 2
+    assert {shapes[f"cell 0 {n} words"].lines[0] for n in range(4)} == {count}
+
+
 def test_thirty_steps_fold_around_the_crash_and_each_keeps_its_cutout() -> None:
     rows = [Row(f"Step {n}.", [UP, UP if n < 15 else DOWN]) for n in range(31)]
     shapes = _shapes(table := RunTable("ab", rows))

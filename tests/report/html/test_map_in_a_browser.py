@@ -146,6 +146,8 @@ def test_a_loss_of_data_does_not_look_healthy(opened):
     assert "SQL Server: data lost" in damaged
     assert "Log disk: offline" in damaged
     assert "1 of 1 vote" in page.inner_text("#map-votes")
+    assert page.locator("#map-trace li").all_inner_texts() == [text for text, _ in loss.steps[1:]]
+    assert page.locator(".answers .warning", has_text="SQL may lose data").count() == 1
     patched = page.locator(".findings .pass", has_text="can be patched").all_inner_texts()
     assert all(text.endswith("but SQL may lose data.") for text in patched)
     page.get_by_role("switch").check()

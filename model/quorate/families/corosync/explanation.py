@@ -323,8 +323,9 @@ class _Ending:
         if self.is_split_brain:
             first, second = (listed(cluster, ring) for ring in rings[:2])
             headline = (
-                f"{split_brain_trigger(self.run)}, split brain is possible: the partition of "
-                f"{first} and the partition of {second} are both quorate."
+                f"{split_brain_trigger(self.run)}, split brain is possible: {first} "
+                f"{agreeing(rings[0], 'is', 'are')} quorate in one partition, and {second} in "
+                "another."
             )
             return (headline, *self._why_split())
         when = fault_trigger(cluster, self.run)

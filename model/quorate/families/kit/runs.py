@@ -9,6 +9,7 @@ A family describes each node in each state (`Cell`), and the step that led to th
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
 from quorate.checker.explanation import Outline, OutlineStep, heading
@@ -128,6 +129,14 @@ class RunTable:
             before = row
         return tuple(steps)
 
+    def _folded_events(self) -> list[tuple[range, str]]:
+        """Return the numbers and the events of each step together with those folded into it."""
+        starts = [number for number, row in enumerate(self.rows) if not row.is_folded]
+        return [
+            (range(start, stop), " ".join(row.event for row in self.rows[start:stop]))
+            for start, stop in pairwise([*starts, len(self.rows)])
+        ]
+
     def picture(
         self, title: str, why: str = "", notes: Sequence[str] = (), *, is_harmful: bool = False
     ) -> str:
@@ -215,17 +224,14 @@ def _drawn(table: RunTable) -> "Body":
         notes = (f"on {named([host])}",) if host else ()
         site = cluster.witness_site if cluster else None
         columns.append(Column((cluster or Cluster).witness_name, site, notes, stands_aside=True))
-    rows: list[GridRow] = []
-    for number, row in enumerate(table.rows):
+    rows = []
+    for numbers, events in table._folded_events():
+        row = table.rows[numbers[-1]]
         tiles = [tile(cell) for cell in row.cells]
         if has_witness:
             witness = tile(row.witness) if row.witness else Tile((), Look.IDLE)
             tiles.append(replace(witness, partition=frozenset()))
-        caption = Caption(range(number, number + 1), row.event)
-        if row.is_folded:
-            earlier = rows.pop().caption
-            caption = Caption(range(earlier.steps.start, number + 1), f"{earlier.text} {row.event}")
-        rows.append(GridRow(caption, tiles))
+        rows.append(GridRow(Caption(numbers, events), tiles))
     return drawn(Grid(columns, rows, None, style.partition_word, style.width))
 
 
