@@ -51,10 +51,6 @@ WITH_FIXES = {
         "incidents/frozen-primary",
         "no-dual-activity-after-freeze",
     ),
-    "no-dual-activity-of-build-vm--isolated-machines": (
-        "clusters/small/isolated-machines.toml",
-        "no-dual-activity of Build VM",
-    ),
     "no-loss-on-restart--no-persistence": ("databases/no-persistence", "no-loss-on-restart"),
     "no-split-brain--pair-two-node": ("corosync/pair-two-node.conf", "no-split-brain"),
     "online-needs-dependencies-of-nfs--early-mount": (

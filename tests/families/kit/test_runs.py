@@ -115,7 +115,7 @@ def test_partitions_across_two_sites_leave_the_sites_and_the_counts_in_one_piece
     shapes = _shapes(table)
     assert [s.lines for key, s in shapes.items() if key.startswith("site")] == [("Bonn",), ("Ulm",)]
     assert len(_cuts(table)) == 2
-    assert {shapes[f"cell 0 {n} words"].lines[0] for n in range(4)} == {count}
+    assert {shapes[f"cell 0 {n} words"].lines[0].replace("\xa0", " ") for n in range(4)} == {count}
 
 
 def test_thirty_steps_fold_around_the_crash_and_each_keeps_its_cutout() -> None:
