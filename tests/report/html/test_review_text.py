@@ -124,3 +124,14 @@ def test_audit_pages_state_the_caveat_of_the_family_once(family, count):
     cluster = AuditedCluster("x", "X", "", (), (), family=family)
     for text in (cluster_page(cluster, "1"), fleet_page(FleetAudit("1", "", (cluster,) * 2, 0))):
         assert text.count("has not been validated") == count
+
+
+def test_the_audit_has_the_fixes_in_its_table_and_a_shared_caveat_once_below():
+    report = {"findings": [{"mark": "fail", "text": "Down.", "fix": {"text": "Fix: add a node."}}]}
+    clusters = tuple(
+        AuditedCluster("x", "X", "", (), (), family=family, report=report)
+        for family in ("etcd", "patroni")
+    )
+    table, below = fleet_page(FleetAudit("1", "", clusters, 0)).split("</table>")
+    assert (table.count("Fix: add a node."), table.count("not validated")) == (2, 0)
+    assert below.count("etcd, patroni: ") == below.count("not validated") == 1

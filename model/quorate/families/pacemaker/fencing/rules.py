@@ -218,7 +218,7 @@ class Fencing:
     def _why_timed_out(self, device: FenceDevice, target: str) -> str:
         """Explain why the device is certain to time out, or return an empty string (F10)."""
         timeout, msgwait = self.timeout(device, target), self.msgwait(device)
-        times_out = f"the device {written(device.name)} times out after {seconds(timeout)}"
+        times_out = f'"{written(device.name)}" times out after {seconds(timeout)}'
         parts = {
             "delay": device.own_delay,
             "power_wait": self.power_wait(device),
