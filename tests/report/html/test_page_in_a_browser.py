@@ -196,6 +196,7 @@ def test_a_phone_is_wide_enough(page):
     unfold(page)
     assert page.evaluate("document.documentElement.scrollWidth") <= 400
     assert page.locator(".plan img").bounding_box()["width"] <= 400
+    assert page.locator(".run .frame img").first.bounding_box()["width"] > 400
 
 
 def test_paper_has_the_whole_run_and_no_buttons(page):
