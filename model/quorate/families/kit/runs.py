@@ -9,6 +9,7 @@ A family describes each node in each state (`Cell`), and the step that led to th
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
 from quorate.checker.explanation import Outline, OutlineStep, heading
@@ -55,7 +56,8 @@ class Cell:
 class Row:
     """A state, and the step into it. The diagram has the `event`, and the text the `detail` too.
     JSON also has the name of the `action`, and the keys of `data`. `witness` is the state of the
-    witness or QDevice, if there is one; its `partition` has the nodes that reach it.
+    witness or QDevice, if there is one; its `partition` has the nodes that reach it. A step that
+    `is_folded` changes no cell, so the text and the diagram add it to the step before.
     """
 
     event: str
@@ -64,6 +66,7 @@ class Row:
     action: str | None = None
     data: Mapping[str, Any] = field(default_factory=dict)
     witness: Cell | None = None
+    is_folded: bool = False
 
 
 _LEGEND = {Look.ACTIVE: "in service", Look.WAITING: "in transition", Look.IDLE: "not in service"}
@@ -125,6 +128,14 @@ class RunTable:
             steps.append(OutlineStep(f"{row.event} {row.detail}".strip(), changed))
             before = row
         return tuple(steps)
+
+    def _folded_events(self) -> list[tuple[range, str]]:
+        """Return the numbers and the events of each step together with those folded into it."""
+        starts = [number for number, row in enumerate(self.rows) if not row.is_folded]
+        return [
+            (range(start, stop), " ".join(row.event for row in self.rows[start:stop]))
+            for start, stop in pairwise([*starts, len(self.rows)])
+        ]
 
     def picture(
         self, title: str, why: str = "", notes: Sequence[str] = (), *, is_harmful: bool = False
@@ -214,12 +225,13 @@ def _drawn(table: RunTable) -> "Body":
         site = cluster.witness_site if cluster else None
         columns.append(Column((cluster or Cluster).witness_name, site, notes, stands_aside=True))
     rows = []
-    for number, row in enumerate(table.rows):
+    for numbers, events in table._folded_events():
+        row = table.rows[numbers[-1]]
         tiles = [tile(cell) for cell in row.cells]
         if has_witness:
             witness = tile(row.witness) if row.witness else Tile((), Look.IDLE)
             tiles.append(replace(witness, partition=frozenset()))
-        rows.append(GridRow(Caption(range(number, number + 1), row.event), tiles))
+        rows.append(GridRow(Caption(numbers, events), tiles))
     return drawn(Grid(columns, rows, None, style.partition_word, style.width))
 
 
