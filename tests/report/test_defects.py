@@ -32,8 +32,8 @@ def test_check_reports_one_failure_and_no_proof():
     assert "proved" not in done.stdout
     assert "corosync.conf:4" in done.stdout
     assert "knit" not in done.stdout
-    for text in (done.stdout, Path("m").read_text("utf-8")):
-        assert (text.count(REMEDY), text.count("were not validated")) == (1, 1)
+    for text, caveats in ((done.stdout, 0), (Path("m").read_text("utf-8"), 1)):
+        assert (text.count(REMEDY), text.count("were not validated")) == (1, caveats)
     [failure] = ET.parse("j").iter("failure")
     assert REMEDY in failure.get("message")
     alerts = json.loads(Path("s").read_text("utf-8"))["runs"][0]["results"]

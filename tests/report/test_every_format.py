@@ -111,7 +111,10 @@ def test_every_format_agrees_with_the_terminal(name, pytester):
         printed(r"Fix: .*|options: quorate advise|Add-Cl.*"),
     )
     [counts] = printed(r"^(?:PASS|FAIL): (.*?)\.(?: Add -v.*)?$")
-    caveat = printed("has not been validated against a real cluster|were not validated")
+    caveat = re.findall("not been validated against a real|were not validated", report.caveat)
+    assert printed("not been validated against a real|were not validated") == [
+        text for text in caveat if text != "were not validated"
+    ]
     assert len(places) == len(printed(r"^  Fix: .*\(verified")) == len(printed(r"^ +\d+ \| "))
     assert len(places) == len(report.by_cause.marked(Mark.FAIL))
     assert bool(failures) == terminal.returncode == tested.ret

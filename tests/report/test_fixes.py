@@ -126,7 +126,7 @@ def test_failures_with_one_fix_are_reported_together():
     for text in (*texts, markdown_text(api.check(path).reports)):
         assert text.count("Fix: add a file share witness (verified).") == 1
         assert text.count('9 | mode = "node-majority"') == 1
-        assert "3 failures" in text
+        assert "2 failures" in text
 
 
 def test_only_a_proof_verifies_a_fix():
@@ -148,7 +148,7 @@ def test_only_a_proof_verifies_a_fix():
 def test_a_fix_states_the_conditions_of_its_proof():
     path = example("pacemaker-late-fencing")
     fix = failures(path)[0].fix
-    assert fix.text.endswith("(verified if the report's conditions hold).")
+    assert fix.text.endswith("(verified on the report's conditions).")
     assert "(verified if corosync.conf has" in fix.caption
     [alone] = failures(path, claims=["comes-back-after-crash"])
     assert "(verified if corosync.conf has the usual quorum settings)" in alone.fix.text

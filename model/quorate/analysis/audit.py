@@ -319,7 +319,7 @@ def _decide(
             tuple(map(_note, report.notes)),
             tuple(claims(index, report)),
             facts=_facts(checked),
-            warnings=tuple(finding.text for finding in report.marked(Mark.WARNING)),
+            warnings=tuple(finding.text for finding in report.by_cause.marked(Mark.WARNING)),
             family=member.loaded.family.name,
             file_warning=next((_note(note) for note in report.notes if note.is_warning), ""),
             conditions=conditions_sentence(report.conditions),

@@ -12,6 +12,7 @@ from quorate.checker.accept import for_any_size
 from quorate.checker.any_size import AnySizeModel, AnySizeProver
 from quorate.checker.certify import manifest_path, statement
 from quorate.checker.claim import Expectation
+from quorate.checker.configured_start import from_configured_start
 from quorate.checker.decide import Checker
 from quorate.checker.earlier import EarlierEvidence
 from quorate.checker.failures import attempted, what_and_where
@@ -173,7 +174,7 @@ def _symbolic(
         elif isinstance(asked, Sometimes):
             verdict = checker.reach(asked, query.claim.path, query.claim.depth_bound, walk=True)
         else:
-            verdict = _spec_verdict(checker, model, query, asked)
+            verdict = _spec_verdict(checker, model, query, asked, is_shown=not may_borrow)
         if not recalled:
             earlier.keep(query, checker.system, verdict)
             if hint:
@@ -277,7 +278,9 @@ def _verdict(checker: Checker, query: Query, asked: Property | Sometimes) -> Ver
             assert_never(query.expectation)
 
 
-def _spec_verdict(checker: Checker, model: SpecModel, query: Query, asked: Property) -> Verdict:
+def _spec_verdict(
+    checker: Checker, model: SpecModel, query: Query, asked: Property, *, is_shown: bool
+) -> Verdict:
     """Decides a query about a spec. Whatever is expected, the engines without a bound are asked
     early: no author has chosen a depth. A run counts only if CPython agrees."""
     claim, system, walk = query.claim, checker.system, None
@@ -288,6 +291,8 @@ def _spec_verdict(checker: Checker, model: SpecModel, query: Query, asked: Prope
         asked, claim.depth_bound, claim.shown_along, search_first=expects_run
     )
     if isinstance(verdict, Refuted):
+        if is_shown and query.kind is QueryKind.CLAIM:
+            verdict = from_configured_start(checker, model, asked, verdict, claim.depth_bound)
         try:
             if walk is not None:
                 replay_refutation(system, walk.trace, asked)

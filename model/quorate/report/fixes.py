@@ -152,8 +152,9 @@ def _proviso(conditions: Sequence[str]) -> str:
 def _verified(conditions: Sequence[str], stated: Collection[str]) -> str:
     """Qualify "verified", without repeating the conditions that the report has `stated`."""
     new = [text for text in conditions if text not in stated]
-    clauses = ["the report's conditions hold", *new] if new != conditions else new
-    return f"verified if {', and if '.join(clauses)}" if clauses else "verified"
+    clauses = ["on the report's conditions"] if new != conditions else []
+    clauses += (f"if {text}" for text in new)
+    return f"verified {', and '.join(clauses)}".rstrip()
 
 
 def _places(loaded: Loaded[Any], repair: Repair, claim: Claim) -> Iterator[Place | None]:

@@ -148,8 +148,7 @@ def test_a_loss_of_data_does_not_look_healthy(opened):
     assert "1 of 1 vote" in page.inner_text("#map-votes")
     assert page.locator("#map-trace li").all_inner_texts() == [text for text, _ in loss.steps[1:]]
     assert page.locator(".answers .warning", has_text="SQL may lose data").count() == 1
-    patched = page.locator(".findings .pass", has_text="can be patched").all_inner_texts()
-    assert all(text.endswith("but SQL may lose data.") for text in patched)
+    assert page.locator(".findings .pass", has_text="can be patched").count() == 0
     page.get_by_role("switch").check()
     assert page.inner_text(".outcome.pass #map-faults") == "SQL1 is drained."
 

@@ -119,10 +119,8 @@ def promised(cluster: Cluster) -> Iterator[Promise]:
     if others or any(map(promises.times, DEFAULT_PROMISES)):
         yield from (_about_risk(cluster, risk) for risk in cluster.risks if not risk.accepted)
     for name, steps in promises.what_if:
-        what, topic = (
-            f"the steps {'; '.join(steps)}",
-            f'Is the cluster up after the steps "{name}"?',
-        )
+        what, up = f"the steps {'; '.join(steps)}", f'up after the steps "{name}"'
+        topic = Topic(f"Is the cluster {up}?", "The cluster", f"is {up}")
         yield Promise(f"survives-steps({name})", what, Faults(steps=steps), topic, topic_rank=11)
 
 

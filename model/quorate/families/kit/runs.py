@@ -170,7 +170,9 @@ class Counterexample:
     def outline(self) -> Outline:
         steps = self.table.steps()
         title = heading(self.context, self.cluster, len(steps) - 1, None)
-        return Outline(title, steps, self.conclusion, actors=tuple(self.table.columns))
+        events, actors = self.table._folded_events(), tuple(self.table.columns)
+        summaries = tuple((numbers, text) for numbers, text in events if len(numbers) > 1)
+        return Outline(title, steps, self.conclusion, actors=actors, summaries=summaries)
 
     def text(self) -> str:
         return self.outline().text().removesuffix("\n")

@@ -26,8 +26,6 @@ Version: TypeAlias = tuple[int, ...]
 """A program version, which is empty if the files do not show it."""
 Cause: TypeAlias = Literal["setting", "incomplete-input", "set-at-startup"]
 
-NOT_VALIDATED = "The values of settings that the model does not use were not validated."
-
 
 @dataclass(frozen=True)
 class Unmodelled:

@@ -156,15 +156,27 @@ class AuditedCluster:
             )
             return " ".join(filter(None, parts))
         problems = [c.problem or f"{c.title}: {c.verdict}." for c in self.worst]
+        if any("cause" in finding for finding in self.findings):
+            problems = [
+                f["text"] for f in self.findings if f["mark"] == Mark.FAIL.value
+            ] or problems
         problems = problems or self._marked(Mark.FAIL) or self._marked(Mark.UNKNOWN)
         problem, *others = dict.fromkeys(problems or [self.objection])
         return f"{problem} ({len(others)} more)" if others else problem
 
     @property
+    def findings(self) -> list[dict[str, Any]]:
+        """The first finding of each cause, with the ids of all its findings."""
+        merged: dict[object, dict[str, Any]] = {}
+        for index, finding in enumerate(self.report["findings"] if self.report else ()):
+            first = merged.setdefault((*finding.get("cause", ()),) or index, {**finding})
+            first["ids"] = [*dict.fromkeys((*first["ids"], *finding["ids"]))]
+        return [*merged.values()]
+
+    @property
     def fixes(self) -> list[str]:
         """One sentence for each distinct fix of the cluster's failures."""
-        findings = self.report["findings"] if self.report else ()
-        return [*dict.fromkeys(finding["fix"]["text"] for finding in findings if "fix" in finding)]
+        return [*dict.fromkeys(one["fix"]["text"] for one in self.findings if "fix" in one)]
 
     @property
     def accepted(self) -> list[str]:

@@ -301,7 +301,9 @@ class ReviewBuilder:
         repair = self._repair
         as_it_is, repaired = surveyed(loaded.config), surveyed(repair.config) if repair else None
         replays = [*self._replays(review, as_it_is, repaired)]
-        failures = [one for one in review.report.marked(Mark.FAIL) if one.results and not one.note]
+        failures = [
+            one for one in review.report.by_cause.marked(Mark.FAIL) if one.results and not one.note
+        ]
         opening = (review.anchor(failures[0]) or "failure") if failures else ""
         if opening and all(replay.anchor != opening for replay in replays):
             result = failures[0].results[0]

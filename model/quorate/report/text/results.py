@@ -145,7 +145,7 @@ def reason_lines(results: Sequence[Result]) -> Iterator[str]:
 
 
 def row(result: Result) -> Row:
-    subject, engine = result.claim.subject.name, result.answer.engine
+    subject, engine = result.claim.subject.name, result.method
     return Row(
         result.title, subject, result.verdict_text, result.mark.value, engine, result.seconds
     )
@@ -158,7 +158,7 @@ def merged_rows(results: Sequence[Result], parts: int) -> Iterator[Row]:
     for result in (result for result in results if result.is_modelled):
         claim, own = result.claim, "" if result.is_claim else result.claim.about
         query = (claim.name, bool(claim.about), own, result.query.kind)
-        answer = (result.verdict_text, result.mark, result.answer.engine)
+        answer = (result.verdict_text, result.mark, result.method)
         alike.setdefault((query, answer), []).append(result)
     for same in alike.values():
         many = f"all {len(same)}" if len(same) == parts else str(len(same))

@@ -16,7 +16,7 @@ from quorate.report.findings import (
     tally,
 )
 from quorate.report.text import specs
-from quorate.report.text.notes import at_line, remedy_lines
+from quorate.report.text.notes import at_line, brief_caveat, remedy_lines
 from quorate.report.text.results import some
 from quorate.report.text.table import flowing, labelled
 from quorate.text import escaped, number_of, shell_word
@@ -60,7 +60,8 @@ def lines(
 
 
 def _brief(report: Report) -> Report:
-    """Leave out an estimate that would distract from the failures."""
+    """Leave out an estimate that would distract from the failures, and a minor caveat."""
+    report = replace(report, caveat=brief_caveat(report.caveat))
     return replace(report, estimate="") if report.exit_code and not report.objectives else report
 
 
@@ -80,7 +81,7 @@ def cluster_lines(reports: Sequence[Report]) -> Iterator[str]:
             yield labelled("", "  Nothing fails any longer, so remove baseline from quorate.toml.")
         for label, text in replace(_brief(report), caveat="").remarks():
             yield flowing(labelled("", f"  {label} {text}" if label else f"  {text}"))
-    for caveat in dict.fromkeys(report.caveat for report in reports if report.caveat):
+    for caveat in dict.fromkeys(report.caveat for report in reports if brief_caveat(report.caveat)):
         places = [str(report.place) for report in reports if report.caveat == caveat]
         yield flowing(escaped(f"For {some(places)}: {caveat}"))
 

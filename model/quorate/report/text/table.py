@@ -194,7 +194,7 @@ class Table:
 
 
 _NARROWEST, _NARROWEST_TITLE, _LONGEST_UNBROKEN = 40, 21, 17
-_HANGING = re.compile(r"[a-z]+( read| if)?  +(?<=^.{10})|\s*(\d+\. |- |[A-Z][a-z]+: )?")
+_HANGING = re.compile(r"[a-z]+( read| if)?  +(?<=^.{10})|\s*(\d+(?:-\d+)?\. |- |[A-Z][a-z]+: )?")
 """What continuation lines are indented by: a label in a column of ten, or the usual openings."""
 
 

@@ -455,7 +455,7 @@ def _survives(cluster: Cluster, faults: Sequence[Fault], **limits: Any) -> Claim
     return Claim(
         name="survives",
         sentence=_survives_words(cluster),
-        why="the design should tolerate this",
+        why="clients lose every role when the cluster stops or cannot be reached",
         violation=f"{what_is_lost(cluster)}, except on isolated nodes"
         if cut_off
         else what_is_lost(cluster),
