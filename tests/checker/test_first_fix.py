@@ -2,6 +2,7 @@
 
 import multiprocessing
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
@@ -20,6 +21,7 @@ from quorate.checker.selection import Selection, solve
 from quorate.cli import main
 from tests.sweeping import more
 
+DESIGNS = Path(__file__).parents[1] / "testdata" / "designs"
 LIMITS = Limits(processes=1)
 
 
@@ -151,3 +153,20 @@ def test_the_search_goes_on_after_a_fix_that_compare_rejects(example, monkeypatc
     found = checked(path).advice
     assert not found.not_helped
     assert word not in " ".join(found.repairs[0].decisions)
+
+
+@pytest.mark.slow
+def test_a_defect_leaves_the_fix_for_another_mistake_unverified():
+    report = checked(DESIGNS / "three-mistakes.sh").report.by_cause
+    fencing, order = (finding for finding in report.findings if finding.fix)
+    assert fencing.fix.text.startswith("Possible fix: add a fence device for n3")
+    assert "comes-back-after-crash of fs" in fencing.also
+    assert order.fix.is_verified
+
+
+@pytest.mark.slow
+def test_an_objective_that_the_fix_leaves_unknown_stays_a_finding(tmp_path):
+    (tmp_path / "with.toml").write_text("objectives.takeover = 30", encoding="utf-8")
+    report = checked(DESIGNS / "banned-and-unfenced.crm", supplement=tmp_path / "with.toml").report
+    [missed] = (finding for finding in report.by_cause.findings if finding.objective)
+    assert missed.fix.text.startswith("Possible fix")

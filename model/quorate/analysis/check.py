@@ -101,7 +101,7 @@ def draw_first(clusters: Sequence[Checked], file: DiagramFile) -> Diagram:
     candidates = [
         (checked, result)
         for checked in clusters
-        for results in (*(f.results for f in checked.report.findings), checked.results)
+        for results in (*(f.results for f in checked.report.by_cause.findings), checked.results)
         for result in results
         if result.is_claim and (result.trace is not None or result.induction)
     ]

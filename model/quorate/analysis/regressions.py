@@ -5,7 +5,7 @@ of all single faults are compared too.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import chain
 
@@ -213,7 +213,6 @@ def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
     """Yield the faults that stop something that they did not stop before."""
     gone = [old for step, old in before.impacts.items() if step not in after.impacts]
     survived = {old.kind for old in before.impacts.values() if not old.is_fatal}
-    confined = before.layout.unsafe_failovers - after.layout.unsafe_failovers
     for step, new in after.impacts.items():
         renamed = (one for one in gone if one.kind == new.kind and one.nodes & new.nodes)
         old = before.impacts.get(step) or max(
@@ -225,7 +224,7 @@ def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
         namesakes = [one for one in gone if one.kind == new.kind and not new.new_outage(one)]
         if namesakes and not old:
             gone.remove(namesakes[0])  # The node or site was renamed or replaced.
-        elif confined and not _without(new, confined).new_outage(old):
+        elif not _without_confined(new, before, after).new_outage(old):
             effect = f"{stopped} can now go down instead of making an unsupported failover"
             yield _of_fault(Mark.WARNING, new, effect, after)
         elif (new.kind in survived or (new.fault.takes_witness and not new.nodes)) and not (
@@ -239,9 +238,22 @@ def _new_outages(before: Revision, after: Revision) -> Iterator[Regression]:
             yield _of_fault(Mark.WARNING, new, f"{effect}, which was not known before", after)
 
 
-def _without(impact: Impact, services: Iterable[str]) -> Impact:
-    """Return the impact without the outages of these services."""
-    return replace(impact, services={**impact.services, **dict.fromkeys(services, 0)})
+def _without_confined(impact: Impact, before: Revision, after: Revision) -> Impact:
+    """Leave out the hosts that stop only because they may no longer join another replica."""
+    services = {**impact.services}
+    for name, new_hosts in after.layout.replica_nodes.items():
+        old_hosts = before.layout.replica_nodes.get(name, {})
+        for host in new_hosts.keys() & old_hosts.keys() & services.keys():
+            kept = {*new_hosts[host]}
+            removed = {*old_hosts[host]} - kept
+            was_shared = all(
+                removed <= {node for other in hosts if other != host for node in hosts[other]}
+                for hosts in (old_hosts, new_hosts)
+            )
+            is_cut = impact.fault.kind == "link" or removed <= impact.fault.cuts_off
+            if removed and was_shared and (is_cut or kept <= impact.nodes):
+                services[host] = 0
+    return replace(impact, services=services)
 
 
 def _newly_accepted(before: Revision, after: Revision) -> Iterator[Regression]:

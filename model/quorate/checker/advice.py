@@ -15,10 +15,10 @@ from quorate.checker.family import ByHand, Command, Commands, Edit, Family, Load
 from quorate.checker.parallel.run import Limits
 from quorate.checker.qualifiers import Qualifier, qualifiers
 from quorate.checker.query import QueryKind
-from quorate.checker.results import Outcome, Result
+from quorate.checker.results import IMPORTER, Outcome, Result
 from quorate.checker.selection import Progress, Selection, SharedAnswers, solve
 from quorate.errors import ALL_AS_EXPECTED, NOT_AS_EXPECTED, UNDECIDED, Place
-from quorate.system import Trace
+from quorate.system import Trace, Unknown
 from quorate.text import escaped
 
 _Decide: TypeAlias = Callable[[Selection], Sequence[Result]]
@@ -233,7 +233,13 @@ def search(request: Request) -> Advice:
     if not has_edits(loaded) and (advice.failing or not any(family.precautions(loaded.config))):
         return replace(advice, tried=NO_EDITS, not_finished=())
 
-    def decide(selection: Selection) -> Sequence[Result]:
+    unknown = {result.title: result.reason for result in known if result.is_undecided}
+    reasons = frozenset(unknown.values()).union(note.text for note in loaded.notes)
+
+    def decide(wanted: Selection) -> Sequence[Result]:
+        selection = _DespiteDoubts(
+            family, wanted.config, wanted.names, reasons=reasons, unknown=frozenset(unknown)
+        )
         new = {query for query in selection.queries() if shared.get(query) is None}
         results = solve(selection, for_search(limits), progress, shared=shared)
         budget.charge(result for result in results if result.query in new)
@@ -250,6 +256,28 @@ def search(request: Request) -> Advice:
     advice = _with_repairs(advice, trials, 1 if limits.first_fix_within else MANY)
     first = (_with_parts(repair, trials) for repair in advice.repairs[:1])
     return replace(advice, repairs=(*first, *advice.repairs[1:]))
+
+
+@dataclass(frozen=True)
+class _DespiteDoubts(Selection):
+    """Also asks the claims that an edit brings under one of the input's `reasons` for UNKNOWN.
+
+    Otherwise a second mistake would hide the fix for the first. Claims that were `unknown` before
+    the edit stay so, and `repair_of` reports all of them as unsettled.
+    """
+
+    reasons: frozenset[str] = frozenset()
+    unknown: frozenset[str] = frozenset()
+
+    def claims(self) -> Sequence[Claim]:
+        return [replace(c, doubt="") if self._excuses(c, c.doubt) else c for c in super().claims()]
+
+    def _why_unknown(self, claim: Claim) -> str | None:
+        reason = super()._why_unknown(claim)
+        return None if self._excuses(claim, reason) else reason
+
+    def _excuses(self, claim: Claim, reason: str | None) -> bool:
+        return reason in self.reasons and claim.title not in self.unknown
 
 
 class _Trials(NamedTuple):
@@ -541,6 +569,7 @@ def repair_of(
     before, after = map(loaded.family.dump, (loaded.config, edits[-1].config))
     old, new = (text.removesuffix("\n").split("\n") for text in (before, after))
     diff = difflib.unified_diff(old, new, *_NOT_A_FILE, n=2, lineterm="")
+    comparison = replace(comparison, after=_with_doubts(loaded.family, edits[-1], comparison.after))
     return Repair(
         edits[-1].config,
         tuple(edit.decision for edit in edits),
@@ -557,6 +586,20 @@ def repair_of(
         is_summarised=True,
         edits=tuple(edits),
     )
+
+
+def _with_doubts(
+    family: Family[Any], edit: Edit[Any], results: Mapping[str, Result]
+) -> dict[str, Result]:
+    """Withdraw the proofs that only `_DespiteDoubts` has allowed."""
+    claims = Selection(family, edit.config).claims()
+    reasons = {c.title: family.why_unknown(edit.config, c) or c.doubt for c in claims}
+    return {
+        title: replace(result, answer=Unknown(reason, IMPORTER))
+        if (reason := reasons.get(result.claim.whole_title)) and result.trace is None
+        else result
+        for title, result in results.items()
+    }
 
 
 def _visible(step: Command | ByHand) -> Command | ByHand:

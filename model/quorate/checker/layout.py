@@ -92,8 +92,8 @@ class Layout:
     """Whether an isolated node may or may not still reach the witness, as over the internet."""
     copies: Sequence[PlacedCopy] = ()
     """The copies of the data, if `replication` and `storage` do not describe them well enough."""
-    unsafe_failovers: frozenset[str] = frozenset()
-    """The services that can move to a node that the vendor forbids, and so must lose owners."""
+    replica_nodes: Mapping[str, Mapping[str, Sequence[str]]] = field(default_factory=dict)
+    """For each replicated service, the possible nodes of each host. Hosts must not share a node."""
 
     def nodes_in(self, site: str | None) -> list[str]:
         return [node.name for node in self.nodes if node.site == site]

@@ -107,7 +107,13 @@ def _compatible(repairs: Sequence[Repair], estimate: Estimate) -> list[Repair]:
         if all(new.mark.rank >= old.mark.rank for old, new in pairs):
             unsettled = (*repair.unsettled, *after.marked(Mark.UNKNOWN))
             met = {*estimate.marked(Mark.FAIL)} - {*after.marked(Mark.FAIL)}
-            met_after.append((replace(repair, unsettled=unsettled), met))
+            needs = {**repair.needs}
+            for part in sorted(repair.parts, key=len, reverse=True) if met else ():
+                met_by_part = met.intersection(
+                    _after(estimate, repair.parts[part]).marked(Mark.PASS)
+                )
+                needs |= dict.fromkeys(met_by_part, part)
+            met_after.append((replace(repair, unsettled=unsettled, needs=needs), met))
     best = max((met for _, met in met_after), key=len, default=set())
     return [replace(one, repaired=one.repaired | met) for one, met in met_after if met == best]
 

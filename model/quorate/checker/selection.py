@@ -191,11 +191,14 @@ class Selection:
         return [
             (query, reason)
             for claim in self.claims()
-            for reason in [self.family.why_unknown(self.config, claim)]
+            for reason in [self._why_unknown(claim)]
             if not (self.plain and self._is_optional(claim, reason))
             for part in divided([claim], acceptances)
             for query in queries_about(part, thorough=self.mutants)
         ]
+
+    def _why_unknown(self, claim: Claim) -> str | None:
+        return self.family.why_unknown(self.config, claim)
 
     def _row(self, name: str, claims: Sequence[Claim]) -> Sequence[str]:
         """The titles behind a row of the table for one accepted fault, or for several claims that

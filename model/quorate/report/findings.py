@@ -30,7 +30,7 @@ from quorate.errors import ALL_AS_EXPECTED, NOT_USABLE, InputError, Place
 from quorate.report.excerpts import WITHHELD, Vocabulary, excerpt
 from quorate.text import abridged, enumerated, escaped, number_of
 
-_LONGEST_LINE, _MOST_PATHS = 200, 8
+_LONGEST_LINE, _MOST_PATHS, _MOST_EFFECTS = 200, 8, 12
 
 
 class Hint(str):
@@ -92,9 +92,16 @@ class Finding:
 
     @property
     def also(self) -> str:
-        """A sentence with the ids of the `effects`, or "" if there are none."""
-        ids = [*dict.fromkeys(name for effect in self.effects for name in effect.ids)]
-        return escaped(f"The same cause also affects {enumerated(ids)}.") if ids else ""
+        """A sentence that names the `effects`, or "" if there are none."""
+        services = {"", *(result.claim.about for result in self.results)}
+        names: list[str] = []
+        for effect in self.effects:
+            claims = [result.claim for result in effect.results]
+            names += (claim.name if claim.about in services else claim.title for claim in claims)
+            if not claims:
+                names += (f"the warning {name}" if effect.note else name for name in effect.ids)
+        listing = enumerated(abridged([*dict.fromkeys(names)], _MOST_EFFECTS)) if names else ""
+        return listing and escaped(f"Same cause: {listing}.")
 
     @property
     def excerpt(self) -> list[str]:
@@ -152,14 +159,16 @@ class Finding:
 
 def _complexity(finding: Finding) -> tuple[int, ...]:
     """Rank the findings of one cause: the worst mark, then one crash, then another single fault."""
-    first = finding.results[0] if finding.results else None
-    needs_more = finding.fix and finding.fix.changes != finding.cause
-    if first is None or first.counterexample is None or needs_more:
-        # A note has a line and a remedy. A missed objective is only a consequence, and so is a
-        # failure that needs the fix of another cause too.
+    faults = [
+        fault_in(result.claim, result.counterexample)
+        for result in finding.results
+        if result.counterexample is not None
+    ]
+    if not faults:
+        # A note has a line and a remedy, whereas a missed objective is only a consequence.
         return finding.mark.rank, -1 if finding.note else 3
-    fault = fault_in(first.claim, first.counterexample)
-    return finding.mark.rank, 2 if fault is None else fault.kind != "crash", len(finding.steps)
+    simplest = min(2 if fault is None else fault.kind != "crash" for fault in faults)
+    return finding.mark.rank, simplest, len(finding.steps)
 
 
 def _merged(same: Sequence[Finding]) -> Finding:

@@ -3,7 +3,6 @@
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
-from itertools import chain
 from typing import Any
 
 from quorate.checker.advice import Advice, Adviser, Repair
@@ -43,25 +42,20 @@ def with_fixes(report: Report, advice: Advice) -> Report:
 
 def with_causes(report: Report, causes: SharedCauses) -> Report:
     """Give each finding the changes that remove it, and count each cause once."""
-    fixes = [
-        f.fix.changes for f in report.findings if f.fix and f.fix.changes and not f.fix.is_partial
-    ]
+    verified = [f.fix.changes for f in report.findings if f.fix and f.fix.is_verified]
 
     def cause_of(finding: Finding) -> tuple[str, ...]:
-        changes: set[str] = set()
-        if finding.fix and not finding.fix.is_partial:
-            changes.update(finding.fix.changes)
-        elif finding.mark in {Mark.WARNING, Mark.UNKNOWN}:
-            keys: list[str | Note] = [result.claim.title for result in finding.results]
-            keys += [finding.note] if finding.note and not keys else []
-            if all(key in causes for key in keys):
-                changes.update(*(causes[key] for key in keys))
-        # What several other fixes remove together is no further cause.
-        smaller = [fix for fix in fixes if {*fix} < changes]
-        if smaller and changes == {*chain(*smaller)}:
-            return min(smaller, key=len)
-        covering = (fix for fix in fixes if changes and changes <= {*fix})
-        return min(covering, key=len, default=(*sorted(changes),))
+        if fix := finding.fix:
+            # A fix that is verified for another failure must not seem to be so for this one.
+            is_weaker = fix.is_partial or (fix.changes in verified and not fix.is_verified)
+            return () if is_weaker else fix.changes
+        keys: list[str | Note] = [result.claim.title for result in finding.results]
+        keys += [finding.note] if finding.note and not keys else []
+        if finding.mark not in {Mark.WARNING, Mark.UNKNOWN} or not causes.keys() >= {*keys}:
+            return ()
+        changes = dict.fromkeys(change for key in keys for change in causes[key])
+        covering = (fix for fix in verified if changes and changes.keys() <= {*fix})
+        return min(covering, key=len, default=(*changes,))
 
     report = replace(report, findings=[replace(f, cause=cause_of(f)) for f in report.findings])
     is_merged = len(report.by_cause.findings) < len(report.findings)
@@ -72,7 +66,7 @@ def _with_objective_fix(finding: Finding, advice: Advice) -> Finding:
     for whole in advice.repairs:
         if decisions := whole.decisions_for(finding.objective):
             repair = replace(whole, decisions=decisions)
-            when = "" if decisions == whole.decisions else "with the other fixes, "
+            when = "" if decisions in {whole.decisions, *whole.parts} else "with the other fixes, "
             text = f"Fix: {listed(repair.phrases)} ({when}the estimate then meets the objective)."
             if repair.unsettled:
                 text = f"Possible fix: {listed(repair.phrases)} (the result would be unknown)."
@@ -160,8 +154,11 @@ def _verified(conditions: Sequence[str], stated: Collection[str]) -> str:
 def _places(loaded: Loaded[Any], repair: Repair, claim: Claim) -> Iterator[Place | None]:
     """Yield the place of each decision that repairs the claim."""
     configs = [loaded.config, *(edit.config for edit in repair.edits)]
+    needed = {*repair.needs.get(claim.title, repair.decisions)}
+    # The decisions that are another failure's fix are shown there.
+    needed = needed.difference(*(part for part in repair.parts if {*part} < needed)) or needed
     for index, decision in enumerate(repair.decisions):
-        if decision in repair.needs.get(claim.title, repair.decisions):
+        if decision in needed:
             before, after = (
                 configs[index : index + 2] if repair.edits else (*configs, repair.config)
             )

@@ -113,6 +113,8 @@ class Impact:
             return "the cluster"
         earlier = before.services if before else {}
         names = [name for name, harm in self.services.items() if harm > earlier.get(name, 0)]
+        # A service that quorate does not understand is in doubt after a new kind of fault too.
+        names = [name for name in names if before or name not in self.doubts]
         gone = [harm for name, harm in earlier.items() if name not in self.services]
         added = [harm for name, harm in self.services.items() if name not in earlier]
         # A new name inherits an old outage only if every service that survived has a successor.

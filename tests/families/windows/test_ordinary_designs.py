@@ -4,10 +4,12 @@ from pathlib import Path
 
 import pytest
 
+import quorate
 from quorate.analysis.check import check_each, ignore
 from quorate.analysis.inputs import read_one
 from quorate.checker.parallel.run import Limits
 from quorate.checker.results import Mark
+from quorate.errors import InputError
 from tests.families.windows.ordinary_designs import design
 from tests.sweeping import more
 
@@ -88,3 +90,39 @@ def test_a_failure_does_not_hide_the_fix_for_an_objective(tmp_path, seconds, cha
     failures = cluster.report.by_cause.marked(Mark.FAIL)
     assert [len(failure.fix.changes) for failure in failures] == [1] * changes
     assert not cluster.advice.not_helped
+
+
+@pytest.mark.parametrize(
+    ("name", "fix"),
+    [
+        ("unmodelled-role", "add a file share witness"),
+        ("unusable-failback", "make every node a possible owner of R"),
+        ("two-leases", "raise SameSubnetThreshold to 31 and CrossSubnetThreshold to 31"),
+    ],
+)
+def test_the_only_failure_gets_this_fix(name, fix):
+    [failure] = checked(DESIGNS / f"{name}.toml").report.by_cause.marked(Mark.FAIL)
+    assert failure.fix.changes[0] == fix
+
+
+def test_an_objective_is_listed_under_the_fix_that_meets_it():
+    report = checked(DESIGNS / "two-roles-and-objective.toml").report.by_cause
+    [failure] = (finding for finding in report.findings if "takeover-objective" in finding.also)
+    assert "owner of Pinned" in failure.fix.text
+
+
+@pytest.mark.parametrize(("owners", "exit_code"), [('"A","B","C"', 0), ('"A","B"', 1)])
+def test_compare_excuses_only_the_loss_of_another_replicas_node(tmp_path, owners, exit_code):
+    before, after = DESIGNS / "shared-replica-node.toml", tmp_path / "after.toml"
+    text = before.read_text("utf-8").replace('owners = ["A","B","C","D"', f"owners = [{owners}")
+    after.write_text(text, encoding="utf-8")
+    assert quorate.compare(before, after, limits=Limits(processes=1)).exit_code == exit_code
+
+
+def test_a_first_attempt_gets_one_error_for_each_mistake():
+    with pytest.raises(InputError) as refused:
+        checked(DESIGNS / "first-attempt.toml")
+    version, quorum, _, _, sites = (e.reason for e in (refused.value, *refused.value.others))
+    assert "did you mean 'version'" in version
+    assert 'mode = "Majority"' in quorum
+    assert "sites = [" in sites

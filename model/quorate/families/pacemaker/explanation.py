@@ -549,10 +549,7 @@ def _stuck(
 
 def _why_too_early(scenario: Subsystem, first: Operation, then: Operation) -> Iterator[str]:
     config = scenario.subject
-    yield (
-        f"When resources {'start' if then.action in RISING else 'stop'}, {then} can happen too "
-        f"early: nothing makes it wait for {first}."
-    )
+    yield (f"Nothing makes {then} wait for {first}.")
     provider, user = (first, then) if then.action in RISING else (then.inverse, first.inverse)
     for need in ordering_of(config).needs_of(config.resource[user.primitive]):
         if (need.user, need.provider) == (user.primitive, provider):

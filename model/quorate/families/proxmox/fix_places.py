@@ -20,7 +20,7 @@ def changed_places(before: Config, after: Config, guest: str) -> Iterator[Place 
         if job.guest == guest and name not in after.disabled_jobs:
             yield place(f"disabled.{name}")
     if before.replications != after.replications:
-        yield place(f"replication.{guest}")
+        yield place(f"replication.{guest}") or place(guest)
     yield from (place(f"storage.{s.name}") for s in before.storages if s not in after.storages)
     if before.ceph != after.ceph:
         yield place("ceph")

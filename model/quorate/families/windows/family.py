@@ -59,6 +59,7 @@ from quorate.families.windows.readers import (
     read_cluster,
 )
 from quorate.families.windows.readers.hosted_witness import is_on_what_runs
+from quorate.families.windows.readers.native import parse_native
 from quorate.families.windows.readers.writing import comparable_text
 from quorate.families.windows.recovery import model as recovery
 from quorate.families.windows.symmetry import symmetry_class
@@ -398,7 +399,11 @@ class Windows(Family[Imported]):
     def notes_on(self, config: Imported, place: Place) -> Iterable[Note]:
         from quorate.families.windows.advice.file_edits import doubts_of
 
-        return [*doubts_of(config), *self.timer_notes(config, place)]
+        notes = doubts_of(config)
+        if config.origin.is_cluster_file and any(group.replicas for group in config.cluster.groups):
+            # Only the text of a cluster file gets the warnings about its replicas.
+            notes = [*parse_native(comparable_text(config), place.source).notes]
+        return [*notes, *self.timer_notes(config, place)]
 
     def service_edits(self, config: Imported, service: str) -> Iterable[Edit[Imported]]:
         from quorate.families.windows.advice.decisions import Option

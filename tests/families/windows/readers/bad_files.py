@@ -357,7 +357,7 @@ BAD_FILES = (
         MODE + '[[nodes]]\nname = "A"\nsite = "Berlin"',
         5,
         "nodes[0].site",
-        "declare it in [[sites]]",
+        'list all sites at the top, as in sites = ["East", "West"]',
         schema_sees=False,
     ),
     Bad(
@@ -365,7 +365,7 @@ BAD_FILES = (
         THREE + DISK + '[witness]\nsite = "Oslo"',
         5,
         "witness.site",
-        "declare it in [[sites]]",
+        'list all sites at the top, as in sites = ["East", "West"]',
         schema_sees=False,
     ),
     Bad(

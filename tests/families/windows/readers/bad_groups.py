@@ -141,7 +141,7 @@ BAD_GROUPS = (
         'volumes = ["V"]\nstorage = [{ name = "V", sites = ["Berlin"] }]\n' + GROUP + RESOURCE,
         2,
         "storage[0].sites[0]",
-        "declare it in [[sites]]",
+        'list all sites at the top, as in sites = ["East", "West"]',
         schema_sees=False,
     ),
     Bad(

@@ -91,8 +91,10 @@ def about_group(cluster: Cluster, group: Group, risks: Sequence[Risk] = ()) -> I
             with_group(failback=FailbackPolicy.NEVER, window=None),
             guidance.FAILBACK,
         )
-    for lease in cluster.leases(group).values():
-        if lease.fix:
+    if any(lease.fix for lease in cluster.leases(group).values()):
+        # All roles share the heartbeats, so the longest lease decides.
+        leases = (lease for role in cluster.groups for lease in cluster.leases(role).values())
+        for lease in sorted((one for one in leases if one.fix), key=lambda one: -one.timeout):
             raised = [f"{property_name(key)} to {value}" for key, value in lease.fix.items()]
             yield Decision(
                 f"raise {enumerated(raised)}",

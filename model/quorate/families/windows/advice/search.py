@@ -30,7 +30,7 @@ from quorate.families.windows.advice.group_decisions import about_groups
 from quorate.families.windows.advice.precautions import precautions
 from quorate.families.windows.advice.storage_decisions import storage_decisions
 from quorate.families.windows.config import Cluster, bundles
-from quorate.families.windows.groups.claims.mistakes import REPLICAS_APART, can_fail_over
+from quorate.families.windows.groups.claims.mistakes import FAILBACK, REPLICAS_APART, can_fail_over
 from quorate.families.windows.groups.claims.sites import CAN_RUN, DATA_IN_REACH
 from quorate.families.windows.membership.claims.survival import (
     ONE_CRASH,
@@ -286,7 +286,9 @@ class Search:
             self.answers.results(option.cluster, about, lambda query: query.claim.title in wanted)
         )
         less = self._changes_promise(option)
-        corrected = {*filter(_is_mistake, titles - asked)}
+        staying = (group.name for group in option.cluster.groups if not group.failback.goes_back)
+        given_up = {f"{FAILBACK.name} of {name}" for name in staying}
+        corrected = {*filter(_is_mistake, titles - asked - given_up)}
         left = {
             title
             for title, new in renamed.items()

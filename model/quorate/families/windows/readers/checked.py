@@ -233,6 +233,8 @@ def _table(values: Table, table: str, where: KeyPath) -> Table:
             result[name] = _value(values[name], key, place)
         elif key.required:
             reason = f"this key is missing; write for example {_example(key)}"
+            if key.path == "quorum" and "witness" in values:
+                reason = reason.replace("node-majority", "Majority")  # The witness's kind decides.
             raise RefusedKeyError(place, reason, meant=stand_in(key, place))
         else:
             result[name] = key.default

@@ -172,6 +172,8 @@ KEYS = (
         'version = "2012 R2"',
         otherwise=f"the current one, {CURRENT.value}, with a note",
         choices=tuple(version.value for version in WindowsVersion),
+        other_words=tuple((f"Windows Server {one.value}", one.value) for one in WindowsVersion),
+        other_names=("os",),
     ),
     Key("quorum", Shape.TABLE, "How votes are counted.", "[quorum]", required=True),
     Key(

@@ -60,6 +60,8 @@ def _correct(document: Table, error: Refused, left_out: set[KeyPath]) -> bool:
         if isinstance(around, list):
             around[path[-1]] = meant
             return True
+    if isinstance(error, RefusedError) and error.refusal.reason is Reason.NO_SITE_DECLARED:
+        left_out.add(("sites",))  # One missing list explains the sites of all the other nodes.
     # Leaves out the whole list, so that the other elements keep their places.
     while path and isinstance(path[-1], int):
         path = path[:-1]
@@ -154,7 +156,7 @@ _REMEDIES = {
     Reason.NO_VOTES: "give at least one node votes = 1",
     Reason.SEVERAL_VOTES: "use 0 or 1, or write version = '2008', or dynamic = false in [quorum]",
     Reason.EMPTY_SITE: f"{NODE_IN_SITE}, or remove the site",
-    Reason.NO_SITE_DECLARED: "declare it in [[sites]]",
+    Reason.NO_SITE_DECLARED: 'list all sites at the top, as in sites = ["East", "West"]',
     Reason.WITNESS_MISSING: "add a [witness] table or write mode = 'node-majority'",
     Reason.WITNESS_NOT_COUNTED: "remove the [witness] table or choose a mode that uses a witness",
     Reason.OTHER_WITNESS_COUNTED: "remove this key or choose the mode for this kind of witness",

@@ -18,7 +18,7 @@ from quorate.checker.single_faults import step_kind
 from quorate.drawing.looks import Look
 from quorate.families.windows.config import Cluster, Group, Storage, links_of
 from quorate.families.windows.config.copies import shared_stores, stores_of
-from quorate.families.windows.config.replicas import replica_conflicts
+from quorate.families.windows.config.replicas import replica_nodes
 from quorate.families.windows.config.steps import CLUSTER_SERVICE
 from quorate.families.windows.config.witnesses import WayOfIsolated
 from quorate.families.windows.groups import situation as groups
@@ -51,12 +51,10 @@ def layout_of(imported: Imported) -> Layout:
         storage,
         service_noun="role",
         copies=[*_copies(cluster)],
-        unsafe_failovers=frozenset(
-            host
+        replica_nodes={
+            group.name: replica_nodes(cluster.groups, group, cluster.node_names)
             for group in cluster.groups
-            for _, *hosts in replica_conflicts(cluster.groups, group, cluster.node_names)
-            for host in hosts
-        ),
+        },
         failure_domains=[risk.name for risk in imported.exposure.risks],
         has_separate_witness_path=bool(
             witness and witness.kind.way_of_isolated is WayOfIsolated.OPEN

@@ -71,7 +71,7 @@ def _taken_away(last: LastStep) -> Fact | None:
 
 def _lacks_provider(kind: Kind, last: LastStep) -> Fact | None:
     online = last.now.in_state(ResourceState.ONLINE)
-    text = "{things} can be {state} on {nodes} without {needs}, "
+    text = "{things} can be active on {nodes} without {needs}, "
     if kind is Kind.LACKS_REQUIRED:
         text += "because a dependency that Windows requires is missing"
     else:

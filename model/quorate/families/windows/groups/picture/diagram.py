@@ -111,8 +111,9 @@ class Scene(Narrator):
         elif self._is_about(Kind.OWNERS, Kind.NO_TARGET, Kind.NOT_POSSIBLE, Kind.UNUSABLE_TARGET):
             yield "possible owner"
         for fact in self.causes:
-            if fact.kind is Kind.COPIES and node.site not in fact.sites:
-                yield f"site has no copy of {self._listed(fact.things)}"
+            if fact.kind is Kind.COPIES:
+                count = "a" if node.site in fact.sites else "no"
+                yield f"site has {count} copy of {self._listed(fact.things)}"
             elif fact.kind is Kind.STANDBY and node.site in fact.sites:
                 yield f"asynchronous copy of {self._listed(fact.things)}"
             elif fact.kind is Kind.PATHS and name not in fact.nodes:
