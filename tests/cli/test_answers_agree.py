@@ -53,7 +53,7 @@ def test_what_one_answer_finds_wrong_no_other_calls_fine(tmp_path):
     answers = said(tmp_path, TWO_SITES, "review")
     header = answers.partition("Click a component")[0]
     assert "[survives-site(1)" in header
-    assert "[no-lost-write" in header
+    assert "Same cause: no-lost-write" in header
     assert "Not safely, because DB may lose data." in answers
 
 

@@ -83,8 +83,8 @@ def test_each_format_has_what_was_found(left):
     ]
     assert failed == refuted
     comment = (folder / "out/comment.md").read_text(encoding="utf-8")
-    assert comment.count("**Fail:**") == len(refuted)
-    assert run.stderr.count("::error file=cluster.toml,line=") == len(refuted)
+    assert comment.count("**Fail:**") == run.stderr.count("::error file=cluster.toml,line=") == 1
+    assert all(name in text for name in refuted for text in (comment, run.stderr))
 
 
 def test_a_failure_names_its_picture(left):

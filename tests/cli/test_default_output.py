@@ -234,8 +234,8 @@ resources = [{ name = "AG", kind = "SQL Server Availability Group" }]
 def test_each_failure_appears_once_and_the_last_line_counts_them(check):
     text = check(PAIR).stdout
     assert "Windows may choose either node, and in this trace it chose A" in text
-    assert [text.count(part) for part in ("\nfail ", "  --> ", "Start:", "Fix:")] == [2, 1, 1, 1]
-    assert text.splitlines()[-1].startswith("FAIL: 2 failures, ")
+    assert [text.count(part) for part in ("\nfail ", "  --> ", "Start:", "Fix:")] == [1, 1, 1, 1]
+    assert text.splitlines()[-1].startswith("FAIL: 1 failure, ")
 
 
 def test_vote_that_a_setting_decides_is_not_called_a_choice(check):

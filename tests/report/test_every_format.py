@@ -132,7 +132,11 @@ def test_every_format_agrees_with_the_terminal(name, pytester):
     is_cluster = name in cluster_examples()
     assert len(annotated) == len(failures) + len(warnings) + bool(conditions or is_cluster)
     assert ("estimate" in "".join(annotated)) == is_cluster
-    assert len({one["message"]["text"] for one in sarif["results"]}) == len(failures + warnings)
+    # SARIF and JUnit keep an entry for each finding that the terminal lists under another.
+    effects = [effect for finding in report.by_cause.findings for effect in finding.effects]
+    alerts = {one["message"]["text"] for one in sarif["results"]}
+    assert len(alerts) == len(failures + warnings + effects)
+    failures += (effect.text for effect in effects if effect.mark is Mark.FAIL)
     assert {one.get("message") for one in junit.iter("failure")} == {*failures}
     # JUnit reports an unknown requirement as an error, and pytest reports it as a failure.
     unmet = int(junit.get("failures")) + int(junit.get("errors"))

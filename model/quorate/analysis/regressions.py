@@ -301,13 +301,19 @@ def _new_hazards(before: Revision, after: Revision) -> Iterator[Regression]:
     for fate, effect in _HAZARDS.items():
         earlier = Counter(old.kind for old in before.impacts.values() if fate in old.fates)
         now = Counter(new.kind for _, new in pairs if fate in new.fates)
+        # A pair whose nodes both reach the witness disk is no worse than one with a fixed winner.
+        is_evened_out = (
+            fate is Fate.CUT_OFF
+            and any(fate in old.certain for old, _ in pairs)
+            and not any(fate in new.certain for _, new in pairs)
+        )
         for old, new in pairs:
             is_excused = _excuses_isolation(before, after) and fate not in new.certain
             if fate is Fate.CUT_OFF and (old.is_fatal or is_excused):
                 continue
             if fate in new.fates - old.fates and now[new.kind] > earlier[new.kind]:
                 # A failover has risks that an outage lacks. The requirements judge those.
-                is_trade = old.blocks_clients and not new.blocks_clients
+                is_trade = is_evened_out or (old.blocks_clients and not new.blocks_clients)
                 yield _of_fault(Mark.WARNING if is_trade else Mark.FAIL, new, effect, after)
 
 

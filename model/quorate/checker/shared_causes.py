@@ -33,8 +33,12 @@ def shared_causes(
         for decisions in sorted(parts, key=len):
             changed = with_config(loaded, parts[decisions])
             skipped = {*causes, *repair.unsettled}
-            proved = _proved(changed, [r for r in unproved if r.claim.title not in skipped], limits)
-            causes = dict.fromkeys((*proved, *_gone(loaded, changed, unproved)), decisions) | causes
+            settled = _settled(
+                changed, [r for r in unproved if r.claim.title not in skipped], limits
+            )
+            causes = (
+                dict.fromkeys((*settled, *_gone(loaded, changed, unproved)), decisions) | causes
+            )
     for service in _with_several_warnings(loaded, unproved, causes):
         removed = {
             edit.decision: [*_gone(loaded, with_config(loaded, edit.config), unproved)]
@@ -77,8 +81,8 @@ def _claims(loaded: Loaded[Any]) -> dict[str, Claim]:
     return {claim.title: claim for claim in (*Selection.of(loaded).claims(), *on_request)}
 
 
-def _proved(loaded: Loaded[Any], earlier: Sequence[Result], limits: Limits) -> set[str]:
-    """Return the titles of the `earlier` results that are proved for the changed cluster."""
+def _settled(loaded: Loaded[Any], earlier: Sequence[Result], limits: Limits) -> set[str]:
+    """Return the titles of the `earlier` results that the change proves, or reduces to a limit."""
     claims, symmetry_class = _claims(loaded) if earlier else {}, loaded.family.symmetry_class
 
     def may_differ(old: Result) -> bool:
@@ -88,9 +92,9 @@ def _proved(loaded: Loaded[Any], earlier: Sequence[Result], limits: Limits) -> s
     titles = {old.claim.title for old in earlier if old.claim.title in claims and may_differ(old)}
     if not titles:
         return set()
-    selection = Selection(loaded.family, loaded.config, (*sorted(titles),), doubts=loaded.doubts)
+    selection = Selection.of(loaded, (*sorted(titles),))
     results = solve(selection, replace(limits, hints=None, render=False))
-    unproved = {result.claim.title for result in results if result.mark is not Mark.PASS}
+    unproved = {r.claim.title for r in results if r.mark not in {Mark.PASS, Mark.LIMIT}}
     return titles.intersection(result.title for result in results) - unproved
 
 

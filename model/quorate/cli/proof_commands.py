@@ -68,7 +68,10 @@ def verify(
     formats.ready([path])
     with publishing_errors(formats):
         if path == _PROOFS and not path.exists():
-            reason = "there is no such folder; to check your clusters, use quorate check ."
+            reason = (
+                "there is no such folder; run `quorate check .` to check your clusters, or "
+                "`quorate init` to start from an example"
+            )
             raise InputError(reason, Place.of(path))
         shown = not (as_json or quiet)
         status = (ProgressLog() if shown and not sys.stderr.isatty() else StatusLine(shown)).write

@@ -474,7 +474,7 @@ def test_drains_are_not_proved_for_members_that_return_empty(tmp_path):
     budget = resource("PodDisruptionBudget", spec={"selector": OWN, "maxUnavailable": 1})
     objects = workload(volumes=[{"name": "data", "emptyDir": {}}], **apart())
     report = checked(tmp_path, *objects, budget)
-    assert "survives-drain" in report.partition(" unknown ")[2].partition("]")[0], report
+    assert "survives-drain" in report.partition(" Same cause: ")[2].partition(".")[0], report
 
 
 @pytest.mark.slow

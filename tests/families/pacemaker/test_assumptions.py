@@ -184,7 +184,7 @@ def test_a_start_after_a_demotion_needs_a_clone_that_can_be_promoted(role, expec
     [
         ([APP], "property stonith-enabled=false", TWICE, "Both sides are quorate"),
         ([APP], "location l app -inf: b", BACK, "bans app from b"),
-        ([*MOUNT], "", STARTS, "nothing makes it wait"),
+        ([*MOUNT], "", STARTS, "Nothing makes the start of app wait"),
     ],
 )
 def test_an_unknown_name_withholds_a_proof_but_hides_no_failure(

@@ -126,3 +126,8 @@ def test_a_first_attempt_gets_one_error_for_each_mistake():
     assert "did you mean 'version'" in version
     assert 'mode = "Majority"' in quorum
     assert "sites = [" in sites
+
+
+def test_a_missing_path_to_the_witness_disk_is_restored():
+    cluster = checked(DESIGNS.parents[2] / "diagrams" / "clusters" / "disk-path.toml")
+    assert cluster.advice.repairs[0].decisions == ("let every node reach the witness",)

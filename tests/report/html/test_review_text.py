@@ -127,7 +127,8 @@ def test_audit_pages_state_the_caveat_of_the_family_once(family, count):
 
 
 def test_the_audit_has_the_fixes_in_its_table_and_a_shared_caveat_once_below():
-    report = {"findings": [{"mark": "fail", "text": "Down.", "fix": {"text": "Fix: add a node."}}]}
+    finding = {"mark": "fail", "text": "Down.", "ids": [], "fix": {"text": "Fix: add a node."}}
+    report = {"findings": [finding]}
     clusters = tuple(
         AuditedCluster("x", "X", "", (), (), family=family, report=report)
         for family in ("etcd", "patroni")

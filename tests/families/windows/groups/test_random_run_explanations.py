@@ -134,7 +134,8 @@ def walk(model: Groups, steps: int, seed: int) -> Trace:
 def explanation_of(model: Groups, steps: int, seed: int) -> Explanation:
     run = moments(model, walk(model, steps, seed))
     explanation = Explanation(Context("a walk", "it is over"), model.cluster, run)
-    assert explanation.text().count("\n") == steps + 5 + len(list(caveats(explanation)))
+    folded = sum(len(numbers) - 1 for numbers, _ in explanation.outline().summaries)
+    assert explanation.text().count("\n") == steps - folded + 5 + len(list(caveats(explanation)))
     assert len(explanation.data()["steps"]) == steps + 1
     assert explanation.picture().startswith("graph")
     return explanation

@@ -227,11 +227,12 @@ class Narrator:
         for stretch in stretches(self.run, self.wrong):
             numbers = range(stretch[0].number, stretch[-1].number + 1)
             if len(numbers) > 1:
-                causes = (cause for number in numbers for cause in explained[number].causes)
-                failures = [
-                    self._reasons.cause(c) for c in causes if c.kind is CauseKind.HAS_FAILED
-                ]
-                yield numbers, " ".join([*failures, summary(self.names, stretch)])
+                causes = [cause for number in numbers for cause in explained[number].causes]
+                failures, counts = (
+                    [self._reasons.cause(cause) for cause in causes if cause.kind is kind]
+                    for kind in (CauseKind.HAS_FAILED, CauseKind.COUNTED)
+                )
+                yield numbers, " ".join([*failures, summary(self.names, stretch), *counts])
 
     def captions(self) -> list[str]:
         """The start and each step without their reasons, as a diagram's text alternative."""
