@@ -185,11 +185,11 @@ BAD_FILES = (
         "It is one of 'node-majority', ",
     ),
     Bad(
-        "a version without its blank",
-        'version = "2012R2"\n' + THREE + MODE,
+        "a misspelled version",
+        'version = "2012 R3"\n' + THREE + MODE,
         1,
         "version",
-        "'2012R2' is not a valid value; did you mean '2012 R2'?",
+        "'2012 R3' is not a valid value; did you mean '2012 R2'?",
     ),
     Bad(
         "an unknown mode below a dotted key",

@@ -444,11 +444,6 @@ class Search:
                 if is_small:
                     parts[part.texts] = changed_to(self.imported, part.cluster)
                 break
-        # If one failure needs several quorum settings, they are one change for the others too.
-        needed = {needs.get(title, option.texts) for title in repair.repaired}
-        for texts in (o.texts for o in self._with_settings if o.texts in needed):
-            needs = {title: texts if {*part} < {*texts} else part for title, part in needs.items()}
-        parts = {texts: config for texts, config in parts.items() if texts in needs.values()}
         return replace(repair, needs=needs, parts=parts)
 
     def _parts(self, option: Option, about: str) -> list[Option]:
