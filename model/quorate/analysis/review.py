@@ -141,7 +141,7 @@ def _review(
             contents = attempted(spec_review, checked, writer.render, parts)
     else:
         builder = _of_cluster(checked, parts, writer.render, limits, progress)
-        checked = builder.with_fixes
+        checked = builder.checked
         writer.draw_fixes(checked)
         with progress.doing("checking what the cluster survives"):
             contents = attempted(builder.review)

@@ -185,7 +185,7 @@ class ReviewBuilder:
         ]
         review = Review(
             source=checked.loaded.source,
-            report=self.with_fixes.report,
+            report=self.checked.report,
             answers=[*map(self._worded, answers)],
             plan=made("the cluster diagram", self.plan, None),
             configuration=self.parts.listed("the configuration", self.configuration),
@@ -283,12 +283,6 @@ class ReviewBuilder:
         """More keys for the data beside the page."""
         return {}
 
-    @cached_property
-    def with_fixes(self) -> Checked:
-        """The results with the fixes that `check` prints, or else those of the longer search."""
-        checked, advice = self.checked, self.advice
-        return replace(checked, advice=advice) if advice.failing else checked
-
     def _map(self, review: Review) -> ClusterMap | None:
         loaded, family = self.checked.loaded, self.checked.loaded.family
         if not (isinstance(family, Mappable) and isinstance(family, Simulator)):
@@ -329,7 +323,7 @@ class ReviewBuilder:
     @cached_property
     def _repair(self) -> Repair | None:
         """The fix that the map shows, preferably the one at the top of the page."""
-        repairs = (*(self.with_fixes.advice or self.advice).repairs, *self.advice.repairs)
+        repairs = self.advice.repairs
         return next((r for r in repairs if r.commands.make or not r.changes_promise), None)
 
     def _replays(
@@ -390,7 +384,7 @@ class ReviewBuilder:
 
     def _shown(self, entry: tuple[Result, bool]) -> ShownRun:
         result, background = entry
-        run, more = self.with_fixes.report.run_of(result), self.more_runs()
+        run, more = self.checked.report.run_of(result), self.more_runs()
         assert run is not None
         if any(result is other for other in more):
             # With many nodes, finding their causes would take longer than everything else.
