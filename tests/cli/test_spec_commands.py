@@ -256,4 +256,4 @@ def test_a_bad_option_is_refused_in_one_sentence(option, expected):
 )
 def test_a_mistaken_command_names_the_right_one(tmp_path, arguments, meant):
     (tmp_path / "spec.py").touch()
-    assert f"use quorate {meant} " in refused(quorate(*arguments, cwd=tmp_path)).replace(",", " ")
+    assert re.search(f"(use |run `)quorate {meant}[ ,]", refused(quorate(*arguments, cwd=tmp_path)))
