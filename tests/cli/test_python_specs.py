@@ -198,14 +198,14 @@ def test_the_ranges_of_parameters_are_named(run):
 def test_a_step_that_the_compiler_drops_is_noticed(run, monkeypatch):
     if not start_method().inherits:
         pytest.skip("the workers do not see the patch")
-    compile_ = compiler._Compiler.compiled
+    compile_ = compiler.Compiler.compiled
 
     def without_steps(self):
         spec = compile_(self)
         never = [compiler.replace(a, guard=compiler.FALSE) for a in spec.system.actions]
         return compiler.replace(spec, system=compiler.replace(spec.system, actions=tuple(never)))
 
-    monkeypatch.setattr(compiler._Compiler, "compiled", without_steps)
+    monkeypatch.setattr(compiler.Compiler, "compiled", without_steps)
     result = run(COUNTER, "--claim", "is-small")
     assert "PYTHON DISAGREES with the proof" in result.stdout
     assert result.returncode == 3

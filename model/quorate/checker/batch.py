@@ -22,10 +22,12 @@ from quorate.checker.portfolio import ChoosesEngines, Engines
 from quorate.checker.query import NeverHappens, Query, QueryKind
 from quorate.checker.results import MODEL, MORE_TIME, TIMED_OUT, Result
 from quorate.checker.specs.bounds import Bounds
-from quorate.checker.specs.explicit_batch import ExplicitBatch, with_small_sizes
+from quorate.checker.specs.explicit_batch import ExplicitBatch
 from quorate.checker.specs.files import SpecScenario
 from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_model import PythonModel
+from quorate.checker.specs.size_search import SizeSearch
 from quorate.checker.trimming import trimmed
 from quorate.engines import random_walks
 from quorate.errors import EvidenceError, TruthValueError
@@ -117,15 +119,16 @@ def decide_batch(
     def decide_other(query: Query) -> Result:
         return next(decide_batch([query], seconds, certify=False, built=built))
 
-    bounds = None
+    bounds = sizes = None
+    if isinstance(model, AnySizeSpecModel):
+        sizes = SizeSearch(model, queries, seconds, built)
     if isinstance(scenario := queries[0].claim.scenario, SpecScenario):
         bounds = Bounds(scenario, queries, explicit, decide_other, seconds, built)
     for query in queries:
-        clock.restart()
         hint = Hint(hints, query) if hints else None
         if isinstance(checker, AnySizeProver):
-            result = _for_any_size(checker, query, clock, hint, certify=certify)
-            result = with_small_sizes(result, model, seconds, built)
+            prove = partial(_for_any_size, checker, query, clock, hint, certify=certify)
+            result = sizes.decide(query, prove) if sizes else prove()
         elif checker is None:
             assert explicit is not None
             result = explicit.decide(query, None)
@@ -214,6 +217,7 @@ def _recalled(
 def _for_any_size(
     prover: AnySizeProver, query: Query, clock: Clock, hint: Hint | None, *, certify: bool
 ) -> Result:
+    clock.restart()
     try:
         claim: object = query.claim.make_property(prover.model)
         if query.kind is QueryKind.COVER or not isinstance(claim, Invariant | StepInvariant):

@@ -178,7 +178,20 @@ class ProofFound:
     symmetry: bool = False
     tried: tuple[str, ...] = ()
     bounds: tuple[str, ...] = ()
-    """The constraints and default capacity of a spec, beyond which nothing was proved."""
+    """The constraints, default capacity and list lengths beyond which nothing was proved."""
+
+
+@dataclass(frozen=True)
+class SizesSearched(Unknown):
+    """No proof for any size was found, and no counterexample at the sizes that were searched.
+
+    The search was complete wherever none of the `sorts` has more than `complete_to` members. It was
+    brief where all of them have one of the `brief` sizes.
+    """
+
+    sorts: tuple[str, ...]
+    complete_to: int
+    brief: tuple[int, ...]
 
 
 @dataclass(frozen=True)

@@ -17,7 +17,7 @@ from quorate.checker.fault_scope import SingleFault
 from quorate.checker.model import Causes, Context, Explanation
 from quorate.checker.note_types import Doubt
 from quorate.checker.qualifiers import Effect, Qualifier, qualifiers
-from quorate.checker.query import Answer, NeverHappens, ProofFound, Query, QueryKind
+from quorate.checker.query import Answer, NeverHappens, ProofFound, Query, QueryKind, SizesSearched
 from quorate.checker.trace_lines import trace_line
 from quorate.errors import (
     ALL_AS_EXPECTED,
@@ -715,8 +715,28 @@ JSON_KEYS = (
         "bounds",
         TEXTS,
         lambda r: [*getattr(r.answer, "bounds", ())],
-        "The constraints and the default network capacity within which a proof holds.",
+        "The constraints, default network capacity and list lengths within which a proof holds.",
         lambda r: bool(getattr(r.answer, "bounds", ())),
+    ),
+    JsonKey(
+        "searched_sizes",
+        object_schema(
+            {
+                "sorts": TEXTS,
+                "complete_to": {"type": "integer"},
+                "brief": {"type": "array", "items": {"type": "integer"}},
+            }
+        ),
+        lambda r: (
+            isinstance(r.answer, SizesSearched)
+            and {
+                "sorts": [*r.answer.sorts],
+                "complete_to": r.answer.complete_to,
+                "brief": [*r.answer.brief],
+            }
+        ),
+        "The sizes that were searched, completely or briefly, if there is no proof for any size.",
+        lambda r: isinstance(r.answer, SizesSearched),
     ),
     JsonKey("seconds", {"type": "number", "minimum": 0}, lambda r: round(r.seconds, 3)),
     JsonKey(

@@ -2,9 +2,11 @@
 
 import ast
 import inspect
+import re
 import sys
 import typing
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache, partial
 from typing import Annotated, Any, ClassVar
@@ -32,6 +34,7 @@ from quorate.spec.reading import (
     class_values,
     codes_of,
     functions_of,
+    is_users,
     named_by,
     required_in,
     source_lines,
@@ -498,6 +501,17 @@ def place_of(owner: Any, key: str = "") -> Place:
         return Place(file, line, key)
     except (OSError, TypeError):
         return Place(owner.__name__, key=key)
+
+
+def place_of_member(spec: type, name: str) -> Place:
+    """Where the user declares an attribute or a method, or else where the spec is defined."""
+    for base in filter(is_users, spec.__mro__):
+        with suppress(OSError, TypeError):
+            file, lines, first = source_lines(base)
+            for number, line in enumerate(lines, first):
+                if match := re.match(rf"(\s+(def )?){re.escape(name)}\s*(?(2)\(|:)", line):
+                    return Place(file, number, name, len(match[1]) + 1)
+    return place_of(spec, name)
 
 
 def summary(owner: object) -> str:

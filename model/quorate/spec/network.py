@@ -150,6 +150,10 @@ def default_capacity(instance: SpecInstance) -> int | None:
     return None if is_chosen else spec.network_capacity
 
 
+def is_ordered(spec: type[Spec]) -> bool:
+    return issubclass(spec, Network) and spec._is_ordered
+
+
 def drops_copies(spec: type[Spec]) -> bool:
     """Whether `send` drops a copy beyond the capacity instead of blocking."""
     return issubclass(spec, Network) and spec._drops_copies

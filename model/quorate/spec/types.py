@@ -187,7 +187,11 @@ def _record(record: Any, constants: Mapping[str, Any], outer: tuple[type, ...]) 
     fields = tuple((n, type_of(hints.get(n, Any), constants, (*outer, record))) for n in names)
     if issubclass(record, tuple) or record.__dataclass_params__.frozen:
         return RecordType(record, fields)
-    return OtherType(record, f"{name} is mutable; write @dataclass(frozen=True)", fields=fields)
+    reason = (
+        f"{name} is mutable; declare an attribute of the spec for each of its fields "
+        f"({', '.join(names)}), or write @dataclass(frozen=True) if no field ever changes"
+    )
+    return OtherType(record, reason, fields=fields)
 
 
 def field_names(record: Any) -> Sequence[str]:

@@ -1,9 +1,11 @@
 """Qualifies proofs about a spec with the bounds that limit its executions.
 
 Constraints are always reported. The network's default capacity is reported unless it is proved to
-hide nothing, and larger capacities are first searched for a counterexample.
+hide nothing, and larger capacities are first searched for a counterexample. The maximum length of a
+list is reported unless the list is proved to stay within it without the guards that test it.
 """
 
+import itertools
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -16,13 +18,15 @@ from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.claims import PropertyOf, spec_claim
 from quorate.checker.specs.explicit_batch import ExplicitBatch
 from quorate.checker.specs.files import SpecScenario
-from quorate.checker.specs.model import SpecModel
+from quorate.checker.specs.model import SpecModel, compiled, sliced
 from quorate.checker.specs.other_sizes import SMALL_SIZES, AnySizeSpecModel, with_sizes
 from quorate.checker.specs.python_checker import PythonChecker
 from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
 from quorate.checker.specs.vacuity import why_vacuous
+from quorate.engines.spec_search.calls import NETWORK
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.language import ANY, LIVENESS
+from quorate.spec.lengths import LengthBound
 from quorate.spec.network import default_capacity, drops_copies, may_count_copies
 from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
@@ -54,20 +58,60 @@ class Bounds:
             return result
         started, bounds = time.monotonic(), self.scenario.constraints
         if default_capacity(self.scenario.instance) and self._capacity_matters(result.query):
-            bounds = self.scenario.bounds
+            bounds += self.scenario.capacity
             result = replace(result, answer=self._refutation(result.query) or result.answer)
         if isinstance(result.answer, ProofFound) and self.scenario.constraints:
             self.begins()
             checker = self.explicit.checker_of(result.query) if self.explicit else None
             if reason := why_vacuous(result.query, self.seconds, checker):
                 result = replace(result, answer=Unknown(reason, MODEL))
+        if isinstance(result.answer, ProofFound):
+            bounds += self._lengths
         result = replace(result, seconds=result.seconds + time.monotonic() - started)
         if isinstance(result.answer, ProofFound):
             return replace(result, answer=replace(result.answer, bounds=bounds))
         return replace(result, certificate={})
 
+    @cached_property
+    def _lengths(self) -> tuple[str, ...]:
+        return tuple(bound.text for bound in self.scenario.lengths if self._may_hide(bound))
+
+    def _may_hide(self, bound: LengthBound) -> bool:
+        instance = self.scenario.instance
+        if self.scenario.not_compiled or self.scenario.slice:
+            return not self._is_omitted(bound.attribute)
+        guards = [
+            [
+                guard
+                for guard in compiled(instance, ()).requirements
+                if (guard.place.source, guard.place.line, guard.text)
+                == (place.source, place.line, text)
+            ]
+            for place, text in bound.tests
+        ]
+        without = tuple(dict.fromkeys(itertools.chain(*guards)))
+        if not all(guards) or sliced(instance, without):
+            return True
+        # An overflow is found much sooner at one size than a proof for any size fails.
+        free = (name for name, size in self.scenario.sizes.items() if size is ANY)
+        sizes = {**instance.sizes, **dict.fromkeys(free, bound.longest + 1)}
+        instances = (replace(instance, sizes=sizes), instance)
+        unguarded = dict.fromkeys(SpecScenario(each, True, without) for each in instances)
+        return any(map(self._may_fail, unguarded))
+
+    def _is_omitted(self, attribute: str) -> bool:
+        """Whether the proof is about a slice that lacks the attribute, and so lacks its bound."""
+        slice_ = self.scenario.slice if self.scenario.is_for_any_size else None
+        return slice_ is not None and attribute in slice_.omissions.attributes
+
+    def _may_fail(self, scenario: SpecScenario) -> bool:
+        claim = spec_claim(scenario, NO_ERRORS, expectation=Expectation.OPEN)
+        return not isinstance(self.decide(Query(claim, QueryKind.CLAIM)).answer, ProofFound)
+
     def _capacity_matters(self, query: Query) -> bool:
         instance = self.scenario.instance
+        if self._is_omitted(NETWORK):
+            return False
         if drops_copies(instance.spec):
             # Only the fault `repeat` restores a dropped copy, and only between two steps.
             liveness = [PropertyOf(method.name) for method in instance.with_role(*LIVENESS)]
@@ -89,8 +133,7 @@ class Bounds:
                 checker.search(remaining, _BRIEF)
                 if isinstance(checker.verdict(NO_ERRORS), Refuted):
                     return True
-        claim = spec_claim(scenario, NO_ERRORS, expectation=Expectation.OPEN)
-        return not isinstance(self.decide(Query(claim, QueryKind.CLAIM)).answer, ProofFound)
+        return self._may_fail(scenario)
 
     def _refutation(self, query: Query) -> Refuted | None:
         if not isinstance(asked := query.claim.make_property, PropertyOf):

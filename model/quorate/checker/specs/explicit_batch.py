@@ -86,15 +86,15 @@ class ExplicitBatch:
         scenario = queries[0].claim.scenario
         if not isinstance(scenario, SpecScenario) or scenario.without:
             return None
-        if not (isinstance(model, SpecModel | PythonModel) and all(map(_name, queries))):
+        if not (isinstance(model, SpecModel | PythonModel) and all(map(method_of, queries))):
             return None
-        decisive = [_name(q) for q in queries if _is_decisive(q)]
+        decisive = [method_of(q) for q in queries if _is_decisive(q)]
         python = model.python if isinstance(model, SpecModel) else model
-        checker = PythonChecker(python, [*map(_name, queries)], decisive)
+        checker = PythonChecker(python, [*map(method_of, queries)], decisive)
         batch = cls(checker, seconds, begins, certify)
-        live = [name for name in map(_name, queries) if batch._is_liveness(name)]
+        live = [name for name in map(method_of, queries) if batch._is_liveness(name)]
         if live and python.is_compiled:
-            live += [name for name in map(_name, queries) if name == NO_DEADLOCK]
+            live += [name for name in map(method_of, queries) if name == NO_DEADLOCK]
             checker = PythonChecker(python, live, [name for name in live if name in decisive])
             batch._liveness = cls(checker, seconds, begins, certify)
         return batch
@@ -102,7 +102,7 @@ class ExplicitBatch:
     def checker_of(self, query: Query) -> PythonChecker:
         """Return the search for liveness if it has proved this query, or else the main search."""
         live = self._liveness
-        return live.python if live and live.python.finished(_name(query)) else self.python
+        return live.python if live and live.python.finished(method_of(query)) else self.python
 
     def _is_liveness(self, name: str) -> bool:
         return any(m.name == name for m in self.python.model.instance.with_role(*LIVENESS))
@@ -114,20 +114,40 @@ class ExplicitBatch:
         result = self._decided(query, symbolic)
         if isinstance(result.answer, Refuted) and not result.answer.trace.steps:
             result = replace(result, answer=replace(result.answer, shortest=True))
-        if _is_open(result) and isinstance(model := query.model(), SpecModel):
+        if is_open(result) and isinstance(model := query.model(), SpecModel):
             self.begins()
-            result = _with_failed_step(result, model.compiled, model.grounding.sizes, self.seconds)
+            result = with_failed_step(result, model.compiled, model.grounding.sizes, self.seconds)
+        elif is_open(result) and self.python.has_run_out:
+            result = self._proved_for_slice(query) or result
         return replace(result, seconds=time.monotonic() - started)
+
+    def _proved_for_slice(self, query: Query) -> Result | None:
+        """Try a proof that leaves out the parts which may have made the search endless."""
+        scenario, name = query.claim.scenario, method_of(query)
+        assert isinstance(scenario, SpecScenario)
+        if self.certify or not (slice_ := scenario.slice):
+            return None
+        if name == NO_ERRORS and (slice_.may_fail or slice_.spec.uncompiled):
+            return None
+        model = replace(scenario, errors=name == NO_ERRORS).first_order_model()
+        if name not in model.properties:
+            return None
+        self.begins()
+        prover = AnySizeProver(model, countdown(self.seconds / 8))
+        result = _proved(prover, query, model.property_of(name))
+        return None if result.is_undecided else result
 
     def _decided(self, query: Query, symbolic: Callable[[float], Result] | None) -> Result:
         model, live = query.model(), self._liveness
         # Both searches can answer these queries, so the one that is further ahead continues.
-        is_shared = self._is_liveness(_name(query)) or _name(query) == NO_DEADLOCK
+        is_shared = self._is_liveness(method_of(query)) or method_of(query) == NO_DEADLOCK
         if live and is_shared and live._searched_for >= self._searched_for:
             return live._decided(query, symbolic)
-        if symbolic is None or (isinstance(model, SpecModel) and model.not_compiled(_name(query))):
+        if symbolic is None or (
+            isinstance(model, SpecModel) and model.not_compiled(method_of(query))
+        ):
             return self._searched_up_to(query, self.seconds, walks=True)
-        if _name(query) == NO_DEADLOCK:
+        if method_of(query) == NO_DEADLOCK:
             if query.claim.is_warning:
                 return self._deadlock_warning(query)
             return self._searched_up_to(query, self.seconds, walks=True)
@@ -142,7 +162,7 @@ class ExplicitBatch:
         """Yield the result of each attempt. The last result says best why a query is undecided."""
         planned: Sequence[tuple[float, float]]
         planned, most = TURNS, SHARE * self.seconds
-        if self._is_liveness(_name(query)):
+        if self._is_liveness(method_of(query)):
             planned, most = LIVENESS_TURNS, self.seconds
             # Under a constraint, even a symbolic proof needs the whole search to rule out vacuity.
             model = self.python.model
@@ -154,7 +174,7 @@ class ExplicitBatch:
         takes_turns = has_processes or not self.certify
         turns = [turn for turn in planned if 3 * turn[0] < self.seconds and takes_turns]
         general = _for_any_size(query)
-        if has_processes and _name(query) != NO_ERRORS:
+        if has_processes and method_of(query) != NO_ERRORS:
             yield from filter(_is_exact, [self._searched_up_to(query, min(_FOR_PROCESSES, most))])
         for symbolic_seconds, search_seconds in turns:
             self.begins()
@@ -181,7 +201,7 @@ class ExplicitBatch:
 
     def _walked(self, query: Query) -> Result:
         """Take random walks as a last resort, once for all queries."""
-        if not self._has_walked and not self._is_liveness(_name(query)):
+        if not self._has_walked and not self._is_liveness(method_of(query)):
             self._has_walked = True
             self.begins()
             self.python.walk(countdown(WALKING_SHARE * self.seconds))
@@ -191,7 +211,7 @@ class ExplicitBatch:
     def _in_few_rounds(self, query: Query) -> Iterator[Result]:
         """Searches for a counterexample with only a few rounds. Large quorums make counterexamples
         too deep for a search of all terms or ballots."""
-        model, name = self.python.model, _name(query)
+        model, name = self.python.model, method_of(query)
         is_large = any(len(own) > _FEW_MEMBERS for own in model.instance.members.values())
         if is_large and _is_decisive(query) and not self._is_liveness(name):
             self.begins()
@@ -204,7 +224,7 @@ class ExplicitBatch:
         # The prover keeps its lemmas for the next query.
         self._any_size = self._any_size or AnySizeProver(general, remaining)
         self._any_size.remaining_seconds = remaining
-        return _proved(self._any_size, query, general.property_of(_name(query)))
+        return _proved(self._any_size, query, general.property_of(method_of(query)))
 
     def _deadlock_warning(self, query: Query) -> Result:
         """Search briefly, and then try to prove from the lemmas that some action is enabled."""
@@ -266,7 +286,7 @@ class ExplicitBatch:
         return self._result(query)
 
     def _result(self, query: Query) -> Result:
-        verdict = self.python.verdict(_name(query))
+        verdict = self.python.verdict(method_of(query))
         if not isinstance(verdict, Exhausted):
             return Result(query, verdict, 0.0, {})
         tried = tuple(self.python.model.tried)
@@ -279,26 +299,8 @@ class ExplicitBatch:
         return Result(query, proof, 0.0, files)
 
 
-def with_small_sizes(
-    result: Result, model: Model, seconds: float, begins: Callable[[], object]
-) -> Result:
-    """Refute an unproved claim for any size at some size, or else show where its proof fails."""
-    name = _name(result.query)
-    if not (_is_open(result) and isinstance(model, AnySizeSpecModel) and model.spec and name):
-        return result
-    begins()
-    started = time.monotonic()
-    result = _with_failed_step(result, model.spec, model.fixed, seconds)
-    begins()
-    hint = result.induction.data["sizes"] if result.induction else {}
-    if refuted := model.refutation(name, SHARE * seconds, hint):
-        is_empty = not refuted.trace.steps
-        result = replace(result, answer=replace(refuted, shortest=is_empty), induction=None)
-    return replace(result, seconds=result.seconds + time.monotonic() - started)
-
-
-def _with_failed_step(result: Result, spec: CompiledSpec, fixed: Sizes, seconds: float) -> Result:
-    name = _name(result.query)
+def with_failed_step(result: Result, spec: CompiledSpec, fixed: Sizes, seconds: float) -> Result:
+    name = method_of(result.query)
     if name != NO_ERRORS and not isinstance(spec.properties.get(name), Safety):
         return result
     step = StepFinder(spec, fixed, countdown(SHARE * seconds)).find(name)
@@ -321,9 +323,9 @@ def _for_any_size(query: Query) -> AnySizeSpecModel | None:
     except InputError:
         return None
     assert isinstance(model, AnySizeSpecModel)
-    if _name(query) == NO_ERRORS and model.spec and model.spec.uncompiled:
+    if model.slice or (method_of(query) == NO_ERRORS and model.spec and model.spec.uncompiled):
         return None  # The proof would leave out methods that may be compiled at this size.
-    return model if _name(query) in model.properties else None
+    return model if method_of(query) in model.properties else None
 
 
 def _proved(prover: AnySizeProver, query: Query, claim: Safety) -> Result:
@@ -332,7 +334,7 @@ def _proved(prover: AnySizeProver, query: Query, claim: Safety) -> Result:
     return Result(query, answer, 0.0, {})
 
 
-def _is_open(result: Result) -> bool:
+def is_open(result: Result) -> bool:
     """Whether the engines tried and failed to decide a claim that should hold."""
     should_hold = result.query.expectation is Expectation.HOLDS
     return should_hold and result.is_undecided and result.answer.engine != MODEL
@@ -350,7 +352,7 @@ def _is_decisive(query: Query) -> bool:
     return is_broken or query.expectation is Expectation.HOLDS
 
 
-def _name(query: Query) -> str:
+def method_of(query: Query) -> str:
     """The name of the method that the query checks, or empty if it is about anything else."""
     asked = query.claim.make_property
     return asked.method if query.kind is QueryKind.CLAIM and isinstance(asked, PropertyOf) else ""

@@ -15,16 +15,18 @@ from quorate.checker.failures import is_own
 from quorate.checker.model import Model
 from quorate.checker.specs.claims import PROPERTIES, claim_name, spec_claim
 from quorate.checker.specs.explanation import ShownMethod
-from quorate.checker.specs.model import SpecModel, compiled
+from quorate.checker.specs.model import SpecModel, compiled, sliced
 from quorate.checker.specs.other_sizes import AnySizeSpecModel
 from quorate.checker.specs.python_model import PythonModel
 from quorate.errors import InputError, Place
 from quorate.naming import digest
 from quorate.spec.compiler import NotCompiled, Requirement
+from quorate.spec.compiler.slicing import Slice
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
 from quorate.spec.instance import MISSING, Method, SpecInstance, place_of
 from quorate.spec.interpreter import Interpreter, SpecError
 from quorate.spec.language import ANY, Disabled, Each, Role, Size, Sort, Spec
+from quorate.spec.lengths import LengthBound, length_bounds
 from quorate.spec.network import default_capacity
 from quorate.spec.order import watch
 from quorate.spec.types import EnumType, UnsupportedType, frozen
@@ -44,6 +46,8 @@ _NO_STEP_ERRORS_NEEDED = SideCondition(
     "no action or safety property raises an error", "no-step-errors"
 )
 """The part of no-errors that a safety proof needs, in a spec with uncompiled properties."""
+_NO_COMPILED_ERRORS_NEEDED = replace(NO_ERRORS_NEEDED, decided_by="no-compiled-errors")
+"""The same for a slice. An error in omitted code only removes steps from the spec."""
 
 
 @dataclass(frozen=True)
@@ -249,10 +253,18 @@ class SpecScenario:
 
     @property
     def bounds(self) -> tuple[str, ...]:
-        """The constraints and any default network capacity, in words."""
-        if capacity := default_capacity(self.instance):
-            return (*self.constraints, f"the default network capacity of {capacity}")
-        return self.constraints
+        """All that may limit the executions, in words."""
+        return (*self.constraints, *self.capacity, *(bound.text for bound in self.lengths))
+
+    @property
+    def capacity(self) -> tuple[str, ...]:
+        """The network's capacity in words, unless the user has chosen it."""
+        capacity = default_capacity(self.instance)
+        return (f"the default network capacity of {capacity}",) if capacity else ()
+
+    @cached_property
+    def lengths(self) -> list[LengthBound]:
+        return [*length_bounds(self.instance)]
 
     def sentences(self) -> Iterator[str]:
         if self.sizes:
@@ -296,15 +308,19 @@ class SpecScenario:
 
     def model(self) -> Model:
         if self.is_for_any_size:
-            return self._any_size_model()
+            return self.first_order_model()
         return self._python if self.not_compiled else self._model
 
     @cached_property
     def _python(self) -> PythonModel:
         return PythonModel(self.instance)
 
-    def _any_size_model(self) -> AnySizeSpecModel:
-        spec = compiled(self.instance, self.without)
+    @property
+    def slice(self) -> Slice | None:
+        return sliced(self.instance, self.without)
+
+    def first_order_model(self) -> AnySizeSpecModel:
+        spec = self.slice.spec if self.slice else compiled(self.instance, self.without)
         system = spec.system
         safety = {
             n: p for n, p in spec.properties.items() if isinstance(p, Invariant | StepInvariant)
@@ -317,7 +333,7 @@ class SpecScenario:
             for name, size in self.sizes.items()
             if size is not ANY
         }
-        return AnySizeSpecModel(system, safety, fixed, spec)
+        return AnySizeSpecModel(system, safety, fixed, spec, slice=self.slice)
 
     @cached_property
     def _model(self) -> SpecModel:
@@ -406,10 +422,10 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
     uncompiled: Mapping[str, NotCompiled] = {}
     if scenario.is_for_any_size:
         methods = instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEMMA)
-        may_fail = True
-        with suppress(InputError):
-            may_fail = compiled(instance, ()).errors is not None
-            uncompiled = compiled(instance, ()).uncompiled
+        if (slice_ := scenario.slice) and slice_.may_fail and not instance.spec.__violates__:
+            return _claims_of_slice(scenario, methods, may_fail=slice_.spec.errors is not None)
+        spec = slice_.spec if slice_ else compiled(instance, ())
+        may_fail, uncompiled = bool(slice_ or spec.errors), spec.uncompiled
     else:
         methods = instance.with_role(*PROPERTIES)
         _refuse_unusable(scenario)
@@ -451,6 +467,28 @@ def claims_of(instance: SpecInstance) -> list[Claim]:
     is_expected = any(a.is_process for a in instance.actions) and not uncompiled
     if is_expected or (not scenario.is_for_any_size if uncompiled else may_fail):
         claims.append(no_errors)
+    return claims
+
+
+def _claims_of_slice(
+    scenario: SpecScenario, methods: Sequence[Method], *, may_fail: bool
+) -> list[Claim]:
+    """Return the claims for any size if no-errors can only be searched, because code is omitted."""
+    needed = _NO_COMPILED_ERRORS_NEEDED if may_fail else None
+    claims = [spec_claim(scenario, method.name, provided=needed) for method in methods]
+    claims.append(spec_claim(scenario, NO_ERRORS))
+    if needed and not all(
+        method.name in scenario.first_order_model().refusals for method in methods
+    ):
+        claims.append(
+            spec_claim(
+                replace(scenario, errors=True),
+                NO_ERRORS,
+                name=needed.decided_by,
+                sentence="the compiled part of the spec raises no error",
+                expectation=Expectation.OPEN,
+            )
+        )
     return claims
 
 

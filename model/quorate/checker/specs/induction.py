@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from quorate.errors import InputError
-from quorate.spec.compiler import CompiledSpec, compile_spec
+from quorate.spec.compiler import CompiledSpec
 from quorate.spec.debugger import NO_ERRORS, SAFETY, Debugger, Violation
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import SpecError, SpecRun, SpecState, SpecStep
@@ -62,8 +62,9 @@ class StepFinder:
         A state that violates another invariant of the spec would suggest no new lemma, so such a
         state is the last resort.
         """
-        invariants = self.spec.instance.with_role(Role.ALWAYS, Role.LEMMA)
-        lemmas = self.spec.instance.with_role(Role.LEMMA)
+        declared = self.spec.instance.with_role(Role.ALWAYS, Role.LEMMA)
+        invariants = [method for method in declared if method.name in self.spec.properties]
+        lemmas = [method for method in invariants if method.role is Role.LEMMA]
         own = [method for method in invariants if method in lemmas or method.name == name]
         attempts: list[tuple[str, Sequence[Method]]] = [(name, invariants)]
         attempts += [(lemma.name, invariants) for lemma in lemmas if lemma.name != name]
@@ -165,11 +166,14 @@ class StepFinder:
         """Take the step in CPython, and return it only if it fails there too."""
         spec = self.spec
         if free := {sort: size for sort, size in model.sizes.items() if sort not in self.fixed}:
-            spec = compile_spec(replace(spec.instance, sizes={**spec.instance.sizes, **free}))
+            sized = replace(spec.instance, sizes={**spec.instance.sizes, **free})
+            spec = replace(spec, instance=sized)
         python, methods = Debugger(spec.instance), {m.name: m for m in spec.instance.methods}
         action, assumed = methods[goal.action.name], [methods[m.name] for m in goal.assumed]
         before = spec.decode(model.interpretation(spec.system.variables))
         arguments = spec.decode_arguments(action.name, model.interpretation(goal.action.parameters))
+        if len(arguments) < len(action.parameters):  # A slice has left out a parameter.
+            return None
         if any(python.violation(method, [before]) for method in assumed):
             return None
         # The solver's values do not include the picks of q.choose, so each outcome is tried.

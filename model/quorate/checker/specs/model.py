@@ -25,10 +25,10 @@ from quorate.spec.compiler import (
     Response,
     compile_spec,
 )
+from quorate.spec.compiler.slicing import Slice, compile_slice
 from quorate.spec.debugger import NO_ERRORS, TRIGGER
-from quorate.spec.instance import Method, SpecInstance, place_of
+from quorate.spec.instance import Method, SpecInstance, place_of, place_of_member
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
-from quorate.spec.reading import source_lines
 from quorate.system import (
     ActionKind,
     Always,
@@ -51,6 +51,16 @@ _MOST_FAIR = 64
 def compiled(instance: SpecInstance, without: tuple[Requirement, ...] = ()) -> CompiledSpec:
     """Compiles the spec. The result is cached: models with and without `errors` share it."""
     return compile_spec(instance, without)
+
+
+@lru_cache(maxsize=64)
+def sliced(instance: SpecInstance, without: tuple[Requirement, ...] = ()) -> Slice | None:
+    """Return the part of a spec that can be compiled, or None if `compiled` accepts the spec."""
+    try:
+        compiled(instance, without)
+    except InputError:
+        return compile_slice(instance, without)
+    return None
 
 
 @dataclass(frozen=True, eq=False)
@@ -96,15 +106,7 @@ class SpecModel:
     def _place(self, symbol: fo.Symbol | None) -> Place:
         """The location of the symbol's attribute or method, or else that of the spec class."""
         name = re.split(r"\W", symbol.name)[0] if symbol else ""
-        for base in (base for base in self.instance.spec.__mro__[:-1] if name):
-            try:
-                _, lines, first = source_lines(base)
-            except (OSError, TypeError):
-                continue
-            for number, line in enumerate(lines, first):
-                if match := re.match(rf"( +(def )?){name}\s*(?(2)\(|:)", line):
-                    return replace(place_of(base), line=number, column=len(match[1]) + 1)
-        return place_of(self.instance.spec)
+        return replace(place_of_member(self.instance.spec, name), key="")
 
     @property
     def system(self) -> System:

@@ -28,6 +28,7 @@ from quorate.workers.race import announce
 MOST_MEGABYTES = 4000
 _BEFORE_GUESSING = 35_000
 """The calls after which a search is interrupted for one that assumes symmetry."""
+_FEW_WALKS = 100
 WALKING_SHARE = 1 / 4
 """The last part of the time limit, which the walks get if the search cannot finish."""
 _EARLY_SHARE, _TURNS = 1 / 14, 12
@@ -103,6 +104,26 @@ class PythonChecker:
                 self._walker = Walker(model.instance, wanted, is_compiled=model.is_compiled)
             self._walker.walk(wanted, lambda: remaining_seconds() > 0 and not self._has_failure())
 
+    def walk_briefly(self, remaining_seconds: Callable[[], float]) -> None:
+        def count() -> int:
+            return self._walker.count if self._walker else 0
+
+        self.walk(lambda: remaining_seconds() if count() < _FEW_WALKS else 0)
+
+    def guess_briefly(self, remaining_seconds: Callable[[], float], most_calls: int) -> None:
+        """Follow an unfinished search with one that assumes symmetry, and so gets deeper."""
+        if self._may_guess_symmetry and (wanted := self._left_for_walks()):
+            self._guess(wanted, remaining_seconds, most_calls)
+
+    @property
+    def has_searched(self) -> bool:
+        return self._search is not None and self._search.done > 0 and not self._refusal
+
+    @property
+    def has_run_out(self) -> bool:
+        """Whether only a limit of time or memory has stopped the search and the walks."""
+        return bool(self._left_for_walks())
+
     def _left_for_walks(self) -> list[str]:
         """Return the undecided names that a finite trace can show."""
         search, walker = self._search, self._walker
@@ -160,10 +181,15 @@ class PythonChecker:
         wanted = [name for name in self._decisive if name not in responses]
         if search.is_complete or not wanted or self._has_failure():
             return
-        guess = Search(self.model.instance, wanted, is_compiled=True, is_symmetric=True)
         kept = remaining_seconds() / 3
+        self._guess(wanted, lambda: remaining_seconds() - kept, None)
+
+    def _guess(
+        self, wanted: Sequence[str], remaining_seconds: Callable[[], float], most_calls: int | None
+    ) -> None:
+        guess = Search(self.model.instance, wanted, is_compiled=True, is_symmetric=True)
         with suppress(InputError, SpecError, LookupError, RecursionError):
-            self._run(guess, lambda: remaining_seconds() - kept, None, is_guess=True)
+            self._run(guess, remaining_seconds, most_calls, is_guess=True)
         self._guessed = guess.found
 
     def _run(

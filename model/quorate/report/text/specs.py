@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from quorate.checker.any_size import INDUCTION
 from quorate.checker.notes import Note, NoteKind
-from quorate.checker.query import ProofFound
+from quorate.checker.query import ProofFound, SizesSearched
 from quorate.checker.results import InductionCounterexample, Mark, Result
 from quorate.checker.specs.explanation import ShownMethod
 from quorate.checker.specs.files import SpecScenario, sizes_in_words
@@ -18,6 +18,8 @@ from quorate.checker.specs.python_model import LARGER_CAPACITY, PythonModel
 from quorate.errors import Place, input_arguments
 from quorate.report.findings import Finding, Report
 from quorate.report.text.table import flowing
+from quorate.spec.compiler import NotCompiled
+from quorate.spec.compiler.blockers import blockers
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
 from quorate.spec.instance import SpecInstance, summary
 from quorate.spec.language import LIVENESS, Role, Spec
@@ -28,6 +30,7 @@ from quorate.system import HoldsTo, Refuted
 from quorate.text import enumerated, escaped, number_of
 
 _Key = TypeVar("_Key")
+_NOT_COMPILED = "Not compiled: "
 _MOST_STEPS = 8
 """The maximum number of steps that a warning lists."""
 
@@ -161,6 +164,25 @@ def _larger_capacity(results: Sequence[Result]) -> str:
     return f" with {CAPACITY} = {capacity}" if capacity else ""
 
 
+def _searched(result: Result) -> str:
+    """Describe the search of other sizes, as in " (searched 1 to 16 Node fully)"."""
+    if not isinstance(searched := result.answer, SizesSearched):
+        return ""
+    sorts = enumerated(searched.sorts)
+    extents = {"fully": range(1, searched.complete_to + 1), "briefly": searched.brief}
+    parts = [f"{_spans(sizes)} {sorts} {how}" for how, sizes in extents.items() if sizes]
+    return f" (searched {', '.join(parts) or 'none'})"
+
+
+def _spans(numbers: Sequence[int]) -> str:
+    firsts = (number for number in numbers if number - 1 not in numbers)
+    lasts = (number for number in numbers if number + 1 not in numbers)
+    pairs = zip(firsts, lasts, strict=True)
+    return enumerated(
+        [f"{first} to {last}" if last > first else f"{last}" for first, last in pairs]
+    )
+
+
 def _bounds(result: Result) -> tuple[str, ...]:
     return result.answer.bounds if isinstance(result.answer, ProofFound) else ()
 
@@ -197,7 +219,7 @@ def answer(results: Sequence[Result]) -> str:
         is_rest = parts and result.is_undecided and scenario_of(same[-1]).is_for_any_size
         sizes = " for other sizes" if is_rest else _sizes(same)
         condition = f", if {result.condition}" if result.condition else ""
-        parts.append(word + sizes + _larger_capacity(same) + condition)
+        parts.append(word + sizes + _larger_capacity(same) + condition + _searched(same[-1]))
     first = results[0]
     if scenario_of(first).instance.spec.__violates__ and not first.is_undecided:
         parts[0] += ", as intended" if first.as_expected else ", but it should be violated"
@@ -249,20 +271,36 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
     if any(isinstance(result.answer, ProofFound) and result.answer.tried for result in results):
         yield "Other int values were not tried. Use q.Range to declare the bounds."
     scenario = scenario_of(results[0])
-    unchosen = {bound for result in results for bound in _bounds(result)} - {*scenario.constraints}
-    if unchosen & {*scenario.bounds}:
+    bounds = {bound for result in results if result.is_promised for bound in _bounds(result)}
+    for length in (length for length in scenario.lengths if length.text in bounds):
+        place, test = length.tests[0]
+        yield (
+            f"The test `{test}` ({place.relative()}) may hide traces in which {length.attribute} "
+            "grows longer. If the real system has no such limit, remove the test and q.Length."
+        )
+    if any(bound in scenario.capacity for result in results for bound in _bounds(result)):
         yield (
             "The default network capacity may hide a trace, and larger capacities were searched "
             "only briefly. To choose the bound yourself, add capacity=N to the class."
         )
     if any(result.is_promised and isinstance(result.answer, ProofFound) for result in results):
         yield from _ranges(scenario.instance)
-    if (refusal := scenario.not_compiled) and not scenario.instance.spec.__violates__:
-        why = f"{refusal.place.relative()}: {refusal.reason}"
-        if scenario.sizes and not any(scenario_of(result).is_for_any_size for result in results):
-            yield f"Checked as plain Python. A proof for any size needs a change: {why}."
-        elif not scenario.sizes and any(r.is_promised and r.is_undecided for r in results):
-            yield f"Checked as plain Python. A proof by invariants needs a change: {why}."
+    if scenario.not_compiled and not scenario.instance.spec.__violates__:
+        has_any_size = any(scenario_of(result).is_for_any_size for result in results)
+        is_undecided = any(result.is_promised and result.is_undecided for result in results)
+        if not has_any_size and (scenario.sizes or is_undecided):
+            proof = "for any size" if scenario.sizes else "by invariants"
+            first, *others = _blockers(scenario) or [_spelt(scenario.not_compiled)]
+            yield f"Checked as plain Python. A proof {proof} needs a change: {first}."
+            yield from (f"{_NOT_COMPILED}{blocker}." for blocker in others)
+
+
+def _spelt(refusal: NotCompiled) -> str:
+    return f"{refusal.place.relative()}: {refusal.reason}"
+
+
+def _blockers(scenario: SpecScenario) -> list[str]:
+    return [*map(_spelt, blockers(scenario.slice))] if scenario.slice else []
 
 
 def _ranges(instance: SpecInstance) -> Iterator[str]:
@@ -386,17 +424,26 @@ def _warnings(results: Sequence[Result]) -> Iterator[Finding]:
 
 def _unknowns(results: Sequence[Result]) -> Iterator[Finding]:
     undecided = (result for result in results if result.mark is Mark.UNKNOWN)
-    for reason, same in _grouped(undecided, lambda result: result.reason).items():
+    by_reason = _grouped(undecided, lambda result: result.reason)
+    for reason, same in by_reason.items():
         names = enumerated([f"{result.claim.name}{_sizes([result])}" for result in same])
         finding = _finding(Mark.UNKNOWN, f"{names}: {reason}.", same)
         if any(scenario_of(r).is_for_any_size and r.answer.engine == INDUCTION for r in same):
             hint = (
                 "This does not mean that the property is false. A @q.lemma may complete the proof."
             )
+            if scenario_of(same[-1]).slice:
+                hint += " The proof cannot use guards and attributes that are not compiled."
             finding = replace(finding, remedies=[hint])
         elif any(isinstance(result.answer, HoldsTo) for result in same):
             hint = "Use a smaller model, add a @q.lemma, raise --timeout, or run quorate simulate."
             finding = replace(finding, remedies=[hint])
+        if reason == [*by_reason][-1]:
+            scenarios = (scenario_of(result) for group in by_reason.values() for result in group)
+            general = next((scenario for scenario in scenarios if scenario.is_for_any_size), None)
+            others = [b for b in _blockers(general) if b not in by_reason] if general else []
+            listed = (escaped(f"{_NOT_COMPILED}{blocker}.") for blocker in others)
+            finding = replace(finding, remedies=[*finding.remedies, *listed])
         yield finding
 
 

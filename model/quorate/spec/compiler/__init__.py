@@ -5,6 +5,9 @@
 `methods` and `lists` the methods of collections, `execution` the variables and the path, and
 `loops` the loops without order. `layout` maps values to symbols. `processes` compiles the steps
 of generators, `process_state` lays out their variables, and `inference` finds the variables' types.
+
+If part of a spec is refused, `slicing` compiles the rest. `omissions` records what is left out,
+`effects` finds what that code may change, and `blockers` lists the causes for the user.
 """
 
 from quorate.spec.compiler.source import NotCompiled

@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 
 from quorate.spec.compiler import logic, values
 from quorate.spec.compiler.logic import Variables
+from quorate.spec.compiler.source import NotCompiled
 from quorate.spec.compiler.values import (
     NONE,
     NOTHING,
@@ -36,13 +37,15 @@ from quorate.system.first_order.terms import FALSE, TRUE, Term, and_, not_, or_
 @dataclass(eq=False)
 class Root:
     """An attribute, which has a `type`; a local variable; or a set or dict that has been made in
-    this step, a `temporary`. A root that has its `value` here never changes."""
+    this step, a `temporary`. A root that has its `value` here never changes. A root that a slice
+    has `omitted` can be neither read nor written."""
 
     name: str
     type: Type | None = None
     is_constant: bool = False
     temporary: bool = False
     value: Value | None = None
+    omitted: NotCompiled | None = None
 
 
 @dataclass(frozen=True, eq=False)
@@ -234,6 +237,8 @@ class Execution:
     # Reading
 
     def read(self, root: Root) -> Value:
+        if root.omitted:
+            raise root.omitted
         if root.is_constant:
             self._constants_read.add(root.name)
         value = root.value or self.store[root]
@@ -346,6 +351,8 @@ class Execution:
 
     def write(self, write: Write) -> None:
         root = write.root
+        if root.omitted:
+            raise root.omitted
         if root.is_constant:
             raise Mistake(f"{root.name} is a constant; change a copy, or make it a plain attribute")
         if root.type:

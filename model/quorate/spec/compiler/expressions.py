@@ -222,7 +222,7 @@ class Expressions(ABC):
                 return self.library.dictionary(
                     self._comprehension(clauses, lambda: self._pair(key, item))
                 )
-        what, remedy = _REFUSED.get(
+        what, remedy = REFUSED_EXPRESSIONS.get(
             type(node), ("this expression", "see docs/protocols/language.md")
         )
         raise Refusal(f"{what} is not compiled; {remedy}")
@@ -442,6 +442,8 @@ class Expressions(ABC):
     def _call(self, node: ast.Call) -> Value:
         callee = self.expression(node.func)
         function = callee.value if isinstance(callee, Known) else None
+        if functions.is_known_as_refused(function):  # This says more than a refused argument.
+            raise Refusal(functions.why_refused(function))
         match node.args, node.keywords:
             case ([condition], []) | ([], [ast.keyword("condition", condition)]):
                 if function is language.require:
@@ -583,8 +585,11 @@ class Expressions(ABC):
             place = self.frame.source.place(located)
             if place not in self.without:
                 self.requirements[place] = ast.unparse(part)
-                self.execution.require(self.test(part))
+                self._guard(part)
         return NONE
+
+    def _guard(self, condition: ast.expr) -> None:
+        self.execution.require(self.test(condition))
 
     def _require_room(self, has_room: Term) -> Value:
         if self.constants.instance.fails_at_capacity:
@@ -729,7 +734,7 @@ def _correction(name: str, known: list[str]) -> str:
     return f"did you mean {close[0]}?" if close else "correct the name, or declare it"
 
 
-_REFUSED: Mapping[type, tuple[str, str]] = {
+REFUSED_EXPRESSIONS: Mapping[type, tuple[str, str]] = {
     ast.Lambda: ("lambda, except as the key of min or max,", "write a method or a comprehension"),
     ast.JoinedStr: ("an f-string", "use a Literal, an Enum or a tuple"),
     ast.Slice: ("a slice", "name the items"),

@@ -52,6 +52,7 @@ from quorate.spec.compiler.values import (
     is_a,
 )
 from quorate.spec.language import OrderedSort, Sort
+from quorate.spec.reading import is_users
 from quorate.spec.types import OtherType, RecordType, SortType, UnsupportedType, type_of
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, TRUE, Op, Term, and_, not_, or_
@@ -70,11 +71,7 @@ class Functions:
             return self._record(function, arguments, named)
         compiled = _FUNCTIONS.get(function)
         if compiled is None:
-            name = getattr(function, "__name__", function)
-            advice = _REMEDIES.get(
-                name, "see docs/protocols/language.md for the supported functions"
-            )
-            raise Refusal(f"{name} is not compiled; {advice}")
+            raise Refusal(why_refused(function))
         bind(signature_of(compiled), [NONE, *arguments], named)
         return compiled(self, *arguments, **named)
 
@@ -451,10 +448,32 @@ _REMEDIES = {
     "print": "remove it, and inspect traces with `quorate simulate`",
     "enabled": "write out the condition of the action",
     "type": "use isinstance",
+    "combinations": "write `for a in Node for b in Node if a != b`, which gives each pair twice",
+    "permutations": "nest the loops, as in `for a in Node for b in Node if a != b`",
+    "product": "nest the loops, as in `for a in Node for b in Node`",
+    "chain": "join sets with |, and lists with +",
+    "Counter": "count with sum(item == wanted for item in items)",
+    "divmod": "write // and %",
+    "getattr": "name the attribute",
+    "str": "use a Literal, an Enum or a tuple",
     "map": "write a comprehension",
     "filter": "write a comprehension",
     "each": "it is only for initial values; write {key: value for key in Sort}",
 }
+
+
+def why_refused(function: Any) -> str:
+    name = str(getattr(function, "__name__", function))
+    advice = _REMEDIES.get(
+        name, "write it with the functions that docs/protocols/language.md lists"
+    )
+    if isinstance(getattr(function, "__self__", None), str):
+        advice = 'compare whole strings, as in `word in ("reset", "restart")`'
+    return f"{name} is not compiled; {advice}"
+
+
+def is_known_as_refused(function: Any) -> bool:
+    return getattr(function, "__name__", "") in _REMEDIES and not is_users(function)
 
 
 def is_built_in(function: Any) -> bool:

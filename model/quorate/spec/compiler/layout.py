@@ -46,6 +46,7 @@ from quorate.spec.types import (
 )
 from quorate.system.first_order import terms as fo
 from quorate.system.first_order.terms import FALSE, TRUE, Scalar, Symbol, Term, and_, if_, not_, or_
+from quorate.text import enumerated
 
 Row: TypeAlias = tuple[Scalar, ...]
 Tables: TypeAlias = dict[Symbol, dict[Row, Scalar]]
@@ -108,8 +109,9 @@ def _check_list(type_: ListType) -> None:
     name = type_.cls.__name__
     if type_.longest is None or type_.longest > LONGEST_LIST:
         raise Refusal(
-            f"a {name} needs a bound of up to {LONGEST_LIST}; "
-            f"write Annotated[{name}[...], q.Length(3)], and q.require room for a new item"
+            f"a {name} needs a bound of up to {LONGEST_LIST}; use a set if order is irrelevant, "
+            f"or write Annotated[{name}[...], q.Length(3)] if 3 items are enough at every size "
+            "(adding a guard to keep it short would hide executions)"
         )
     if any(map(is_mutable, types.parts(type_.item))):
         raise Refusal(f"a {name} cannot hold a set, dict or list; use a frozenset or a tuple")
@@ -668,7 +670,22 @@ def _unique(names: list[str]) -> list[str]:
     return [f"{name}.{n}" if names.count(name) > 1 else name for n, name in enumerate(names)]
 
 
+def _unbounded_fields(type_: Type) -> list[str]:
+    records = dict.fromkeys(part for part in types.parts(type_) if isinstance(part, RecordType))
+    return [
+        f"{record.record.__name__}.{name}"
+        for record in records
+        for name, field_type in record.fields
+        if IntType() in alternatives(field_type)
+    ]
+
+
 def _tables(key: Type, value: Type | None, at: Position, is_total: IsTotal) -> list[Table]:
+    if fields := _unbounded_fields(key):
+        raise Refusal(
+            f"an int in a message, a set item or a dict key needs bounds; declare "
+            f"{enumerated(fields)} as Annotated[int, q.Range(0, N)]"
+        )
     cases, tables = shapes(key, at.members), []
     classes = [
         case.item.cls.__name__ if isinstance(case.item, Product) else "item" for case in cases

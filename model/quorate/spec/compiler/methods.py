@@ -32,6 +32,13 @@ from quorate.spec.compiler.values import (
 )
 from quorate.system.first_order.terms import FALSE, not_
 
+_REMEDIES = {
+    "pop": "make the item a parameter of the action, and remove it",
+    "popitem": "make the key a parameter of the action, and pop it",
+    "sort": "assign sorted(...)",
+    "reverse": "assign list(reversed(...))",
+}
+
 
 class Methods:
     def __init__(self, library: Library, functions: Functions) -> None:
@@ -58,8 +65,9 @@ class Methods:
         elif content.cls in SETS and hasattr(content.cls, name):
             result = self._set_method(target, content, name, arguments)
         if result is None:
-            remedy = {"pop": "make the item a parameter of the action, and remove it"}
-            advice = remedy.get(name, "see docs/protocols/language.md for the supported methods")
+            advice = _REMEDIES.get(name, "see docs/protocols/language.md for the supported methods")
+            if isinstance(content, Container) and content.cls is list:
+                advice = "build a local list in one expression, or use a set"
             raise Refusal(f"{content.cls.__name__}.{name} is not compiled in this form; {advice}")
         return result
 

@@ -127,7 +127,7 @@ class ProcessStatements(Statements):
         lines = linecache.getlines(function.__code__.co_filename, function.__globals__)
         receiver = given.get(next(iter(routine.signature.parameters), ""), NONE)
         source = Source(function, routine.tree, tuple(lines))
-        self.frames.append(Frame(source, names, receiver, result, [returned]))
+        self._push(Frame(source, names, receiver, result, [returned]))
         self._stack.append(_Active(routine, prefix, self.frame, []))
         with self.at(routine.points[points[0]] if points else routine.tree):
             if points[1:]:
@@ -227,6 +227,7 @@ class ProcessStatements(Statements):
             active.prefix + name: self.execution.store[active.frame.names[name]]
             for active, number in zip(self._stack, blocks, strict=True)
             for name in active.routine.live[number]
+            if not active.frame.names[name].omitted
         }
 
     def _pause(self, point: str) -> None:

@@ -4,6 +4,7 @@ import ast
 import inspect
 import sysconfig
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager
 from functools import partial
 from typing import Any
 
@@ -82,15 +83,19 @@ class Statements(Expressions):
         result, returned = Root("the result"), Root("whether it returns")
         store |= {result: NOTHING, returned: boolean(FALSE)}
         self.execution.store |= store
-        self.frames.append(
-            Frame(source, names, next(iter(given.values()), NONE), result, [returned])
-        )
+        self._push(Frame(source, names, next(iter(given.values()), NONE), result, [returned]))
         self._block([*source.tree.body, ast.copy_location(ast.Return(None), source.tree)])
         self.frames.pop()
         value = self.execution.store[result]
         for root in store:
             del self.execution.store[root]
         return value
+
+    def _push(self, frame: Frame) -> None:
+        self.frames.append(frame)
+
+    def _compiling(self, node: ast.stmt) -> AbstractContextManager[None]:
+        return self.at(node)
 
     def _block(self, statements: Sequence[ast.stmt]) -> None:
         for position, statement in enumerate(statements):
@@ -99,7 +104,7 @@ class Statements(Expressions):
                 # The rest is the other arm, which gives simpler terms than the flags below.
                 statement = ast.If(statement.test, statement.body, statement.orelse + rest)  # noqa: PLW2901
                 rest = []
-            with self.at(statements[position]):
+            with self._compiling(statements[position]):
                 self._statement(statement)
             has_left = self._is_set(self.frame.exits)
             if not rest or has_left is not FALSE:
@@ -151,7 +156,7 @@ class Statements(Expressions):
             case ast.Raise(ast.Call(raised) | (ast.Name() as raised)) if self._is_exception(raised):
                 execution.fail(TRUE)
             case _:
-                what, remedy = _REFUSED.get(
+                what, remedy = REFUSED_STATEMENTS.get(
                     type(node), ("this statement", "see docs/protocols/language.md")
                 )
                 raise Refusal(f"{what} is not compiled; {remedy}")
@@ -165,6 +170,8 @@ class Statements(Expressions):
     def assign(self, target: ast.expr, value: Value) -> None:
         with self.at(target):
             match target:
+                case ast.Name(name) if name not in self.frame.names:
+                    raise Refusal(f"{name} is not a local variable; keep its value in an attribute")
                 case ast.Name(name):
                     self._set(self.frame.names[name], self.execution.named(value))
                 case ast.Attribute():
@@ -309,7 +316,7 @@ class Statements(Expressions):
             _check_unchanged(iterable, read, execution.log[logged:])
         else:
             names = (name for part in (node.target, *node.body) for name in assigned_names(part))
-            assigned = [frame.names[name] for name in names]
+            assigned = [frame.names[name] for name in names if name in frame.names]
             loop = UnorderedLoop(
                 node, iteration.cases, iteration.distinct, iteration.sources, assigned, ends
             )
@@ -327,7 +334,7 @@ class Statements(Expressions):
 
         def bound() -> Value:
             for name, value in bindings.items():
-                self._set(self.frame.names[name], value)
+                self.assign(ast.copy_location(ast.Name(name, ast.Store()), case.pattern), value)
             return boolean(self.test(case.guard) if case.guard else TRUE)
 
         taken = and_(matches, values.truth(self.execution.branch(matches, bound)))
@@ -411,7 +418,7 @@ def _is_standard(function: Any) -> bool:
 _ONLY_DICTS = (
     "only the items of a dict, or of a list with q.Length, can be changed; build a new one"
 )
-_REFUSED: Mapping[type, tuple[str, str]] = {
+REFUSED_STATEMENTS: Mapping[type, tuple[str, str]] = {
     ast.While: ("while", "loop over a range, or make each round an action"),
     ast.Try: ("try", "test first, as in `if key in table`"),
     ast.With: ("with", "an action is atomic already"),

@@ -1,10 +1,11 @@
 """Puts the first-order system of a spec together from its attributes and methods."""
 
 import ast
+import functools
 import inspect
 import textwrap
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
 from typing import Any, TypeAlias, TypeVar
 
@@ -20,9 +21,18 @@ from quorate.spec.compiler.processes import ProcessStatements
 from quorate.spec.compiler.source import NotCompiled, check_class
 from quorate.spec.compiler.statements import Statements
 from quorate.spec.compiler.values import Mistake, Product, Refusal, Value
-from quorate.spec.instance import MISSING, Attribute, Late, Method, SpecInstance, place_of
+from quorate.spec.instance import (
+    MISSING,
+    Attribute,
+    Late,
+    Method,
+    SpecInstance,
+    place_of,
+    place_of_member,
+)
 from quorate.spec.interpreter import Arguments, Interpreter, SpecState
 from quorate.spec.language import Role
+from quorate.spec.network import is_ordered
 from quorate.spec.processes import LOCALS, PC
 from quorate.spec.reading import required_in
 from quorate.spec.types import EnumType, RecordType, SortType, TupleType, Type
@@ -117,7 +127,7 @@ class CompiledSpec:
     names_members: bool
     spellings: Mapping[Symbol, str]
     requirements: tuple[Requirement, ...]
-    _compiler: "_Compiler" = field(repr=False, compare=False)
+    _compiler: "Compiler" = field(repr=False, compare=False)
     conditions: Mapping[str, Term]
     """The formula of each constraint and `eventually_always` property, by method name."""
 
@@ -183,15 +193,22 @@ class CompiledSpec:
 
 def compile_spec(instance: SpecInstance, without: Collection[Requirement] = ()) -> CompiledSpec:
     """Leaves out the requirements `without`. Raises `InputError` for what it cannot compile."""
+    return compile_with(functools.partial(Compiler, instance), without)
+
+
+def compile_with(
+    new_compiler: Callable[[set[Place], Sequence[str]], "Compiler"],
+    without: Collection[Requirement],
+) -> CompiledSpec:
     places, strings = {requirement.place for requirement in without}, list[str]()
     while True:
         try:
-            return _settled(_Compiler(instance, places, strings))
+            return _settled(new_compiler(places, strings))
         except NewString as new:
             strings += new.args
 
 
-def _settled(compiler: "_Compiler") -> CompiledSpec:
+def _settled(compiler: "Compiler") -> CompiledSpec:
     while True:
         # Dicts are taken to have every key, and loops to be independent, until that proves wrong.
         try:
@@ -203,6 +220,8 @@ def _settled(compiler: "_Compiler") -> CompiledSpec:
             compiler.unrolled.add(unroll.loop)
 
 
+OPTIONAL = (*language.LIVENESS, Role.SOMETIMES, Role.END)
+"""The roles of the methods that no safety proof needs."""
 FAILED = Symbol("has-failed", (), fo.Truth())
 _BEFORE, _AFTER = "before init.", "after the step."
 """Prefixes for symbols that do not appear in the result."""
@@ -210,21 +229,16 @@ _BEFORE, _AFTER = "before init.", "after the step."
 
 @contextmanager
 def _refusing(owner: Any, key: str = "") -> Iterator[None]:
+    place = functools.partial(place_of_member if inspect.isclass(owner) else place_of, owner, key)
     try:
         yield
     except Refusal as refusal:
-        raise refusal.at(place_of(owner, key)) from None
+        raise refusal.at(place()) from None
     except types.UnsupportedType as refusal:
-        raise NotCompiled(str(refusal), place_of(owner, key)) from None
+        raise NotCompiled(str(refusal), place()) from None
     except RecursionError:
         reason = "its formulas are nested too deeply; shorten its loops or split it"
-        raise NotCompiled(reason, place_of(owner, key)) from None
-
-
-def _check_method(method: Method) -> None:
-    if method.is_refinement:
-        reason = "a refinement is not compiled; write the properties of the other spec here"
-        raise NotCompiled(reason, place_of(method.function))
+        raise NotCompiled(reason, place()) from None
 
 
 def _is_from_spec(method: Method, parameter: str, type_: Type) -> bool:
@@ -251,7 +265,7 @@ def _copies(layouts: Mapping[str, Layout]) -> dict[Term, Term]:
     return {term: _identity(symbol) for terms in written for symbol, term in terms}
 
 
-class _Compiler:
+class Compiler:
     def __init__(self, instance: SpecInstance, without: set[Place], strings: Sequence[str]) -> None:
         self.instance = instance
         self.without = without
@@ -272,10 +286,7 @@ class _Compiler:
         self._constants_read: set[str] = set()
         self._required: list[tuple[Place, str]] = []
         """The requirements that the current method has reached."""
-        for cls in (instance.spec, *instance.sorts):
-            check_class(cls)
-        for method in instance.methods:
-            _check_method(method)
+        self._check_spec()
         self.processes = {
             method.name: ProcessType(
                 instance.spec, method, lambda t: self._checked(t, is_known=True)
@@ -284,18 +295,44 @@ class _Compiler:
             if method.is_process
         }
         self.roots |= {name + PC: Root(name + PC) for name in self.processes}
-        for attribute in (a for a in instance.attributes if not a.name.endswith((PC, LOCALS))):
-            name = attribute.name
-            with _refusing(instance.spec, name):
-                type_ = self._checked(attribute.type, is_known=attribute.start is not MISSING)
-                if attribute.start is not MISSING:
-                    self.starts[name] = self._start(attribute, type_)
-            value = self.starts.get(name) if attribute.is_constant else None
-            self.roots[name] = Root(name, type_, attribute.is_constant, value=value)
-            if value:
-                start = attribute.start
-                key = start if isinstance(start, Late) else types.exact(start, keeps_order=True)
-                self._constant_keys[name] = key, self.constants.names_members
+        for attribute in instance.declared:
+            self._declare(attribute)
+
+    def _check_spec(self) -> None:
+        self._check_classes()
+        for method in self.instance.methods:
+            if method.is_refinement:
+                raise self._refusal_of_refinement(method)
+
+    def _check_classes(self) -> None:
+        for cls in (self.instance.spec, *self.instance.sorts):
+            check_class(cls)
+
+    @staticmethod
+    def _refusal_of_refinement(method: Method) -> NotCompiled:
+        reason = "a refinement is not compiled; write the properties of the other spec here"
+        return NotCompiled(reason, place_of(method.function))
+
+    def _compiling(self, name: str) -> AbstractContextManager[None]:
+        """Surround the work on an attribute or a method, which a slice omits if it is refused."""
+        return nullcontext()
+
+    def _declare(self, attribute: Attribute) -> None:
+        name, start = attribute.name, attribute.start
+        with self._compiling(name), _refusing(self.instance.spec, name):
+            if name == "network" and is_ordered(self.instance.spec):
+                raise Refusal(
+                    "an ordered network is not compiled; remove ordered=True if the protocol "
+                    "tolerates reordering"
+                )
+            type_ = self._checked(attribute.type, is_known=start is not MISSING)
+            if start is not MISSING:
+                self.starts[name] = self._start(attribute, type_)
+        value = self.starts.get(name) if attribute.is_constant else None
+        self.roots[name] = Root(name, type_, attribute.is_constant, value=value)
+        if value:
+            key = start if isinstance(start, Late) else types.exact(start, keeps_order=True)
+            self._constant_keys[name] = key, self.constants.names_members
 
     def _start(self, attribute: Attribute, type_: Type) -> Value:
         self.constants.check_start(attribute)
@@ -349,11 +386,11 @@ class _Compiler:
         layouts = {}
         for name, root in self.roots.items():
             if root.type and not root.value:
-                with _refusing(self.instance.spec, name):
+                with self._compiling(name), _refusing(self.instance.spec, name):
                     at = Position(prefix + name, f"self.{name}", self.constants.members)
                     layouts[name] = layout.layout_of(root.type, at, is_total)
         for name, process in self.processes.items():
-            with _refusing(process.method.function, name):
+            with self._compiling(name), _refusing(process.method.function, name):
                 layouts[name + PC] = ProcessLayout(process, prefix, self.constants)
         return layouts
 
@@ -362,10 +399,10 @@ class _Compiler:
         while self.processes:
             self.layouts = self._state_layouts("", self._is_total)
             for method in (process.method for process in self.processes.values()):
-                arguments = {
-                    n: part.read(()) for n, part in self._parameter_layouts(method).items()
-                }
-                self._run(self._execution(True), method, arguments)
+                with self._compiling(method.name):
+                    parameters = self._parameter_layouts(method)
+                    arguments = {name: part.read(()) for name, part in parameters.items()}
+                    self._run(self._execution(True), method, arguments)
             own = {n: part for n, part in self.layouts.items() if isinstance(part, ProcessLayout)}
             if not any(part.is_outdated for part in own.values()):
                 self.starts |= {n: ProcessState(part, is_initial=True) for n, part in own.items()}
@@ -387,6 +424,11 @@ class _Compiler:
         store = {self.roots[name]: part.read(()) for name, part in self.layouts.items()}
         return Execution(store, may_change_state, self._constants_read)
 
+    def _statements(self, execution: Execution, method: Method, text: str | None) -> Statements:
+        cls = ProcessStatements if method.is_process or method.label else Statements
+        texts = {method.function: text} if text else {}
+        return cls(execution, self.constants, self.without, self.unrolled, texts)
+
     def _run(
         self,
         execution: Execution,
@@ -396,10 +438,8 @@ class _Compiler:
         text: str | None = None,
     ) -> list[Term]:
         """Returns the truth of a property, or of the trigger and the goal."""
-        texts = {method.function: text} if text else {}
         execution.method = method.name
-        walker = ProcessStatements if method.is_process or method.label else Statements
-        statements = walker(execution, self.constants, self.without, self.unrolled, texts)
+        statements = self._statements(execution, method, text)
         with _refusing(method.function, method.name):
             before = dict(execution.store)
             spec = SpecObject(self.roots)
@@ -470,7 +510,7 @@ class _Compiler:
         try:
             yield
         except NotCompiled as refusal:
-            if method.role not in (*language.LIVENESS, Role.SOMETIMES, Role.END):
+            if method.role not in OPTIONAL:
                 raise
             self.uncompiled[method.name] = refusal
 
@@ -489,8 +529,12 @@ class _Compiler:
             instance.fails_at_capacity,
         )
         table = cache.method_table(instance, settings)
-        initial, fails_at_start = self._initial()
-        actions = [self._cached(table, self._action, method) for method in instance.actions]
+        with self._compiling(next((m.name for m in instance.with_role(Role.INIT)), "")):
+            initial, fails_at_start = self._initial()
+        actions = []
+        for method in instance.actions:
+            with self._compiling(method.name):
+                actions.append(self._cached(table, self._action, method))
         conditions: dict[str, Term] = {}
         raises = []
         for method in instance.with_role(Role.CONSTRAINT, Role.EVENTUALLY_ALWAYS):
@@ -498,7 +542,7 @@ class _Compiler:
                 conditions[method.name], error = self._for_parameters(method)
                 raises.append(error)
         # A state outside the constraints can be reached, but has no steps.
-        within = and_(*(conditions[m.name] for m in instance.with_role(Role.CONSTRAINT)))
+        within = and_(*(conditions.get(m.name, TRUE) for m in instance.with_role(Role.CONSTRAINT)))
         if within is not TRUE:
             actions = [
                 (replace(t, guard=and_(within, t.guard)), and_(within, e)) for t, e in actions
@@ -508,7 +552,10 @@ class _Compiler:
         properties: dict[str, Property] = {}
         for method in instance.methods:
             if method.role is Role.EACH_STEP:
-                properties[method.name] = self._step_invariant(method, after, transitions, failures)
+                with self._skipping_if_optional(method):
+                    properties[method.name] = self._step_invariant(
+                        method, after, transitions, failures
+                    )
             elif method.role is Role.END:
                 # Only the explicit search needs it, but that relies on what the compiler checks.
                 with self._skipping_if_optional(method):
@@ -528,7 +575,7 @@ class _Compiler:
                 for name, f in encodings.items()
                 if f is not TRUE
             ),
-            *(properties[method.name] for method in instance.with_role(Role.LEMMA)),
+            *(properties.get(method.name) for method in instance.with_role(Role.LEMMA)),
         ]
         sorts = (values.domain_of(SortType(sort)) for sort in instance.sorts)
         spellings = _symbols(self.layouts)
@@ -555,8 +602,8 @@ class _Compiler:
 
     def _action(self, method: Method) -> tuple[Transition, Term]:
         """The transition, and when the action fails."""
-        if self.processes:  # Compiled processes have no aliases, so nothing needs to watch them.
-            method = replace(method, function=getattr(self.instance.spec, method.name))
+        # Compiled code makes no aliases, so it needs no wrapper that watches for them.
+        method = replace(method, function=getattr(self.instance.spec, method.name))
         parameters, execution = self._parameter_layouts(method), self._execution(True)
         before = dict(execution.store)
         execution.require(_is_canonical(parameters))

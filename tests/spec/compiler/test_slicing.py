@@ -1,0 +1,196 @@
+"""A slice must have every step of its spec, and should keep all that omitted code cannot change."""
+
+import itertools
+import textwrap
+
+import pytest
+
+from quorate.spec.compiler.blockers import blockers
+from quorate.spec.compiler.slicing import compile_slice
+from quorate.spec.instance import SpecInstance
+from quorate.spec.interpreter import Interpreter
+from quorate.system.first_order.evaluation import evaluate, successor
+from tests.spec.compiler.agreement import module_of
+
+TEMPLATE = """
+import copy
+from dataclasses import dataclass
+from itertools import combinations
+import quorate as q
+
+class Node(q.Sort):
+    sizes = (2, q.ANY)
+
+@dataclass
+class Box:
+    def extend(self, items):
+        items.clear()
+
+def empty(items):
+    while items:
+        items.remove(next(iter(items)))
+
+def size(items):
+    return int(str(len(items)))
+
+def raise_flag(spec):
+    spec.flag = True
+
+class Spec(q.Spec):
+    held: set[Node] = set()
+    votes: dict[Node, set[Node]] = q.each(set())
+    flag: bool = False
+    log: list[int] = []
+
+    @property
+    def holders(self):
+        return self.held
+
+    def flip(self):
+        self.flag = not self.flag
+        return 1
+
+    @q.action
+    def take(self, node: Node):
+        self.held.add(node)
+        self.votes[node].add(node)
+
+    @q.action
+    def note(self):
+        q.require(not self.log)
+        self.log.append(1)
+
+    @q.{role}
+    def step(self, node: Node):
+{body}
+"""
+EVERY = {"held", "votes", "flag"}
+
+
+def instance_with(body, before=""):
+    role = "process" if "yield" in body else "action"
+    text = TEMPLATE.format(role=role, body=textwrap.indent(body, " " * 8))
+    return SpecInstance(module_of(before + text)["Spec"])
+
+
+def kept(slice_):
+    return EVERY - slice_.omissions.attributes.keys()
+
+
+def check_every_step_is_kept(instance, slice_):
+    python, spec, sizes = Interpreter(instance), slice_.spec, {"Node": 2}
+    actions = {action.name: action for action in spec.system.actions}
+    for state in python.initial_states():
+        assert evaluate(spec.system.initial, spec.encode(state), sizes)
+    for state in itertools.islice(python.reachable(), 25):
+        for step in python.steps(state):
+            inputs = spec.encode_arguments(step.action, step.arguments)
+            after = successor(actions[step.action], spec.encode(state), inputs, sizes)
+            assert after == spec.encode(step.state), (state, step)
+
+
+@pytest.mark.parametrize(
+    ("body", "lost"),
+    [
+        ("self.log.append(len(self.held))", ""),
+        ("self.log.append(self.flip())", ""),
+        ("q.require(self.log and node in self.held)\nself.held.remove(node)", ""),
+        ("print(f'{self.votes}', sorted(self.votes, key=str), copy.deepcopy(self.votes))", ""),
+        ("self.log += [len(s) for s in self.votes.values()]", ""),
+        ("self.log = [size(self.votes[node]), len(self.holders)]", ""),
+        ("q.require(any(a in self.held for a, b in combinations(self.held, 2)))", ""),
+        ("self.flag = True\nif self.log:\n    return\nself.log.clear()", ""),
+        ("n = len(self.log)\nyield\nself.log = [n]\nself.flag = True", ""),
+        ("self.flag = bool(self.log)", "flag"),
+        ("if self.log:\n    self.flip()", "flag"),
+        ("if self.log:\n    raise_flag(self)", "flag"),
+        ("if self.log:\n    return\nself.flag = True", "flag"),
+        ("self.log.insert(0, self.flip())", "flag"),
+        ("q.require(self.log and len(self.log) == self.flip())", "flag"),
+        ("n = 0\nq.require(n := len(self.log))\nself.flag = n > 0", "flag"),
+        ("n = 0\nwhile n < 1:\n    n += 1\nself.flag = n > 0", "flag"),
+        ("f = self.flip\nif self.log:\n    f()", "flag"),
+        ("n = 0\nfor n in self.log:\n    pass\nself.flag = n > 0", "flag"),
+        ("n = 0\nmatch self.log:\n    case [n]:\n        pass\nself.flag = n > 0", "flag"),
+        ("try:\n    q.require(self.held)\nexcept BaseException:\n    self.flip()", "flag"),
+        ("while self.log:\n    yield\nself.flag = True", "flag"),
+        ("s = {node}\nt = s\nempty(t)\nself.flag = not s", "flag"),
+        ("for n in Node:\n    if self.log:\n        break\n    self.held.add(n)", "held"),
+        ("empty(self.held)", "held"),
+        ("empty(items=self.holders)", "held"),
+        ("Box().extend(self.held)", "held"),
+        ("if self.log:\n    set.update(self.held, Node)", "held"),
+        ("s = self.held\nif self.log:\n    s |= {node}", "held"),
+        ("s = set()\nself.held = s\nif self.log:\n    s.add(node)", "held"),
+        ("s = None\nf = lambda: s.clear()\ns = self.held\nf()", "held"),
+        ("pair = (self.held, 1)\nif self.log:\n    pair[0].clear()", "held"),
+        ("max(self.held, set(self.log), key=len).clear()", "held"),
+        ("(self.log and self.held or set()).clear()", "held"),
+        ("for s in self.votes.values():\n    empty(s)", "votes"),
+        ("if self.log:\n    dict(self.votes)[node].clear()", "votes"),
+        ("if self.log:\n    (self.votes | {}).get(node).clear()", "votes"),
+        ("if self.log:\n    list(self.votes.items())[0][1].clear()", "votes"),
+        ("print([s.clear() for _, s in self.votes.items()])", "votes"),
+        ("print([p[1].clear() for p in self.votes.items()])", "votes"),
+        ("d = {}\nif self.log:\n    d.update(self.votes)\n    d[node].clear()", "votes"),
+        ("empty(self.held)\nself.flag = bool(self.held)", "held flag"),
+        ("getattr(self, 'held').clear()", "held votes flag"),
+        ("setattr(self, 'flag', True)", "held votes flag"),
+        ("[self][len(self.log) * 0].held.clear()", "held votes flag"),
+    ],
+)
+def test_a_slice_loses_only_what_omitted_code_may_change(body, lost):
+    instance = instance_with(body)
+    slice_ = compile_slice(instance)
+    check_every_step_is_kept(instance, slice_)
+    assert kept(slice_) == EVERY - {*lost.split()}
+
+
+@pytest.mark.parametrize(
+    ("before", "change", "read"),
+    [
+        ("SEEN = set()", "SEEN.add(1)", "bool(SEEN)"),
+        ("SEEN = ALIAS = set()", "ALIAS.add(1)", "bool(SEEN)"),
+        ("SEEN = {1: set()}", "SEEN[1].add(1)", "bool(SEEN[1])"),
+        ("SEEN = False", "global SEEN\nSEEN = True", "SEEN"),
+        ("class Options:\n    seen = False", "Options.seen = True", "Options.seen"),
+    ],
+)
+def test_a_global_that_omitted_code_changes_is_no_constant(before, change, read):
+    assert "flag" in kept(compile_slice(instance_with(f"self.flag = {read}", before)))
+    assert "flag" not in kept(compile_slice(instance_with(f"{change}\nself.flag = {read}", before)))
+
+
+def test_a_string_from_an_omitted_attribute_may_be_any_string():
+    spec = module_of("""
+import quorate as q
+
+class Spec(q.Spec):
+    words: list[str] = ["a"]
+    is_new: bool = False
+
+    @q.action
+    def grow(self):
+        self.words = [self.words[0] * 2]
+
+    @q.action
+    def read(self, word: str):
+        q.require(word in self.words)
+        self.is_new = word != "a"
+""")["Spec"]
+    assert "is_new" in compile_slice(SpecInstance(spec)).omissions.attributes
+
+
+def test_every_blocker_is_listed_with_its_line_and_field():
+    body = "while self.flag:\n    self.flag = not f'{node}'\n(holder,) = self.held"
+    lines = TEMPLATE.format(role="action", body=body).split("\n")
+    found = [
+        (lines[blocker.place.line - 1].strip(), blocker.place.key)
+        for blocker in blockers(compile_slice(instance_with(body)))
+    ]
+    assert found == [
+        ("log: list[int] = []", "log"),
+        ("while self.flag:", "step (affects flag)"),
+        ("self.flag = not f'{node}'", "step"),
+        ("(holder,) = self.held", "step"),
+    ]
