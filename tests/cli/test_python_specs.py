@@ -99,9 +99,10 @@ def test_ordinary_python_is_searched_and_one_line_says_why(run):
         "is-short PROVED for 2 Node; other sizes were not checked",
         "no-errors PROVED for 2 Node; other sizes were not checked",
         "Searched all 9 states for 2 Node.",
-        "Checked as plain Python. A proof for any size needs a change: spec.py:10: line: a list "
-        "needs a bound of up to 16; write Annotated[list[...], q.Length(3)], and q.require room "
-        "for a new item.",
+        "Checked as plain Python. A proof for any size needs a change: spec.py:11:5: line: a list "
+        "needs a bound of up to 16; use a set if order is irrelevant, or write "
+        "Annotated[list[...], q.Length(3)] if 3 items are enough at every size (adding a guard to "
+        "keep it short would hide executions).",
     ]
     assert result.returncode == 0
 
@@ -308,7 +309,9 @@ class Jobs(q.Spec):
 def test_a_bounded_queue_of_named_tuples_is_proved_for_any_size(run):
     done = run(BOUNDED_QUEUE, "--size", "Node=2,any")
     assert done.returncode == 0
-    assert "owners-wait PROVED for any number of Node" in lines(done)
+    assert lines(done)[1].endswith(
+        "PROVED for any number of Node, if executions stay within the maximum length of 2 for line"
+    )
 
 
 def test_a_queue_that_outgrows_its_bound_is_an_error(run):

@@ -125,7 +125,7 @@ class ExplicitBatch:
         """Try a proof that leaves out the parts which may have made the search endless."""
         scenario, name = query.claim.scenario, method_of(query)
         assert isinstance(scenario, SpecScenario)
-        if self.certify or not (slice_ := scenario.slice):
+        if not (slice_ := scenario.slice):
             return None
         if name == NO_ERRORS and (slice_.may_fail or slice_.spec.uncompiled):
             return None
