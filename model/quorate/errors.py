@@ -96,7 +96,11 @@ class InputError(QuorateError):
         return self
 
 
-class TruthValueError(InputError):
+class FatalInputError(InputError):
+    """Raised for invalid input that shows only while user code runs. It ends the whole check."""
+
+
+class TruthValueError(FatalInputError):
     """Raised when user code treats a symbolic term as a bool, which invalidates its model."""
 
 

@@ -30,7 +30,7 @@ from quorate.checker.specs.python_model import PythonModel
 from quorate.checker.specs.size_search import SizeSearch
 from quorate.checker.trimming import trimmed
 from quorate.engines import random_walks
-from quorate.errors import EvidenceError, TruthValueError
+from quorate.errors import EvidenceError, FatalInputError
 from quorate.evidence.certificates.making import any_size_certificate, certificate
 from quorate.evidence.obligation import Discharged
 from quorate.evidence.replay import replay_refutation
@@ -95,7 +95,7 @@ def decide_batch(
     New evidence is added to `earlier`, from which the kinds of queries in `borrowing` borrow.
 
     Exceptions do not end the work. If building the model or making a claim fails, the answer is
-    unknown, with the reason. Only `TruthValueError` is passed on.
+    unknown, with the reason. Only `FatalInputError` is passed on.
     """
     clock, discharged = Clock(seconds, begins=built), discharged or Discharged()
     earlier = earlier or EarlierEvidence()
@@ -244,7 +244,7 @@ def _for_any_size(
 
 
 def _unknown(what: str, error: BaseException) -> Unknown:
-    if isinstance(error, TruthValueError):
+    if isinstance(error, FatalInputError):
         raise error
     if isinstance(error, NotCompiled):
         return Unknown(f"{error.place.relative()}: {error.reason}", MODEL)

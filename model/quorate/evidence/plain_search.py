@@ -7,12 +7,13 @@ from functools import cached_property
 
 from quorate.errors import EvidenceError
 from quorate.evidence import spec_replay
+from quorate.spec.choices import parameters_in
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS
 from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecState
 from quorate.spec.language import LIVENESS, Role
-from quorate.spec.liveness import Edge, fair_lasso, unstable_lasso
+from quorate.spec.liveness import Edge, StateGraph, fair_lasso, unstable_lasso
 from quorate.spec.types import exact
 
 
@@ -106,15 +107,38 @@ class PlainSearch:
     def _is_shown(self, method: Method, values: Sequence[object]) -> bool:
         if method.role not in LIVENESS:
             return any(values) if method.role is Role.SOMETIMES else not all(values)
-        edges_of, rows = self._graph[1].__getitem__, zip(values, self._is_within, strict=True)
-        if method.role is Role.EVENTUALLY_ALWAYS:
+        rows = [*zip(values, self._is_within, strict=True)]
+        edges_of = self._edges_for_fairness(rows).__getitem__
+        if method.role is not Role.LEADS_TO:
             holds = [bool(value) if is_within else None for value, is_within in rows]
+            if method.role is Role.EVENTUALLY:
+                starts = len({*map(self._key, self._python.initial_states())})
+                return StateGraph(edges_of, self._may_go_on).unreached(holds, starts) is not None
             return unstable_lasso(holds, edges_of, self._may_go_on) is not None
         truths = []
         for value, is_within in rows:
             trigger, goal = value if isinstance(value, tuple) else (False, False)
             truths.append((bool(trigger), bool(goal) or not is_within))
         return fair_lasso(truths, edges_of, self._may_go_on) is not None
+
+    def _edges_for_fairness(self, values: Sequence[object]) -> list[list[Edge]]:
+        """Make each step that only reorders a dict stay in place, if no step and none of the
+        property's `values` depend on the order. A fair group does not count such a step."""
+        states, edges = self._graph
+        if not (self._keeps_order and self._python.instance.groups):
+            return edges
+        keys = [exact(self._summaries.summarised(s) if self._summaries else s) for s in states]
+        behaviours: dict[Hashable, object] = {}
+        for key, value, exits in zip(keys, values, edges, strict=True):
+            steps = {
+                (e.action.name, exact(parameters_in(e.arguments)), keys[e.target]) for e in exits
+            }
+            if behaviours.setdefault(key, (value, steps)) != (value, steps):
+                return edges
+        return [
+            [e._replace(target=source) if keys[e.target] == keys[source] else e for e in exits]
+            for source, exits in enumerate(edges)
+        ]
 
     def _value(self, method: Method, arguments: Arguments, *states: SpecState) -> object:
         try:

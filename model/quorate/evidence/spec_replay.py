@@ -2,14 +2,15 @@
 
 import contextlib
 import itertools
-from collections.abc import Hashable, Iterator
+from collections.abc import Iterator
 
 from quorate.errors import EvidenceError
 from quorate.spec.debugger import states_of
-from quorate.spec.instance import MISSING, Method
-from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState
+from quorate.spec.history_summaries import NeedsWholeHistories, Summaries
+from quorate.spec.instance import MISSING, FairnessClass, Method
+from quorate.spec.interpreter import Arguments, Interpreter, SpecError, SpecRun, SpecState, SpecStep
 from quorate.spec.language import LIVENESS, Role
-from quorate.spec.types import UnsupportedType, values_of
+from quorate.spec.types import UnsupportedType, exact, values_of
 
 _MOST_STARTS = 2000
 """A run does not say how `init` was called. If there are more ways, its start is not checked."""
@@ -52,6 +53,8 @@ def confirm(python: Interpreter, run: SpecRun, claim: Method) -> None:
                 return not value(arguments, *states[-2:])
             case Role.LEADS_TO:
                 return waits_for_ever(arguments)
+            case Role.EVENTUALLY:
+                return not any(value(arguments, state) for state in states)
             case Role.EVENTUALLY_ALWAYS:
                 return not all(value(arguments, state) for state in states[run.loop_start :])
             case _:
@@ -67,7 +70,7 @@ def confirm(python: Interpreter, run: SpecRun, claim: Method) -> None:
         if claim.role in LIVENESS:
             if not python.is_within_constraints(states[-1]):
                 raise EvidenceError("its loop is outside the constraint")
-            _check_fairness(python, run, states)
+            _check_fairness(python, run)
 
 
 def confirm_error(python: Interpreter, run: SpecRun, *, has_failed: bool) -> None:
@@ -205,21 +208,46 @@ def _may_start(python: Interpreter, state: SpecState) -> bool:
         return True
 
 
-def _check_fairness(python: Interpreter, run: SpecRun, states: list[SpecState]) -> None:
-    loop, states = run.steps[run.loop_start :], states[run.loop_start :]
-    for action in python.instance.actions:
-        taken = {
-            action.fairness_class(step.arguments) for step in loop if step.action == action.name
-        }
-        if action.role is Role.FAULT and taken:
-            raise EvidenceError(f"the fault {action.name} happens forever")
-        if action.fair:
-            enabled = [set(_enabled(python, action, state)) for state in states]
-            if (set.union if action.fair == "strong" else set.intersection)(*enabled) - taken:
-                raise EvidenceError(f"its loop is not fair to {action.name}")
+def _check_fairness(python: Interpreter, run: SpecRun) -> None:
+    for fault in python.instance.with_role(Role.FAULT):
+        if any(step.action == fault.name for step in run.steps[run.loop_start :]):
+            raise EvidenceError(f"the fault {fault.name} happens forever")
+    if names := starved(python, run):
+        raise EvidenceError(f"its loop is not fair to {names[0]}")
 
 
-def _enabled(python: Interpreter, action: Method, state: SpecState) -> Iterator[Hashable]:
-    for arguments, outcome in python.outcomes(action, state):
-        if not isinstance(outcome, SpecError):
-            yield action.fairness_class(arguments)
+def starved(python: Interpreter, run: SpecRun, *, as_in_tla: bool = False) -> list[str]:
+    """Name the actions and groups to which the loop of a run is unfair.
+
+    With `as_in_tla`, a step that changes nothing counts for no action.
+    """
+    actions = {action.name: action for action in python.instance.actions if action.is_fair}
+    summaries = Summaries.of(python.instance)
+
+    def classes(before: SpecState, step: SpecStep) -> Iterator[FairnessClass]:
+        for fairness in actions[step.action].fairness_classes(step.arguments):
+            counts_stuttering = fairness.counts_stuttering and not as_in_tla
+            if counts_stuttering or not _stutters(before, step.state, summaries):
+                yield fairness
+
+    def enabled_in(state: SpecState) -> Iterator[FairnessClass]:
+        for name, action in actions.items():
+            for arguments, outcome in python.outcomes(action, state):
+                if not isinstance(outcome, SpecError):
+                    yield from classes(state, SpecStep(name, arguments, outcome))
+
+    states = states_of(run)[run.loop_start :]
+    enabled = [set(enabled_in(state)) for state in states]
+    owed = set.intersection(*enabled)
+    owed.update(fairness for fairness in set.union(*enabled) if fairness.is_strong)
+    for before, step in zip(states, run.steps[run.loop_start :], strict=False):
+        if step.action in actions:
+            owed.difference_update(classes(before, step))
+    return sorted({fairness.name for fairness in owed})
+
+
+def _stutters(before: SpecState, after: SpecState, summaries: Summaries | None) -> bool:
+    if summaries:
+        with contextlib.suppress(NeedsWholeHistories):
+            before, after = summaries.summarised(before), summaries.summarised(after)
+    return exact(before) == exact(after)

@@ -20,6 +20,7 @@ from quorate.spec.language import (
     Spec,
     action,
     each_step,
+    fair_groups,
     fault,
     require,
 )
@@ -162,8 +163,10 @@ def _steps_with_node(spec: type, nodes: type) -> Iterator[tuple[str, Mark, int]]
     """
     members = (pair for base in reversed(spec.__mro__) for pair in vars(base).items())
     marks = {name: own.__quorate__ for name, own in members if hasattr(own, "__quorate__")}
+    groups = fair_groups(spec).values()
     for name, mark in sorted(marks.items()):
-        if mark.is_process or (mark.fair and name != "restart"):
+        is_fair = mark.fair or any(group.includes(name, mark.role) for group in groups)
+        if mark.is_process or (is_fair and name != "restart"):
             types = [*map(_without_alias, typing.get_type_hints(getattr(spec, name)).values())]
             if nodes in types:
                 yield name, mark, types.index(nodes)

@@ -105,6 +105,13 @@ class Debugger(Interpreter):
                     return Violation(method, arguments, since=number)
         return None
 
+    def unreached(self, method: Method, run: SpecRun) -> Violation | None:
+        """Find the arguments for which an `eventually` is false throughout a lasso."""
+        for arguments in self.choices(method):
+            if not any(self.evaluate(method, arguments, state) for state in states_of(run)):
+                return Violation(method, arguments)
+        return None
+
     def unsettled(self, method: Method, run: SpecRun) -> Violation | None:
         """Find a state in the loop of a lasso in which an `eventually_always` is false."""
         for number, state in [*enumerate(states_of(run))][run.loop_start :]:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache, partial
-from typing import Annotated, Any, ClassVar
+from typing import Annotated, Any, ClassVar, NamedTuple
 
 from quorate.errors import InputError, Place
 from quorate.spec import processes
@@ -19,12 +19,14 @@ from quorate.spec.language import (
     CONSTANT,
     LATE,
     Each,
+    FairGroup,
     Fairness,
     Mark,
     Role,
     Size,
     Sort,
     Spec,
+    fair_groups,
 )
 from quorate.spec.processes.flow import is_named, routine_of
 from quorate.spec.processes.sharing import Sharing
@@ -114,6 +116,16 @@ class Attribute:
     is_constant: bool
 
 
+class FairnessClass(NamedTuple):
+    """The steps that share one fairness assumption. `name` is that of an action or a group."""
+
+    name: str
+    arguments: tuple[Hashable, ...]
+    is_strong: bool
+    counts_stuttering: bool
+    """Whether a step that changes nothing belongs to the class."""
+
+
 @dataclass(frozen=True)
 class Method:
     """An action or a property. `parameters` leave out `self`, and the next state of `each_step`.
@@ -137,16 +149,36 @@ class Method:
     """A process and one of its labels, if this is the generated property that it gets there."""
     stuttering_of: str = ""
     """A refinement mapping, if this is the generated property that no step changes its result."""
+    groups: Mapping[str, FairGroup] = field(default_factory=dict, hash=False)
+    """The fair groups that include this action, by name."""
 
     @property
     def is_generated(self) -> bool:
         """Whether the method exists only so that quorate can warn about the spec."""
         return bool(self.label or self.stuttering_of)
 
-    def fairness_class(self, arguments: Mapping[str, Any]) -> Hashable:
-        """Return a key that is equal for steps that share one fairness assumption."""
-        names = (n for n, t in self.parameters if self.is_fair_to_each or isinstance(t, SortType))
-        return self.name, *(exact(arguments[name]) for name in names)
+    @property
+    def is_fair(self) -> bool:
+        return bool(self.fair or self.groups)
+
+    @property
+    def fair_per(self) -> list[str]:
+        """The parameters for each value of which `fair` applies."""
+        return [n for n, t in self.parameters if self.is_fair_to_each or isinstance(t, SortType)]
+
+    @property
+    def fairness(self) -> Mapping[str, FairGroup]:
+        """All assumptions about this action, in which its own `fair` is a group of one."""
+        if not self.fair:
+            return self.groups
+        alone = FairGroup(self.fair, (self.name,), tuple(self.fair_per), counts_stuttering=True)
+        return {self.name: alone, **self.groups}
+
+    def fairness_classes(self, arguments: Mapping[str, Any]) -> Iterator[FairnessClass]:
+        """Yield the classes of a step with these arguments, provided that it changes the state."""
+        for name, group in self.fairness.items():
+            values = tuple(exact(arguments[parameter]) for parameter in group.per)
+            yield FairnessClass(name, values, group.strength == "strong", group.counts_stuttering)
 
     def is_at_edge(self, arguments: Mapping[str, Any]) -> bool:
         """Whether an argument contains an int next to a value that is not tried."""
@@ -232,18 +264,52 @@ class SpecInstance:
     def methods(self) -> tuple[Method, ...]:
         """The decorated methods in source order, base classes first. Overrides inherit their
         role."""
-        methods = []
+        methods, groups = [], self.groups.items()
         for name, mark in self._marks.items():
             if mark.at_start:
                 methods.append(Method(f"{name}_at_start", Role.ALWAYS, None, (), mark.at_start))
             method = self._method(name)
             if mark.role in (Role.ACTION, Role.FAULT) and not mark.is_process:
                 method = replace(method, function=self._sharing.around(method.function))
-            methods += (method, *self._label_properties(method))
+            joined = {key: group for key, group in groups if group.includes(name, mark.role)}
+            methods += (replace(method, groups=joined), *self._label_properties(method))
             if mark.stutters:
                 hidden = Method(f"{name} stutters", Role.EACH_STEP, None, (), mark.stutters)
                 methods.append(replace(hidden, stuttering_of=name))
         return tuple(methods)
+
+    @cached_property
+    def groups(self) -> Mapping[str, FairGroup]:
+        """The fair groups by name, each with all its actions listed."""
+        return {name: self._group(name, group) for name, group in fair_groups(self.spec).items()}
+
+    @property
+    def fairness(self) -> Mapping[str, FairGroup]:
+        """Every fairness assumption, by the name of its action or group."""
+        return dict(pair for action in self.actions for pair in action.fairness.items())
+
+    def _group(self, name: str, group: FairGroup) -> FairGroup:
+        def refusal(reason: str) -> InputError:
+            return InputError(reason, place_of(self.spec, name))
+
+        if name in self._annotations or name in self._marks:
+            raise refusal("a fair group needs a name of its own, without a type annotation")
+        actions = [key for key, mark in self._marks.items() if group.includes(key, mark.role)]
+        for unknown in (action for action in group.actions if action not in actions):
+            raise refusal(f"{unknown} cannot be fair; list only actions and processes of this spec")
+        if not actions:
+            raise refusal("this group is empty; mark a method with @q.action")
+        declared = replace(self, lists_parameters=False)
+        for parameter in group.per:
+            types = {a: dict(declared._method(a).parameters).get(parameter) for a in actions}
+            for action in (action for action in actions if types[action] is None):
+                raise refusal(
+                    f"{action} has no parameter {parameter}; add one, or list the group's actions "
+                    f"without {action}"
+                )
+            if any(type_ != types[actions[0]] for type_ in types.values()):
+                raise refusal(f"give {parameter} the same type in {enumerated(actions)}")
+        return replace(group, actions=tuple(actions))
 
     @cached_property
     def _sharing(self) -> Sharing:

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeAlias, TypeVar
 
-from quorate.errors import Ended, InputError, QuorateError
+from quorate.errors import Ended, FatalInputError, InputError, QuorateError
 from quorate.spec.choices import Picks, call_with_picks, every_pick, picks_in
 from quorate.spec.instance import MISSING, Attribute, Late, Method, SpecInstance, place_of
 from quorate.spec.language import MEMBERS, Disabled, Each, Role
@@ -327,6 +327,8 @@ class Interpreter:
         token, running = MEMBERS.set(self.members), RUNNING.set(self.instance)
         try:
             yield
+        except FatalInputError:
+            raise
         except (Exception, SystemExit) as error:
             if _is_debugger_exit(error):
                 raise Ended(signal.SIGINT) from None

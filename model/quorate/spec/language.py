@@ -205,9 +205,10 @@ class Role(enum.Enum):
     END = "end"
     CONSTRAINT = "constraint"
     EVENTUALLY_ALWAYS = "eventually_always"
+    EVENTUALLY = "eventually"
 
 
-LIVENESS = (Role.LEADS_TO, Role.EVENTUALLY_ALWAYS)
+LIVENESS = (Role.LEADS_TO, Role.EVENTUALLY, Role.EVENTUALLY_ALWAYS)
 """The properties whose counterexamples end in a loop."""
 
 
@@ -272,8 +273,54 @@ def process(method: Any = None, /, *, fair: Fairness = None) -> Any:
     return _action(method, fair, each=True, is_process=True)
 
 
+@dataclass(frozen=True)
+class FairGroup:
+    """Actions that share one fairness assumption for each value of the parameters in `per`."""
+
+    strength: Literal["weak", "strong"]
+    actions: tuple[str, ...]
+    per: tuple[str, ...]
+    counts_stuttering: bool = False
+    """Whether a step that changes nothing counts, as it does for an action's own `fair=`."""
+
+    def __call__(self, method: object) -> None:
+        raise TypeError('q.fair is not a decorator; write moves = q.fair("weak", send, ack)')
+
+    def includes(self, name: str, role: Role) -> bool:
+        return role is Role.ACTION and (name in self.actions or not self.actions)
+
+
+def fair(
+    strength: Literal["weak", "strong"],
+    /,
+    *actions: Callable[..., Any] | str,
+    per: str | tuple[str, ...] = (),
+) -> FairGroup:
+    """Make actions fair as a group, as in the class attribute `moves = q.fair("weak", send, ack)`.
+
+    Like `WF_vars` and `SF_vars` in TLA+, the assumption counts only steps that change the state.
+    Without `actions`, the group has every action and process, but no fault. With `per="node"`, the
+    group is fair separately for each value of that parameter.
+    """
+    if strength not in ("weak", "strong"):
+        raise ValueError('q.fair takes "weak" or "strong" first; write q.fair("weak", send, ack)')
+    parameters = tuple(per) if isinstance(per, tuple | list) else (per,)
+    if not all(isinstance(parameter, str) for parameter in parameters):
+        raise TypeError('per takes the name of a parameter; write per="node"')
+    if not all(callable(method) or isinstance(method, str) for method in actions):
+        raise TypeError('q.fair takes actions as separate arguments, as in q.fair("weak", a, b)')
+    names = (getattr(method, "__name__", str(method)) for method in actions)
+    return FairGroup(strength, tuple(names), tuple(dict.fromkeys(parameters)))
+
+
+def fair_groups(spec: type) -> dict[str, FairGroup]:
+    """Return the groups of a spec by name, without those that a subclass has overridden."""
+    members = dict(pair for base in reversed(spec.__mro__) for pair in vars(base).items())
+    return {name: member for name, member in members.items() if isinstance(member, FairGroup)}
+
+
 def fault(method: _Action) -> _Action:
-    """Mark a method as a fault: an action that `leads_to` assumes to happen finitely often."""
+    """Mark a method as a fault: a step that liveness properties assume to occur finitely often."""
     return _marked(method, Role.FAULT)
 
 
@@ -310,6 +357,14 @@ def leads_to(method: _Pair) -> _Pair:
     hold then or eventually.
     """
     return _marked(method, Role.LEADS_TO)
+
+
+def eventually(method: _Predicate) -> _Predicate:
+    """Mark a liveness property that must be true at least once, possibly in the initial state.
+
+    It must be so in every fair execution, and for each parameter value at a time of its own.
+    """
+    return _marked(method, Role.EVENTUALLY)
 
 
 def eventually_always(method: _Predicate) -> _Predicate:

@@ -1,14 +1,14 @@
 """Finds a fair run that refutes a liveness property in the explicit graph of a spec's states."""
 
 from collections import defaultdict, deque
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import reduce
 from itertools import compress
 from operator import and_, or_
 from typing import NamedTuple
 
-from quorate.spec.instance import Method
+from quorate.spec.instance import FairnessClass, Method
 from quorate.spec.interpreter import Arguments
 from quorate.spec.language import Role
 
@@ -54,7 +54,7 @@ class _Exits(NamedTuple):
 
     targets: tuple[int, ...]
     classes: tuple[int, ...]
-    """The fairness class of the step to each target, or 0."""
+    """The fairness classes of the step to each target."""
     after_faults: tuple[int, ...]
     enabled: int
 
@@ -71,14 +71,23 @@ class StateGraph:
     ) -> None:
         self._edges_of, self._may_go_on = edges_of, may_go_on
         self._exits: dict[int, _Exits] = {}
-        self._bits: dict[Hashable, int] = {}
+        self._bits: dict[FairnessClass, int] = {}
         self._by_identity: dict[tuple[str, int], tuple[int, Arguments]] = {}
         self._strong = self._work = 0
+        self._stuttering = 0
+        """The classes that count a step which changes nothing."""
 
     def unanswered(self, truths: Sequence[tuple[bool, bool]]) -> Lasso | None:
         """Find a fair run in which no goal follows a trigger. `truths` has both for each state."""
         waiting = [number for number, (trigger, goal) in enumerate(truths) if trigger and not goal]
         parents = self._reached(waiting, lambda number: not truths[number][1])
+        return self._lasso(parents, parents)
+
+    def unreached(self, holds: Sequence[bool | None], starts: int) -> Lasso | None:
+        """Find a fair run from one of the first `starts` states in which a condition is never true.
+        `holds` is as for `unstable`."""
+        waiting = [number for number in range(starts) if holds[number] is False]
+        parents = self._reached(waiting, lambda number: holds[number] is False)
         return self._lasso(parents, parents)
 
     def unstable(self, holds: Sequence[bool | None]) -> Lasso | None:
@@ -124,16 +133,22 @@ class StateGraph:
             raise TimeoutError
         self._work += 1
 
-    def _class_of(self, edge: Edge) -> int:
-        action, arguments, _ = edge
-        if not action.fair:
+    def _classes_of(self, source: int, edge: Edge) -> int:
+        action, arguments, target = edge
+        if not (action.fair or action.groups):
             return 0
         key = action.name, id(arguments)
         if key not in self._by_identity:
-            bit = self._bits.setdefault(action.fairness_class(arguments), 1 << len(self._bits))
-            self._strong |= bit if action.fair == "strong" else 0
-            self._by_identity[key] = bit, arguments  # Keeping the arguments reserves their id.
-        return self._by_identity[key][0]
+            bits = sum(map(self._bit_of, action.fairness_classes(arguments)))
+            self._by_identity[key] = bits, arguments  # Keeping the arguments reserves their id.
+        bits = self._by_identity[key][0]
+        return bits & self._stuttering if target == source else bits
+
+    def _bit_of(self, fairness: FairnessClass) -> int:
+        bit = self._bits.setdefault(fairness, 1 << len(self._bits))
+        self._strong |= bit if fairness.is_strong else 0
+        self._stuttering |= bit if fairness.counts_stuttering else 0
+        return bit
 
     def _fetch(self, number: int) -> _Exits:
         targets, classes, after_faults, fault = [], [], [], Role.FAULT
@@ -142,7 +157,7 @@ class StateGraph:
                 after_faults.append(edge.target)
             else:
                 targets.append(edge.target)
-                classes.append(self._class_of(edge))
+                classes.append(self._classes_of(number, edge))
         exits = _Exits(tuple(targets), tuple(classes), tuple(after_faults), reduce(or_, classes, 0))
         return self._exits.setdefault(number, exits)
 
@@ -223,20 +238,23 @@ class StateGraph:
         """Builds a loop from `first`, adding round trips until no action is treated unfairly."""
         loop: list[Edge] = []
         while True:
-            enabled = [self._exits[n].enabled for n in (first, *(edge.target for edge in loop))]
+            visited = [first, *(edge.target for edge in loop)]
+            enabled = [self._exits[number].enabled for number in visited]
             owed = reduce(and_, enabled) | reduce(or_, enabled) & self._strong
-            if not (unfair := owed & ~reduce(or_, map(self._class_of, loop), 0)):
+            if not (unfair := owed & ~reduce(or_, map(self._classes_of, visited, loop), 0)):
                 return loop
 
-            def helps(edge: Edge, unfair: int = unfair) -> bool:
+            def helps(source: int, edge: Edge, unfair: int = unfair) -> bool:
                 excused = ~self._strong & ~self._exits[edge.target].enabled
-                return bool(unfair & (self._class_of(edge) | excused))
+                return bool(unfair & (self._classes_of(source, edge) | excused))
 
             loop += self._path(first, states, helps)
             if loop[-1].target != first:
-                loop += self._path(loop[-1].target, states, lambda edge: edge.target == first)
+                loop += self._path(loop[-1].target, states, lambda _, edge: edge.target == first)
 
-    def _path(self, first: int, states: set[int], is_last: Callable[[Edge], bool]) -> list[Edge]:
+    def _path(
+        self, first: int, states: set[int], is_last: Callable[[int, Edge], bool]
+    ) -> list[Edge]:
         def within(number: int) -> Iterator[Edge]:
             edges = self._edges_of(number)
             return (e for e in edges if e.target in states and e.action.role is not Role.FAULT)
@@ -246,7 +264,7 @@ class StateGraph:
         while True:
             number = queue.popleft()
             for edge in within(number):
-                if is_last(edge):
+                if is_last(number, edge):
                     return [*_path_back(parents, number, within)[1], edge]
                 if edge.target not in parents:
                     parents[edge.target] = number

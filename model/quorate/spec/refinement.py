@@ -5,10 +5,12 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, TypeVar
 
+from quorate.errors import FatalInputError
 from quorate.spec.choices import every_pick
-from quorate.spec.instance import MISSING, Method, SpecInstance
+from quorate.spec.instance import Method, SpecInstance, place_of
 from quorate.spec.interpreter import RUNNING, Interpreter, SpecError, SpecState
 from quorate.spec.language import MEMBERS, Disabled, Mark, Role, Spec
+from quorate.spec.mappings import MappingReader
 from quorate.spec.types import Members, copied, has_type, is_same
 from quorate.spec.values import shown
 
@@ -74,20 +76,23 @@ class _Inner(Interpreter):
 def refines(abstract: Any) -> Callable[[_Mapping], _Mapping]:
     """Mark a method as a refinement mapping to the `abstract` spec.
 
-    The method returns the abstract spec's attributes by name. Each initial state must map to an
-    abstract initial state, and each step must map to an abstract step or leave the abstract state
-    unchanged.
+    The method returns the abstract spec's attributes, and the labels of its processes, by name.
+    Each initial state must map to an abstract initial state, and each step must map to an abstract
+    step or leave the abstract state unchanged.
     """
     if Spec not in getattr(abstract, "__mro__", ()):
         raise TypeError("refines takes the other spec, as in @q.refines(Register)")
 
     def marked(mapping: Any) -> Any:
+        def reader() -> MappingReader:
+            return MappingReader(_Inner(_abstract(abstract, RUNNING.get())), mapping)
+
         def mapped(spec: Any) -> SpecState:
-            return _completed(_abstract(abstract, RUNNING.get()), mapping(spec))
+            return reader().state(mapping(spec))
 
         @functools.wraps(mapping)
         def steps(spec: Any, after: Any) -> bool:
-            return _is_step(_abstract(abstract, RUNNING.get()), mapped(spec), mapped(after))
+            return _is_step(reader(), mapped(spec), mapped(after))
 
         @functools.wraps(mapping)
         def starts(spec: Any) -> bool:
@@ -113,20 +118,12 @@ def refines(abstract: Any) -> Callable[[_Mapping], _Mapping]:
 def _abstract(spec: Any, concrete: SpecInstance) -> SpecInstance:
     instance = SpecInstance(spec, concrete.sizes, lists_parameters=True)
     for action in (action for action in instance.actions if action.tried):
-        raise TypeError(f"{action.name} of {spec.__name__} takes any int; bound it with q.Range")
+        reason = f"{action.name} of {spec.__name__} takes any int; bound it with q.Range"
+        raise FatalInputError(reason, place_of(action.function))
     for sort in (sort for sort in instance.sorts if sort not in concrete.sorts):
-        raise TypeError(f"only {spec.__name__} has the sort {sort.__name__}; use it in both specs")
+        reason = f"only {spec.__name__} has the sort {sort.__name__}; use it in both specs"
+        raise FatalInputError(reason, place_of(concrete.spec))
     return instance
-
-
-def _completed(instance: SpecInstance, given: Mapping[str, Any]) -> SpecState:
-    """The given state, completed with the constants that it leaves out."""
-    fixed = (a for a in instance.attributes if a.is_constant and a.start is not MISSING)
-    python, names = _Inner(instance), [a.name for a in instance.attributes]
-    state = {**{a.name: python.start(a) for a in fixed}, **given}
-    if state.keys() != {*names}:
-        raise TypeError(f"the mapping must be a dict with the keys {', '.join(names)}")
-    return {name: state[name] for name in names}
 
 
 def _text(state: SpecState) -> str:
@@ -139,14 +136,22 @@ def _starts(instance: SpecInstance) -> frozenset[str]:
     return frozenset(map(_text, Interpreter(instance).initial_states()))
 
 
-def _is_step(instance: SpecInstance, before: SpecState, after: SpecState) -> bool:
+def _is_step(reader: MappingReader, before: SpecState, after: SpecState) -> bool:
     if is_same(before, after):
         return True
+    instance = reader.python.instance
     python = _Inner(instance)
     if not all(has_type(after[a.name], a.type, python.members) for a in instance.attributes):
         return False
-    outcomes = (own for action in instance.actions for own in python.tries(action, before))
-    return any(is_same(after, outcome) for outcome in outcomes)
+    mismatches = []
+    for outcome in (own for action in instance.actions for own in python.tries(action, before)):
+        if is_same(after, outcome):
+            return True
+        if isinstance(outcome, Mapping):
+            mismatches.append(outcome)
+    for outcome in mismatches:
+        reader.check_variables(after, outcome)
+    return False
 
 
 def forget_starts() -> None:

@@ -18,7 +18,9 @@ from quorate.spec.instance import Method, place_of
 from quorate.spec.language import LIVENESS, Role
 from quorate.system import ActionKind
 from quorate.system.first_order import terms as fo
+from quorate.system.first_order.solver import Solver, Unsatisfiable
 from quorate.system.first_order.terms import Op, Symbol, Term
+from quorate.system.first_order.translation import UntranslatableError
 
 MOST_NODES = 500_000
 """Of one formula. Shared terms are written out, so a short spec can have a huge one."""
@@ -275,13 +277,13 @@ class _Writer:
         ranges = ", ".join(f"{names[symbol]} \\in {self.type(symbol)}" for symbol in symbols)
         return f"{word} {ranges} : {body}" if symbols else body
 
-    def call(self, action: fo.Transition) -> str:
-        names = ", ".join(self.parameters(action.parameters).values())
-        return self.names[action.name] + (f"({names})" if names else "")
+    def call(self, action: fo.Transition, names: Names) -> str:
+        arguments = ", ".join(names[parameter] for parameter in action.parameters)
+        return self.names[action.name] + (f"({arguments})" if arguments else "")
 
-    def taken(self, action: fo.Transition, given: Sequence[Symbol] = ()) -> str:
-        free = [parameter for parameter in action.parameters if parameter not in given]
-        return self.quantified("\\E", free, self.parameters(action.parameters), self.call(action))
+    def taken(self, action: fo.Transition) -> str:
+        names = self.parameters(action.parameters)
+        return self.quantified("\\E", action.parameters, names, self.call(action, names))
 
     def action(self, action: fo.Transition) -> str:
         names = self.parameters(action.parameters)
@@ -301,17 +303,47 @@ class _Writer:
         if kept := [self.names[v] for v in self.system.variables if v not in action.updates]:
             items.append(f"UNCHANGED {_tuple(kept)}")
         return _definition(
-            self.call(action), items, comment=_doc(self.methods[action.name]), shared=shared
+            self.call(action, names), items, comment=_doc(self.methods[action.name]), shared=shared
         )
 
     def fairness(self) -> Iterator[str]:
-        """Yield an assumption for each fair action, over the parameters with their own fairness."""
-        for action in self.system.actions:
-            method = self.methods[action.name]
-            if method.fair:
-                members = self.spec.fair_parameters(method)
-                fair = f"{method.fair[0].upper()}F_vars({self.taken(action, members)})"
-                yield self.quantified("\\A", members, self.parameters(action.parameters), fair)
+        """Yield an assumption for each fair action and group.
+
+        `fair=` also counts a step that changes nothing. No liveness property can see such a step,
+        so an execution is fair to the action if the step is possible infinitely often.
+        """
+        for name, group in self.spec.instance.fairness.items():
+            prefix, step = self.any_step(group.actions, group.per)
+            stutters = f"ENABLED ({step} /\\ UNCHANGED vars)"
+            if not (group.counts_stuttering and self.may_stutter(name)):
+                yield f"{prefix}{group.strength[0].upper()}F_vars({step})"
+            elif group.strength == "weak":  # A disjunction would multiply TLC's work.
+                yield f"{prefix}WF_vars(~({stutters}) /\\ {step})"
+            else:
+                yield f"{prefix}(SF_vars({step}) \\/ []<>({stutters}))"
+
+    def may_stutter(self, name: str) -> bool:
+        """Return False if z3 shows that every step of the action changes the state."""
+        (action,) = (action for action in self.system.actions if action.name == name)
+        solver = Solver(self.system.sorts, {sort: len(own) for sort, own in self.members.items()})
+        try:
+            answer = solver.check([action.guard, fo.not_(action.changes_state())], 5.0, attempts=1)
+        except UntranslatableError:
+            return True
+        return not isinstance(answer, Unsatisfiable)
+
+    def any_step(self, actions: Sequence[str], per: Sequence[str]) -> tuple[str, str]:
+        """Return a quantifier over the parameters in `per`, and the disjunction of the actions."""
+        steps = []
+        for action in (action for action in self.system.actions if action.name in actions):
+            shared = self.spec.parameter_symbols(action.name, per)
+            free = [parameter for parameter in action.parameters if parameter not in shared]
+            # The shared parameters are named first, so that every action gives the same prefix.
+            names = self.parameters([*shared, *free])
+            prefix = self.quantified("\\A", shared, names, "")
+            step = self.quantified("\\E", free, names, self.call(action, names))
+            steps.append(f"({step})" if free and actions[1:] else step)
+        return prefix, " \\/ ".join(steps)
 
     def properties(self) -> Iterator[str]:
         actions = self.system.actions
@@ -347,17 +379,21 @@ class _Writer:
                     ]
                 case Response(parameters=parameters):
                     names = self.parameters(parameters)
-                    trigger = self.formula(fo.and_(claim.admissible, claim.trigger), names)
-                    leads = f"({trigger}) ~> ({self.formula(claim.goal, names)})"
-                    leads = self.quantified("\\A", parameters, names, leads)
+                    leads = self.quantified("\\A", parameters, names, self.response(claim, names))
                     items = [f"FaultsEnd => ({leads})" if has_faults else leads]
                 case _:
                     assert_never(claim)
             yield _definition(self.names[name], items, comment=comment)
 
+    def response(self, claim: Response, names: Names) -> str:
+        if claim.only_at_start:
+            return f"<>({self.formula(fo.or_(fo.not_(claim.admissible), claim.goal), names)})"
+        trigger = self.formula(fo.and_(claim.admissible, claim.trigger), names)
+        return f"({trigger}) ~> ({self.formula(claim.goal, names)})"
+
     def step(self, action: fo.Transition, formula: Term) -> str:
         names = self.parameters(action.parameters)
-        body = f"(ENABLED {self.call(action)}) => ({self.formula(formula, names)})"
+        body = f"(ENABLED {self.call(action, names)}) => ({self.formula(formula, names)})"
         return self.quantified("\\A", action.parameters, names, body)
 
     def domain(self, domain: fo.Domain, *, finite: bool = True) -> str:

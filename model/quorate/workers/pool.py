@@ -15,7 +15,7 @@ from multiprocessing.process import BaseProcess
 from time import monotonic
 from typing import Any, Generic, Self, TypeAlias, TypeVar
 
-from quorate.errors import TruthValueError
+from quorate.errors import FatalInputError
 from quorate.workers.processes import (
     Pipe,
     at_once,
@@ -203,7 +203,7 @@ class Pool(Generic[_Task, _Message]):
 
     def step(self) -> Iterator[tuple[_Task, _Message | NoResult]]:
         """The messages that arrive within a tick, each with its task. A `NoResult` is the last
-        message about a task. Raises the `TruthValueError` of a handler."""
+        message about a task. Raises the `FatalInputError` of a handler."""
         deadline = min(map(self._deadline, self._workers))
         timeout = min(TICK, max(0.0, deadline - monotonic()))
         ready = heard([(worker.process, worker.pipe) for worker in self._workers], timeout)
@@ -247,7 +247,7 @@ class Pool(Generic[_Task, _Message]):
             reason = f"the worker process {how_it_ended(worker.process, GRACE)}"
             yield worker.task, self._lose(worker, reason, timed_out=False)
             return
-        if isinstance(message, TruthValueError):
+        if isinstance(message, FatalInputError):
             raise message
         if isinstance(message, _Idle):
             self._assign(worker)
@@ -307,7 +307,7 @@ def _serve(
                 handle = decoder.decode(message.encoded)()
             else:
                 handle(message, pipe.send)
-        except TruthValueError as error:
+        except FatalInputError as error:
             pipe.send(error)
             return
 
@@ -320,7 +320,7 @@ def map_unordered(
 ) -> Iterator[tuple[int, _Message | NoResult]]:
     """The index of each task with the result of `function` for it, as they arrive. Each may take
     `seconds`. The function must be one of a module, so that it can be pickled. Raises `OSError` if
-    no process can be started, and the `TruthValueError` of a task."""
+    no process can be started, and the `FatalInputError` of a task."""
     unfinished = set(range(len(tasks)))
     with Pool(partial(_caller, function), enumerate(tasks), processes, seconds) as pool:
         while pool.waiting or pool.running:
@@ -339,7 +339,7 @@ def _caller(
         result: _Message | NoResult
         try:
             result = function(task[1])
-        except TruthValueError:
+        except FatalInputError:
             raise
         except Exception as error:
             result = NoResult(f"the worker process failed: {error!r}")

@@ -25,7 +25,7 @@ from quorate.checker.parallel.executor import Batch, ChosenQueries, Source, Watc
 from quorate.checker.parallel.supervisor import Answers, Supervisor, Task
 from quorate.checker.query import Query
 from quorate.checker.results import Result
-from quorate.errors import InputError, TruthValueError
+from quorate.errors import FatalInputError, InputError
 from quorate.system import Unknown
 from quorate.version import __version__
 from quorate.workers.pool import TICK
@@ -281,7 +281,7 @@ class _Submission:
             if self._workers() is not None:
                 yield from self._unknown(batch, f"no worker could answer: {error!r}")
             return
-        if isinstance(answers, TruthValueError):
+        if isinstance(answers, FatalInputError):
             raise answers
         for place, reply in zip(batch.places, answers, strict=True):
             yield place, reply.about(self.work.queries[place])

@@ -17,9 +17,9 @@ from typing import TypeAlias
 from quorate.checker.parallel.executor import Reply, Source, Work
 from quorate.checker.parallel.local import LocalProcesses
 from quorate.checker.query import Query
-from quorate.errors import TruthValueError
+from quorate.errors import FatalInputError
 
-Answers: TypeAlias = Sequence[Reply] | TruthValueError
+Answers: TypeAlias = Sequence[Reply] | FatalInputError
 """The answers, in the order of the queries, or the mistake because of which there are none."""
 
 
@@ -90,7 +90,7 @@ def _answers(task: Task, has_message: Callable[[], bool]) -> Answers:
     work = Work(queries, range(len(queries)), task.seconds, task.certify, task.source)
     try:
         results = {result.query: result for result in LocalProcesses(1).results(work, listen)}
-    except TruthValueError as error:
+    except FatalInputError as error:
         return error
     return [Reply.of(results[query]) for query in queries]
 

@@ -130,6 +130,7 @@ def _parts(instance: SpecInstance, method: Method) -> Mapping[str, Any]:
         Role.SOMETIMES: ("can be true", "holds"),
         Role.EACH_STEP: ("is true of every step", "does not hold for the last step"),
         Role.LEADS_TO: ("reaches its goal after each trigger", "never reaches its goal"),
+        Role.EVENTUALLY: ("is eventually true", "is never true"),
         Role.EVENTUALLY_ALWAYS: ("eventually stays true", "never stays true"),
     }.get(method.role, ("is always true", "does not hold"))
     return {
@@ -160,6 +161,10 @@ def _fairness_in_words(instance: SpecInstance) -> str:
     for strength in ("weak", "strong"):
         if names := [_fair_action(a) for a in instance.actions if a.fair == strength]:
             parts.append(f"{enumerated(names)} {agreeing(names, 'is', 'are')} {strength}ly fair")
+    for group in instance.groups.values():
+        actions = enumerated(group.actions, "or")
+        scope = f" for each {enumerated(group.per)}" if group.per else ""
+        parts.append(f"changing the state by {actions} is {group.strength}ly fair{scope}")
     parts = parts or [
         'the system may stop at any time, since no action has fair="weak" or "strong"'
     ]

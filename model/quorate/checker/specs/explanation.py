@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from quorate.checker.explanation import Heading, Outline, OutlineStep, heading
 from quorate.checker.model import Context
+from quorate.evidence.spec_replay import starved
 from quorate.spec.debugger import (
     NO_DEADLOCK,
     NO_ERRORS,
@@ -24,7 +25,7 @@ from quorate.spec.diagrams.events import Event, changes_in, events
 from quorate.spec.diagrams.history import Anomaly, anomaly_in
 from quorate.spec.diagrams.processes import without_processes
 from quorate.spec.history import History
-from quorate.spec.instance import SpecInstance, summary
+from quorate.spec.instance import Method, SpecInstance, summary
 from quorate.spec.interpreter import SpecError, SpecRun
 from quorate.spec.language import Role
 from quorate.spec.network import CAPACITY, default_capacity
@@ -66,6 +67,8 @@ def explain(
         for named in (m for m in instance.methods if m.name == name.replace("-", "_")):
             if named.role is Role.LEADS_TO:
                 violation = debugger.unanswered(named, run)
+            elif named.role is Role.EVENTUALLY:
+                violation = debugger.unreached(named, run)
             elif named.role is Role.EVENTUALLY_ALWAYS:
                 violation = debugger.unsettled(named, run)
             elif named.role in (*SAFETY, Role.LEMMA):
@@ -87,6 +90,17 @@ def explain_run(
         ending = "No action other than a fault is possible."
         return SpecExplanation(instance, run, top, None, ending, is_deadlock=True)
     return SpecExplanation(instance, run, top, violation, ending, fails=bool(violation))
+
+
+def _stuttering_note(action: Method) -> str:
+    parameters = ", ".join(f'"{name}"' for name in action.fair_per)
+    per = f", per=({parameters})" if action.fair_per[1:] else parameters and f", per={parameters}"
+    operator = "SF_vars" if action.fair == "strong" else "WF_vars"
+    return (
+        f"The loop is fair to {action.name} only because a step that changes nothing counts. To "
+        f"count only changes, like {operator} in TLA+, add `{action.name}_progress = "
+        f'q.fair("{action.fair}", "{action.name}"{per})` to the class.'
+    )
 
 
 def subject_of(instance: SpecInstance) -> str:
@@ -134,8 +148,18 @@ class SpecExplanation:
                 return anomaly_in(Debugger(self.instance), spec._sequential, self.run)
         return None
 
+    @cached_property
+    def _stuttering(self) -> list[str]:
+        """The actions to which the loop is fair only through steps that change nothing."""
+        if self.run.loop_start is not None and self.run.steps[self.run.loop_start :]:
+            with contextlib.suppress(UnsupportedType):
+                return starved(Debugger(self.instance), self.run, as_in_tla=True)
+        return []
+
     def conclusion(self) -> Iterator[str]:
         yield from self._anomaly.sentences() if self._anomaly else self._what_fails()
+        for action in (a for a in self.instance.actions if a.name in self._stuttering):
+            yield _stuttering_note(action)
         is_stuck = self.run.loop_start is not None or (self.fails and self.violation is None)
         if is_stuck and (capacity := default_capacity(self.instance)):
             waiting = Debugger(self.instance).blocked_by_capacity(states_of(self.run)[-1])
@@ -160,6 +184,8 @@ class SpecExplanation:
         elif violation.method.role is Role.LEADS_TO:
             when = f"after step {violation.since}" if violation.since else "at the start"
             yield f"The trigger of {called} holds {when}, but its goal is never reached."
+        elif violation.method.role is Role.EVENTUALLY:
+            yield f"{called} is false at the start, and never becomes true."
         elif violation.method.role is Role.EVENTUALLY_ALWAYS:
             when = f"after step {violation.since}" if violation.since else "at the start"
             yield f"{called} is false {when}, and that state recurs forever."
@@ -167,6 +193,7 @@ class SpecExplanation:
             mapping = replace(violation.method, function=inspect.unwrap(violation.method.function))
             last = states_of(self.run)[-2:]
             before, after = (Debugger(self.instance).evaluate(mapping, {}, s) for s in last)
+            before = {key: before.get(key, {}) for key in after}  # Local variables are optional.
             changed = "; ".join(change.text for change in changes(before, after))
             yield f"No step of the abstract spec matches step {len(self.run.steps)}: {changed}."
         elif violation.method.role is Role.EACH_STEP:
@@ -250,6 +277,8 @@ class SpecExplanation:
         name = f"“{capital(violation.method.name.replace('_', ' '))}” is violated"
         if violation.method.role is Role.LEADS_TO:
             return f"{name}: its goal is never reached"
+        if violation.method.role is Role.EVENTUALLY:
+            return f"{name}: it never becomes true"
         return f"{name}: {enumerated([*assignments(self._read)])}" if self._read else name
 
     def tags(self) -> "dict[int, list[Tag]]":
@@ -264,6 +293,8 @@ class SpecExplanation:
         if violation and not violation.error:
             if violation.method.role is Role.LEADS_TO:
                 number, text = violation.since, "the trigger holds"
+            elif violation.method.role is Role.EVENTUALLY:
+                number, text = len(run.steps), f"{violation.method.name} is still false"
             elif violation.method.role is Role.EVENTUALLY_ALWAYS:
                 number, text = violation.since, f"{violation.method.name} is false"
             else:

@@ -15,7 +15,7 @@ from quorate.checker.specs.model import compiled
 from quorate.errors import InputError
 from quorate.spec.compiler import Requirement
 from quorate.spec.debugger import NO_ERRORS
-from quorate.spec.language import Role
+from quorate.spec.language import LIVENESS, Role
 
 MOST_SECONDS = 5.0
 """For each property of each mutant."""
@@ -51,7 +51,7 @@ def _of_mutants(scenario: SpecScenario) -> Iterator[Claim]:
         except InputError:  # The rest of the action makes no sense without the guard.
             continue
         mutant = SpecScenario(instance, without=(guard,))
-        for method in instance.with_role(Role.ALWAYS, Role.EACH_STEP, Role.LEADS_TO):
+        for method in instance.with_role(Role.ALWAYS, Role.EACH_STEP, *LIVENESS):
             yield spec_claim(mutant, method.name, expectation=Expectation.OPEN)
         if may_fail:
             yield spec_claim(replace(mutant, errors=True), NO_ERRORS, expectation=Expectation.OPEN)

@@ -3,6 +3,7 @@
 import itertools
 import math
 import re
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
@@ -29,11 +30,14 @@ from quorate.spec.compiler.slicing import Slice, compile_slice
 from quorate.spec.debugger import NO_ERRORS, TRIGGER
 from quorate.spec.instance import Method, SpecInstance, place_of, place_of_member
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun, SpecState, SpecStep
+from quorate.spec.language import FairGroup
+from quorate.spec.types import SortType
 from quorate.system import (
     ActionKind,
     Always,
     EachStep,
     Fairness,
+    Formula,
     LeadsTo,
     Property,
     Sometimes,
@@ -142,15 +146,22 @@ class SpecModel:
             reason = "eventually_always is decided by a search of all states"
             return NotCompiled(reason, place_of(self.instance.spec, name))
         if isinstance(spec.properties.get(name), Response):
-            for action in (a for a in self.instance.actions if a.fair):
-                if action.is_process or (action.is_fair_to_each and not self._has_few(action)):
+            for action in (a for a in self.instance.actions if a.is_fair):
+                groups = action.fairness.values()
+                if action.is_process or not all(self._has_few(action, g) for g in groups):
                     reason = "this fairness assumption is not compiled"
                     return NotCompiled(reason, place_of(action.function))
+            if isinstance(self._assumptions, NotCompiled):
+                return self._assumptions
         return spec.uncompiled.get(name.removeprefix(TRIGGER))
 
-    def _has_few(self, action: Method) -> bool:
+    def _has_few(self, action: Method, group: FairGroup) -> bool:
         """Whether an action has few enough arguments to give each a fairness assumption."""
-        symbols, sizes = self.compiled.fair_parameters(action), self.grounding.sizes
+        types = (type_ for name, type_ in action.parameters if name in group.per)
+        if not action.is_fair_to_each and all(isinstance(type_, SortType) for type_ in types):
+            return True
+        symbols = self.compiled.parameter_symbols(action.name, group.per)
+        sizes = self.grounding.sizes
         if any(symbol.arguments for symbol in symbols):
             return False
         columns = (itertools.islice(fo.values(s.result, sizes), _MOST_FAIR + 1) for s in symbols)
@@ -254,6 +265,7 @@ class SpecModel:
             case fo.StepInvariant(formulas=terms):
                 return EachStep(name, {action: formula(term) for action, term in terms.items()})
             case Response() as response:
+                assert not isinstance(self._assumptions, NotCompiled)
                 pending = _pending(spec.system, response)
                 return LeadsTo(
                     name,
@@ -267,7 +279,7 @@ class SpecModel:
                     fair=(),
                     waiting=z3.BoolVal(True),
                     ranking=(),
-                    fairness=tuple(itertools.chain(*map(self._fairness, spec.system.actions))),
+                    fairness=self._assumptions,
                 )
 
     def cover(self, name: str) -> Sometimes:
@@ -279,24 +291,36 @@ class SpecModel:
             raise ValueError(f"{name} is not marked with @q.sometimes")
         return Sometimes(name, self.grounding.formula(situation.formula))
 
-    def _fairness(self, action: fo.Transition) -> Iterator[Fairness]:
+    @cached_property
+    def _assumptions(self) -> tuple[Fairness, ...] | NotCompiled:
+        try:
+            return tuple(itertools.chain(*map(self._fairness, self.instance.fairness)))
+        except TooLarge as error:
+            return NotCompiled(str(error), self._place(error.symbol))
+
+    def _fairness(self, name: str) -> Iterator[Fairness]:
         """Yield one assumption for each value of the parameters that have their own fairness."""
-        (method,) = (method for method in self.instance.actions if method.name == action.name)
-        if not method.fair:
-            return
-        members = self.compiled.fair_parameters(method)
+        group = self.instance.fairness[name]
         sizes, formula = self.grounding.sizes, self.grounding.formula
-        possible = action.guard
-        for parameter in action.parameters:
-            possible = possible if parameter in members else for_some(parameter, possible, sizes)
-        for row in itertools.product(*(fo.values(member.result, sizes) for member in members)):
-            chosen = {m: fo.literal(value, m.result) for m, value in zip(members, row, strict=True)}
-            is_chosen = fo.and_(*(fo.equal(member(), value) for member, value in chosen.items()))
+        steps = defaultdict[tuple[fo.Scalar, ...], dict[str, Formula]](dict)
+        enabled = defaultdict(list)
+        for action in (a for a in self.compiled.system.actions if a.name in group.actions):
+            shared = self.compiled.parameter_symbols(action.name, group.per)
+            counts = fo.TRUE if group.counts_stuttering else action.changes_state()
+            possible = fo.and_(action.guard, counts)
+            for parameter in action.parameters:
+                possible = possible if parameter in shared else for_some(parameter, possible, sizes)
+            for row in itertools.product(*(fo.values(symbol.result, sizes) for symbol in shared)):
+                chosen = {s: fo.literal(v, s.result) for s, v in zip(shared, row, strict=True)}
+                equations = (fo.equal(symbol(), value) for symbol, value in chosen.items())
+                steps[row][action.name] = formula(fo.and_(*equations, counts))
+                enabled[row].append(fo.substituted(possible, {}, chosen))
+        for row, conditions in steps.items():
             yield Fairness(
-                f"{method.name}({', '.join(map(str, row))})",
-                {method.name: formula(is_chosen)},
-                formula(fo.substituted(possible, {}, chosen)),
-                strong=method.fair == "strong",
+                f"{name}({', '.join(map(str, row))})",
+                conditions,
+                formula(fo.or_(*enabled[row])),
+                strong=group.strength == "strong",
             )
 
 
@@ -319,7 +343,7 @@ def _pending(system: fo.FirstOrderSystem, response: Response) -> fo.Symbol | Non
     """A variable that remembers the trigger until the goal. `LeadsTo` is only about runs without a
     fault after the trigger, so it would miss a request that a fault makes the system forget."""
     has_faults = any(action.kind is ActionKind.FAULT for action in system.actions)
-    is_needed = has_faults and response.trigger is not fo.TRUE
+    is_needed = response.only_at_start or (has_faults and response.trigger is not fo.TRUE)
     return fo.Symbol(f"{response.name} is pending", (), fo.Truth()) if is_needed else None
 
 
@@ -330,12 +354,13 @@ def _monitored(system: fo.FirstOrderSystem, response: Response) -> fo.FirstOrder
     if pending is None:
         return system
     trigger, is_open = fo.and_(response.admissible, response.trigger), fo.not_(response.goal)
+    renewed = fo.FALSE if response.only_at_start else trigger
     actions = (
         replace(
             action,
             updates={
                 **action.updates,
-                pending: fo.and_(fo.or_(pending(), action.after(trigger)), action.after(is_open)),
+                pending: fo.and_(fo.or_(pending(), action.after(renewed)), action.after(is_open)),
             },
         )
         for action in system.actions

@@ -89,13 +89,15 @@ def _gaps(
         name = call_text(method.name, call.arguments) if call.arguments else method.name
         tree = CallTree(search.calls, [call], lambda _, leaf: [_trigger_and_goal(method, leaf)])
         truths = {number: tree.results(state)[0] for number, state in states.items()}
+        if method.role is Role.EVENTUALLY:
+            truths = {n: (n < search.starts, goal) for n, (_, goal) in truths.items()}
         is_triggered |= any(trigger for trigger, _ in truths.values())
         goals = {number for number, (_, goal) in truths.items() if goal}
         waiting = [number for number, (trigger, goal) in truths.items() if trigger and not goal]
         # The property is proved, so a fair execution from a waiting state reaches the goal.
         if waiting and fair.isdisjoint(waiting):
             yield f"once {name} waits for its goal, no fair execution stays within {bounds}"
-        is_lasting = method.role is not Role.LEADS_TO
+        is_lasting = method.role is Role.EVENTUALLY_ALWAYS
         beyond = _Beyond(python, call, may_go_on)
         for n in graph.stranded(waiting, states.keys() - goals, looping if is_lasting else goals):
             if not beyond.reaches_goal(state := search.calls.decoded(states[n])):
@@ -150,7 +152,7 @@ class _Beyond:
         return False
 
     def _is_goal(self, state: SpecState) -> bool:
-        if self.call.method.role is Role.LEADS_TO:
+        if self.call.method.role is not Role.EVENTUALLY_ALWAYS:
             return _evaluated(self.python, self.call, state)[1]
         # The condition of an `eventually_always` must also stay true.
         return all(_evaluated(self.python, self.call, s)[1] for _, s in self._reachable(state, {}))
@@ -159,7 +161,7 @@ class _Beyond:
         self, start: SpecState, parents: dict[Hashable, Hashable]
     ) -> Iterator[tuple[Hashable, SpecState]]:
         """Yield states with their keys, the nearest first. Raises `OverflowError` at a limit."""
-        actions = [action for action in self.python.instance.actions if action.fair]
+        actions = [action for action in self.python.instance.actions if action.is_fair]
         key = exact(start)
         parents[key] = None
         yield key, start
@@ -190,7 +192,7 @@ def _evaluated(python: Interpreter, call: Call, state: SpecState) -> tuple[bool,
 
 
 def _trigger_and_goal(method: Method, value: Leaf) -> tuple[bool, bool]:
-    """An `eventually_always` is always triggered, and its condition is the goal."""
+    """A property with one condition counts as triggered, and that condition is its goal."""
     if value is Outcome.RAISES:
         return False, False
     trigger, goal = value if method.role is Role.LEADS_TO else (True, value)

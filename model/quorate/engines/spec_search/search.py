@@ -321,6 +321,8 @@ class Search:
             self._check_limits()
             leaf = tree.results(state)[0] if self.is_within(state) else outside
             self._truths.append(on_error if leaf is Outcome.RAISES else leaf)
+        if call.method.role is Role.EVENTUALLY:
+            return self._graph.unreached(self._truths, self.starts)
         find = self._graph.unanswered if is_pair else self._graph.unstable
         return find(self._truths)
 

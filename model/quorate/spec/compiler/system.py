@@ -73,8 +73,11 @@ class Response:
     admissible: Term
     trigger: Term
     goal: Term
+    only_at_start: bool = False
+    """Whether the trigger counts only in an initial state, as for `eventually`."""
 
 
+_RESPONSES = (Role.LEADS_TO, Role.EVENTUALLY)
 Property: TypeAlias = Invariant | StepInvariant | Reachable | Response
 _Result = TypeVar("_Result")
 
@@ -136,15 +139,10 @@ class CompiledSpec:
         """The reason why each method was left out, by the method's name."""
         return self._compiler.uncompiled
 
-    def fair_parameters(self, action: Method) -> list[Symbol]:
-        """Return the symbols for each value of which an action is fair."""
-        layouts = self._compiler.parameters[action.name]
-        return [
-            symbol
-            for name, type_ in action.parameters
-            if action.is_fair_to_each or action.is_process or isinstance(type_, SortType)
-            for symbol in layouts[name].spellings()
-        ]
+    def parameter_symbols(self, action: str, parameters: Sequence[str]) -> list[Symbol]:
+        """Return the symbols that encode these parameters of an action."""
+        layouts = self._compiler.parameters[action]
+        return [symbol for name in parameters for symbol in layouts[name].spellings()]
 
     def encode(self, state: SpecState) -> Interpretation:
         pairs = {n + PC: (state[n + PC], state[n + LOCALS]) for n in self._compiler.processes}
@@ -480,7 +478,7 @@ class Compiler:
         variants = table[method.name, self.constants.names_members, frozenset(self.partial)]
         keys = self._constant_keys.items()
         if known := next((v for v in tuple(variants) if v.constants.items() <= keys), None):
-            if method.role in (Role.ACTION, Role.FAULT, Role.LEADS_TO):
+            if method.role in (Role.ACTION, Role.FAULT, *_RESPONSES):
                 self._parameter_layouts(method)
             self._add_requirements(method, known.requirements)
             self.constants.names_members = known.names_members
@@ -560,7 +558,7 @@ class Compiler:
                 # Only the explicit search needs it, but that relies on what the compiler checks.
                 with self._skipping_if_optional(method):
                     raises.append(self._property(replace(method, role=Role.SOMETIMES))[1])
-            elif method.role in (Role.ALWAYS, Role.LEMMA, Role.SOMETIMES, Role.LEADS_TO):
+            elif method.role in (Role.ALWAYS, Role.LEMMA, Role.SOMETIMES, *_RESPONSES):
                 with self._skipping_if_optional(method):
                     properties[method.name], error = self._cached(table, self._property, method)
                     raises.append(FALSE if method.role is Role.LEMMA else error)
@@ -730,14 +728,15 @@ class Compiler:
 
     def _property(self, method: Method) -> tuple[Property, Term]:
         """The property, and the states in which it fails."""
-        if method.role is not Role.LEADS_TO:
+        if method.role not in _RESPONSES:
             formula, error = self._for_parameters(method)
             return (Reachable if method.role is Role.SOMETIMES else Invariant)(
                 method.name, formula
             ), error
         parameters, execution = self._parameter_layouts(method), self._execution(False)
         arguments = {name: part.read(()) for name, part in parameters.items()}
-        trigger, goal = self._run(execution, method, arguments)
+        results = self._run(execution, method, arguments)
+        trigger, goal = results if method.role is Role.LEADS_TO else [TRUE, *results]
         error, symbols = or_(*execution.errors), tuple(_symbols(parameters))
         response = Response(
             method.name,
@@ -745,6 +744,7 @@ class Compiler:
             _is_canonical(parameters),
             or_(error, trigger),
             and_(not_(error), goal),
+            only_at_start=method.role is Role.EVENTUALLY,
         )
         return response, error if error is FALSE else self._for_parameters(method)[1]
 

@@ -44,7 +44,7 @@ class DownNodeObserver(Observer):
         self._walks = walks
         self._nodes = walks.instance.members[spec._crash_options["nodes"]]
         self._shared = spec._crash_options.get("shared", ())
-        self._places = {a.name: place_of(a.function) for a in walks.instance.actions if a.fair}
+        self._places = {a.name: place_of(a.function) for a in walks.instance.actions if a.is_fair}
         self._values: dict[str, list[Any]] = {name: [] for name in spec._node_dicts}
         """Some of the entries that nodes have had in each dict."""
         self._wiped = {*spec._volatile}
@@ -79,7 +79,7 @@ class DownNodeObserver(Observer):
 
     def _with_own_network(self, step: Step) -> Step:
         """Treat a fair step as receiving the messages that it takes from a shared attribute."""
-        if not step.method.fair or step.subjects("receives"):
+        if not step.method.is_fair or step.subjects("receives"):
             return step
         shared = [step.before[name] for name in self._shared]
         received = [
@@ -196,7 +196,7 @@ def _is_work(event: Event, step: Step, node: Any) -> bool:
         ]
         effects += step.subjects("sends")
         # A step that asks whether another node is down has probably guarded the wrong end.
-        is_handled = bool(step.method.fair or step.subjects("asks")) or node in step.subjects(
+        is_handled = bool(step.method.is_fair or step.subjects("asks")) or node in step.subjects(
             "reads"
         )
         # The network may drop the message, or move it elsewhere.
@@ -204,7 +204,7 @@ def _is_work(event: Event, step: Step, node: Any) -> bool:
     # A step that is not fair may be an observer, unless it answers a client for this node.
     responds = any(isinstance(entry, Respond) for entry in step.subjects("records"))
     is_serving = responds and node in step.arguments.values()
-    if event.kind != "reads" or not (step.method.fair or is_serving):
+    if event.kind != "reads" or not (step.method.is_fair or is_serving):
         return False
     # The entry may hold the messages that the node sent before it crashed.
     mail = (m for m in step.arguments.values() if _end_of(m, _SENDERS + _RECEIVERS) is not None)

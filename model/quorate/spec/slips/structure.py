@@ -8,13 +8,13 @@ from difflib import get_close_matches
 
 from quorate.errors import InputError, Place
 from quorate.spec.instance import SpecInstance, place_of
-from quorate.spec.language import Role, Spec
+from quorate.spec.language import FairGroup, Role, Spec
 from quorate.spec.order.flow import name_of
 from quorate.spec.reading import file_text, parsed
 from quorate.spec.slips.inference import Inference
 
 _Slip = tuple[ast.stmt, str]
-_DECORATORS = {"process", "refines", "eventually", *(role.value for role in Role)}
+_DECORATORS = {"process", "refines", *(role.value for role in Role)}
 
 
 def refuse_lost_definitions(instance: SpecInstance) -> None:
@@ -34,7 +34,7 @@ def refuse_lost_definitions(instance: SpecInstance) -> None:
         named = [n for n in trees[file].body if getattr(n, "name", "") == cls.__qualname__]
         slips = [*_repeated(named)]
         for definition in (node for node in named if isinstance(node, ast.ClassDef)):
-            slips += _repeated(definition.body)
+            slips += (*_repeated(definition.body), *_lost_groups(cls, definition))
             for method in (node for node in definition.body if isinstance(node, ast.FunctionDef)):
                 # A class from another file may offer helpers that this spec does not need.
                 if file == files[instance.spec] and method.name not in used:
@@ -72,6 +72,19 @@ def _repeated(statements: Sequence[ast.stmt]) -> Iterator[_Slip]:
             case ast.FunctionDef(name) | ast.ClassDef(name) | ast.AnnAssign(ast.Name(name)):
                 if lines.setdefault(name, node.lineno) != node.lineno:
                     yield node, f"this replaces {name} of line {lines[name]}; rename one of them"
+
+
+def _lost_groups(cls: type, definition: ast.ClassDef) -> Iterator[_Slip]:
+    declarations = [
+        statement
+        for statement in definition.body
+        for node in ast.walk(statement)
+        if isinstance(node, ast.Call) and name_of(node.func) == "fair"
+        if node.args and getattr(node.args[0], "value", None) in ("weak", "strong")
+    ]
+    if len(declarations) > sum(isinstance(member, FairGroup) for member in vars(cls).values()):
+        reason = 'give each fair group its own class attribute, as in moves = q.fair("weak")'
+        yield declarations[-1], reason
 
 
 def _unused(instance: SpecInstance, method: ast.FunctionDef) -> Iterator[_Slip]:

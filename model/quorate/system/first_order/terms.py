@@ -528,6 +528,17 @@ class Transition:
         """What the formula says about the next state, as one about this state."""
         return substituted(formula, {}, self.updates)
 
+    def changes_state(self) -> Term:
+        """Return the condition under which the next state differs from this one."""
+        differences = []
+        for symbol, value in self.updates.items():
+            keys = {parameter: fresh(parameter.domain) for parameter in symbol.parameters}
+            differs = not_(equal(symbol(*keys.values()), substituted(value, keys)))
+            for key in keys.values():
+                differs = bind(Op.EXISTS, key, differs)
+            differences.append(differs)
+        return or_(*differences)
+
 
 @dataclass(frozen=True)
 class Invariant:
