@@ -90,6 +90,14 @@ def results(path):
     ]
 
 
+def test_larger_sizes_are_searched_with_a_larger_capacity_if_there_is_no_proof(write):
+    path = write(
+        SHOP, sizes="(2, q.ANY)", options="ordered=True", holds="len(self.in_flight()) < 3"
+    )
+    last = check(path, "--timeout", "10").stdout.splitlines()[-1]
+    assert "REFUTED in 3 steps for 3 Node with network_capacity = 3" in last
+
+
 @networks
 @pytest.mark.parametrize("role", ["always", "eventually_always"])
 def test_a_larger_capacity_gives_a_counterexample_that_replays(write, options, role):

@@ -153,6 +153,10 @@ def test_a_log_that_grows_forever_does_not_prevent_a_proof_at_a_fixed_size(tmp_p
         "q.require(has_room(self.line))",
         "count = len(self.line); q.require(3 - count > 0)",
         "if len(self.line) == 3: return",
+        "used, limit = len(self.line), 3; q.require(used < limit)",
+        "room = 3; room -= len(self.line); q.require(room)",
+        "q.require(len(self.line) < (3 if self.is_open else 2))",
+        "q.require(sum(1 for _ in self.line) < 3)",
     ],
 )
 def test_a_proof_names_the_length_that_a_guard_enforces(tmp_path, guard):

@@ -3,6 +3,7 @@
 import inspect
 import linecache
 import typing
+from collections import deque
 from collections.abc import Collection, Iterator, Sequence
 from hashlib import sha256
 from types import FunctionType
@@ -253,14 +254,14 @@ def _define_forgetting(
 ) -> None:
     """Generate `_forget` and `_is_unchanged`. The compiler needs source that names each attribute,
     and without the compiler there would be no proofs for any size."""
-    scope = {"__name__": __name__, "reset": _reset, "stop": _stop_processes}
+    scope = {"__name__": __name__, "deque": deque, "reset": _reset, "stop": _stop_processes}
     resets = ["stop(self, node)"] if spec._node_processes else []
     tests = [f"self.{a.name}.get(node) == after.{a.name}.get(node)" for a in owned]
     for attribute in (a for a in owned if a.name not in durable):
         name, start = attribute.name, attribute.start
         if start == {}:
             resets.append(f"self.{name}.pop(node, None)")
-        elif isinstance(start, Each) and repr(start.value) in ("set()", "[]", "{}"):
+        elif isinstance(start, Each) and repr(start.value) in ("set()", "[]", "{}", "deque([])"):
             resets.append(f"self.{name}[node] = {start.value!r}")
         elif isinstance(start, Each) and not (
             isinstance(start.value, Each) or changeable_in(start.value)

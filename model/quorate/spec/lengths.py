@@ -1,21 +1,23 @@
-"""Finds the tests with which a spec keeps its lists within their `q.Length`.
+"""Finds the code with which a spec may keep its lists within their `q.Length`.
 
-Such a test may exist only to make the spec compile, and then hides the executions in which the list
-grows longer. A list without a test hides nothing, because exceeding its length is an error.
+A guard may exist only to make the spec compile, and then hides the executions in which the list
+grows longer. Every use of a list's length in a step counts as such a test, unless it is known to
+be something else.
 """
 
 import ast
+import inspect
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import filterfalse, pairwise
 from types import FunctionType
 
 from quorate.errors import Place
 from quorate.spec.instance import SpecInstance
 from quorate.spec.language import Role
+from quorate.spec.order.flow import name_of
 from quorate.spec.processes.nodes import bound_names
-from quorate.spec.reading import codes_of, definition_of, functions_of
+from quorate.spec.reading import codes_of, definition_of, functions_of, is_users, named_by
 from quorate.spec.types import ListType, parts
 
 
@@ -36,7 +38,7 @@ def length_bounds(instance: SpecInstance) -> Iterator[LengthBound]:
     for attribute in (a for a in instance.declared if not a.is_constant):
         lengths = (part.longest for part in parts(attribute.type) if isinstance(part, ListType))
         longest = max(filter(None, lengths), default=0)
-        if longest and (tests := [*_Steps(instance).tests_of(attribute.name)]):
+        if longest and (tests := [*_Steps(instance).tests_of(attribute.name, longest)]):
             yield LengthBound(attribute.name, longest, tests)
 
 
@@ -45,20 +47,29 @@ class _Steps:
 
     def __init__(self, instance: SpecInstance) -> None:
         self._trees: dict[FunctionType, ast.FunctionDef] = {}
+        self._measures = {"len"}
+        """The functions that may return a length, including those whose source is not read."""
         names = [method.name for method in (*instance.with_role(Role.INIT), *instance.actions)]
-        functions = functions_of(instance.spec)
+        functions = [(function.__name__, function) for function in functions_of(instance.spec)]
+        functions += [
+            p
+            for _, f in functions
+            for p in named_by(f)
+            if inspect.isfunction(p[1]) and is_users(p[1])
+        ]
         for name in names:
-            for function in functions:
-                if function.__name__ == name and (tree := definition_of(function)):
+            for function in (function for alias, function in functions if alias == name):
+                used = {n for c in codes_of(function) for n in (*c.co_names, *c.co_freevars)}
+                names += sorted(used - {*names})
+                if tree := definition_of(function):
                     self._trees[function] = tree
-                    names += sorted({n for c in codes_of(function) for n in c.co_names} - {*names})
+                elif "len" in used:
+                    self._measures.add(name)
         self._values = defaultdict[str, list[ast.expr]](list)
         """The expressions that each variable, parameter or function may stand for."""
         for tree in self._trees.values():
             for name, value in self._definitions(tree):
                 self._values[name].append(value)
-        self._varying = {a.name for a in instance.declared if not a.is_constant}
-        self._varying |= {name for action in instance.actions for name, _ in action.parameters}
 
     def _definitions(self, tree: ast.FunctionDef) -> Iterator[tuple[str, ast.expr]]:
         for node in ast.walk(tree):
@@ -68,62 +79,62 @@ class _Steps:
                 case (
                     ast.Assign([target, *_], value)
                     | ast.AnnAssign(target, _, ast.expr() as value)
+                    | ast.AugAssign(target, _, value)
                     | ast.NamedExpr(target, value)
                     | ast.For(target, value)
                     | ast.comprehension(target, value)
                 ):
                     yield from ((name, value) for name in bound_names(target))
-                case ast.Call(ast.Name(name) | ast.Attribute(attr=name), arguments, keywords):
-                    for callee in (t for t in self._trees.values() if t.name == name):
-                        names = (a.arg for a in callee.args.args if a.arg != "self")
+                case ast.Call(function, arguments, keywords):
+                    for callee in (t for t in self._trees.values() if t.name == name_of(function)):
+                        names = (a.arg for a in callee.args.args if a.arg not in ("self", "cls"))
                         yield from zip(names, arguments, strict=False)
                         yield from ((keyword.arg or "", keyword.value) for keyword in keywords)
 
-    def _expanded(self, expression: ast.expr) -> list[ast.AST]:
-        """Return the nodes of an expression, and of all that its names may stand for."""
-        nodes, seen = [*ast.walk(expression)], set[str]()
-        for name in map(_name, nodes):
-            if name not in seen:
+    def _may_hold(self, expression: ast.expr, attribute: str) -> bool:
+        """Whether an expression, or anything that its names stand for, mentions the attribute."""
+        nodes: list[ast.AST] = [expression]
+        seen = set[str]()
+        for node in nodes:
+            nodes += [node.value] if isinstance(node, ast.Subscript) else ast.iter_child_nodes(node)
+            if isinstance(node, ast.Name | ast.Attribute) and (name := name_of(node)) not in seen:
                 seen.add(name)
-                nodes += (node for value in self._values.get(name, ()) for node in ast.walk(value))
-        return nodes
+                nodes += self._values.get(name, ())
+        return attribute in seen
 
-    def _names(self, expression: ast.expr) -> set[str]:
-        return {*map(_name, self._expanded(expression))}
+    def _is_length(self, node: ast.AST, attribute: str) -> bool:
+        match node:
+            case ast.Call(ast.Name("sum"), [ast.GeneratorExp(ast.Constant()) as items]):
+                return self._may_hold(items, attribute)
+            case ast.Call(function, arguments) if name_of(function) in self._measures:
+                return any(self._may_hold(argument, attribute) for argument in arguments)
+        return False
 
-    def _measures(self, expression: ast.expr, attribute: str) -> bool:
-        calls = (node for node in self._expanded(expression) if isinstance(node, ast.Call))
-        measured = (item for call in calls if _name(call.func) == "len" for item in call.args)
-        return any(attribute in self._names(item) for item in measured)
-
-    def tests_of(self, attribute: str) -> Iterator[tuple[Place, str]]:
-        """Yield the comparisons of the attribute's length with a constant."""
+    def tests_of(self, attribute: str, longest: int) -> Iterator[tuple[Place, str]]:
         for function, tree in self._trees.items():
-            comparisons = (node for node in ast.walk(tree) if isinstance(node, ast.Compare))
-            for node in filterfalse({*_required_minimums(tree)}.__contains__, comparisons):
-                operands = [node.left, *node.comparators]
-                pairs = (*pairwise(operands), *pairwise(reversed(operands)))
-                if any(self._is_limit(*pair, attribute) for pair in pairs):
-                    yield Place(function.__code__.co_filename, node.lineno), ast.unparse(node)
-
-    def _is_limit(self, length: ast.expr, limit: ast.expr, attribute: str) -> bool:
-        match length, limit:
-            case ast.Call(ast.Name("len")), ast.Constant(0):
-                return False  # This asks whether the list is empty.
-        return self._measures(length, attribute) and self._varying.isdisjoint(self._names(limit))
+            nodes = [node for node in ast.walk(tree) if isinstance(node, ast.expr)]
+            harmless = {part for node in nodes for part in _other_uses(node, longest)}
+            for length in (n for n in nodes if n not in harmless and self._is_length(n, attribute)):
+                tests = (n for n in nodes if isinstance(n, ast.Compare) and length in ast.walk(n))
+                test = next(tests, length)
+                yield Place(function.__code__.co_filename, test.lineno), ast.unparse(test)
 
 
-def _required_minimums(tree: ast.FunctionDef) -> Iterator[ast.expr]:
-    """Yield guards such as `len(self.line) >= 2`, which cannot keep a list short."""
-    calls = (node for node in ast.walk(tree) if isinstance(node, ast.Call))
-    for guard in (guard for call in calls if _name(call.func) == "require" for guard in call.args):
-        for part in guard.values if isinstance(guard, ast.BoolOp) else [guard]:
-            match part:
-                case ast.Compare(
-                    ast.Call(ast.Name("len")), [ast.Gt() | ast.GtE()], [ast.Constant()]
-                ):
-                    yield part
-
-
-def _name(node: ast.AST) -> str:
-    return node.id if isinstance(node, ast.Name) else getattr(node, "attr", "")
+def _other_uses(node: ast.expr, longest: int) -> Iterator[ast.AST]:
+    """Yield the parts of an expression that cannot limit a list, even if they are its length."""
+    match node:
+        case ast.Compare(length, _, [ast.Constant(0)]) if longest > 1:
+            yield length
+        case ast.Subscript(_, index) if not isinstance(index, ast.Slice):
+            yield from ast.walk(index)
+        case ast.Call(ast.Name("range"), [*_, stop]):
+            yield stop
+        case ast.Call(ast.Name(name)) if name[0].isupper():  # A record only stores the length.
+            yield from ast.walk(node)
+        case ast.Call(function, [guard]) if name_of(function) == "require":
+            for part in guard.values if isinstance(guard, ast.BoolOp) else [guard]:
+                match part:
+                    case ast.Compare(length, [ast.Gt() | ast.GtE(), *_]) | ast.Compare(
+                        _, [*_, ast.Lt() | ast.LtE()], [*_, length]
+                    ):
+                        yield length  # The guard asks for items, not for room.

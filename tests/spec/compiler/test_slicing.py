@@ -36,7 +36,16 @@ def size(items):
 def raise_flag(spec):
     spec.flag = True
 
+def best_effort(function):
+    def wrapper(self):
+        try:
+            function(self)
+        except KeyError:
+            pass
+    return wrapper
+
 class Spec(q.Spec):
+    update = staticmethod(empty)
     held: set[Node] = set()
     votes: dict[Node, set[Node]] = q.each(set())
     flag: bool = False
@@ -45,6 +54,21 @@ class Spec(q.Spec):
     @property
     def holders(self):
         return self.held
+
+    @best_effort
+    def forget(self):
+        self.log.clear()
+
+    @best_effort
+    def release(self):
+        self.held.clear()
+
+    def __release(self):
+        self.held.clear()
+
+    def grant(self, node, why):
+        self.held.add(node)
+        self.log.append(len(why))
 
     def flip(self):
         self.flag = not self.flag
@@ -94,6 +118,7 @@ def check_every_step_is_kept(instance, slice_):
     [
         ("self.log.append(len(self.held))", ""),
         ("self.log.append(self.flip())", ""),
+        ("for n in Node:\n    self.held.add(n)\n    self.log.append(len(self.held))", ""),
         ("q.require(self.log and node in self.held)\nself.held.remove(node)", ""),
         ("print(f'{self.votes}', sorted(self.votes, key=str), copy.deepcopy(self.votes))", ""),
         ("self.log += [len(s) for s in self.votes.values()]", ""),
@@ -101,6 +126,14 @@ def check_every_step_is_kept(instance, slice_):
         ("q.require(any(a in self.held for a, b in combinations(self.held, 2)))", ""),
         ("self.flag = True\nif self.log:\n    return\nself.log.clear()", ""),
         ("n = len(self.log)\nyield\nself.log = [n]\nself.flag = True", ""),
+        ("self.grant(node, f'to {node}')\nself.grant(node, why=self.log)", ""),
+        ("self.log = [len({n: set(s) for n, s in self.votes.items()})]", ""),
+        ("self.grant(node, f'{self.flip()}')", "flag"),
+        ("self.forget()\nself.release()", "held"),
+        ("if self.log:\n    self.update(self.held)", "held"),
+        ("empty(self.log and self.held)", "held"),
+        ("n = [q.require(str(s.clear())) for s in self.votes.values()]", "votes"),
+        ("self.__release()", "held votes flag"),
         ("self.flag = bool(self.log)", "flag"),
         ("if self.log:\n    self.flip()", "flag"),
         ("if self.log:\n    raise_flag(self)", "flag"),

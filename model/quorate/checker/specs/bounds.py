@@ -13,7 +13,7 @@ from functools import cached_property
 
 from quorate.checker.claim import Expectation
 from quorate.checker.model import Model
-from quorate.checker.query import ProofFound, Query, QueryKind
+from quorate.checker.query import ProofFound, Query, QueryKind, SizesSearched
 from quorate.checker.results import MODEL, Result
 from quorate.checker.specs.claims import PropertyOf, spec_claim
 from quorate.checker.specs.explicit_batch import ExplicitBatch
@@ -54,6 +54,9 @@ class Bounds:
 
     def applied_to(self, result: Result) -> Result:
         """Add the bounds to a proof, unless it is vacuous or a larger capacity refutes it."""
+        if isinstance(result.answer, SizesSearched) and self.scenario.capacity:
+            refuted = self._refutation(result.query)
+            return replace(result, answer=refuted, induction=None) if refuted else result
         if not isinstance(result.answer, ProofFound) or self.scenario.without:
             return result
         started, bounds = time.monotonic(), self.scenario.constraints

@@ -1,7 +1,7 @@
 """Searches one size after another for a counterexample to a claim about any size."""
 
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -72,6 +72,10 @@ class SizeSearch:
             for row in map(self._row, SMALL_SIZES):
                 if found := self._searched(method, row, remaining, _BRIEFLY):
                     return self._refuted(query, row, found)
+            # If another claim needs the longer search, then this one gets its benefit too.
+            is_needed = not model.refusals.keys().isdisjoint(self._methods)
+            if is_needed and (refuted := self._refutation(query, {})):
+                return refuted
             self._begins()
         result = prove()
         if is_open(result):
@@ -79,24 +83,30 @@ class SizeSearch:
             result = with_failed_step(result, model.spec, model.fixed, self._seconds)
         elif method not in model.refusals:
             return result
+        refuted = self._refutation(
+            query, result.induction.data["sizes"] if result.induction else {}
+        )
+        return refuted or replace(result, answer=self._coverage(result, method))
+
+    def _refutation(self, query: Query, hint: Mapping[str, int]) -> Result | None:
         self._begins()
-        for search, row, remaining in self._attempts(result):
-            if found := search(method, row, remaining):
+        for search, row, remaining in self._attempts(hint):
+            if found := search(method_of(query), row, remaining):
                 return self._refuted(query, row, found)
-        return replace(result, answer=self._coverage(result, method))
+        return None
 
     def _attempts(
-        self, result: Result
+        self, hint: Mapping[str, int]
     ) -> Iterator[tuple[Callable[[str, _Row, _Clock], Refuted | None], _Row, _Clock]]:
         """Yield the searches to make, from the smallest size upwards.
 
-        A large counterexample to induction comes first, because the proof works for fewer members.
+        `hint` has the sizes of a counterexample to induction, if one is known. A large hint comes
+        first, because the proof works for fewer members.
         """
         seconds, is_sliced = SHARE * self._seconds, self._model.slice is not None
         remaining, first_half = countdown(seconds), countdown(seconds / 2)
         small = self._probed if is_sliced else self._searched
         larger = self._probed if is_sliced else self._solved
-        hint = result.induction.data["sizes"] if result.induction else {}
         if max(hinted := tuple(hint.get(sort, 0) for sort in self._model.free)) > SMALL_SIZES[-1]:
             yield larger, hinted, first_half
         yield from ((small, row, first_half) for row in self._small_rows)
@@ -130,8 +140,9 @@ class SizeSearch:
         is_small, is_uniform = max(row) in SMALL_SIZES, len({*row}) == 1
         calls = _PROBING if is_small and is_uniform else _BRIEFLY
         seconds = self._seconds * calls * _SHARE_PER_CALL
-        if row not in self._probed_rows and remaining() > 0:
-            self._probed_rows.add(row)
+        is_new = row not in self._probed_rows
+        self._probed_rows.add(row)
+        if is_new and remaining() > 0:
             self._searched(method, row, countdown(seconds / 2), calls)
             self._checkers[row].walk_briefly(countdown(seconds / (2 if is_small else 1)))
             if is_small:  # With many members, symmetry costs more time than it saves.

@@ -171,6 +171,8 @@ def _searched(result: Result) -> str:
     sorts = enumerated(searched.sorts)
     extents = {"fully": range(1, searched.complete_to + 1), "briefly": searched.brief}
     parts = [f"{_spans(sizes)} {sorts} {how}" for how, sizes in extents.items() if sizes]
+    if parts and (bounds := scenario_of(result).bounds):
+        parts.append(f"within {enumerated(bounds)}")
     return f" (searched {', '.join(parts) or 'none'})"
 
 
@@ -275,8 +277,8 @@ def _coverage(results: Sequence[Result]) -> Iterator[str]:
     for length in (length for length in scenario.lengths if length.text in bounds):
         place, test = length.tests[0]
         yield (
-            f"The test `{test}` ({place.relative()}) may hide traces in which {length.attribute} "
-            "grows longer. If the real system has no such limit, remove the test and q.Length."
+            f"`{test}` ({place.relative()}) may hide traces in which {length.attribute} "
+            "grows longer. If the real system has no such limit, remove the guard and q.Length."
         )
     if any(bound in scenario.capacity for result in results for bound in _bounds(result)):
         yield (

@@ -11,12 +11,14 @@ import builtins
 import copy
 import inspect
 import itertools
+import logging
 from collections import Counter, deque
 from collections.abc import Collection, Iterable, Sequence
 from types import FunctionType
 from typing import Any, TypeAlias
 
 from quorate.spec import choices, language, network, processes, refinement
+from quorate.spec.compiler.source import is_private
 from quorate.spec.history import HISTORY, History
 from quorate.spec.instance import SpecInstance
 from quorate.spec.processes.nodes import bound_names
@@ -30,7 +32,7 @@ HISTORY_METHODS = (History.invoke, History.respond, History.abandon)
 """These change only the history, in which they store copies of their arguments."""
 _READING = (
     *(abs, all, any, bool, float, int, isinstance, len, print, range, repr, round, str),
-    *(copy.deepcopy, language.require, language.majority),
+    *(copy.deepcopy, language.require, language.majority, logging.debug, logging.info),
     *(network.require_room, network.is_message_type),
 )
 _ITERATING = (
@@ -92,12 +94,15 @@ class Effects:
         function: FunctionType,
         nodes: Sequence[ast.AST],
         selves: Collection[str],
-        result_level: int = 0,
+        level: int = 0,
     ) -> Levels:
-        """Add statements or guards in which `selves` name the spec. Return their names' levels."""
-        uses = _Uses(self, function, selves, result_level)
+        """Add code in which `selves` name the spec, and return the levels of its other names.
+
+        `level` is the level of an expression's value, or of what the statements return.
+        """
+        uses = _Uses(self, function, selves, level)
         self.code += ((function, node) for node in nodes)
-        uses.visit_all(nodes, READ)
+        uses.visit_all(nodes, level)
         return uses.scopes[0]
 
     def follow(self, function: Any, selves: Sequence[int] = (0,), level: int = 0) -> Sequence[int]:
@@ -181,7 +186,7 @@ class _Uses:
         self.visit_all(ast.iter_child_nodes(node), 0)
 
     def _name(self, name: str, level: int) -> None:
-        self.effects.is_opaque |= name in (*self.selves, "super")
+        self.effects.is_opaque |= name in (*self.selves, "super") or is_private(name)
         scope = next((scope for scope in reversed(self.scopes) if name in scope), self.scopes[0])
         lower(scope, name, level)
 
@@ -194,11 +199,12 @@ class _Uses:
             lower(effects.attributes, name, level)
             return
         lower(effects.members, name, level)
+        effects.is_opaque |= is_private(name)
         if not self._is_self(node.value):
             self._visit(node.value, 0)
             return
         member = inspect.getattr_static(effects.spec, name, None)
-        if level == ASSIGNED or name in effects.processes:
+        if level == ASSIGNED or name in effects.processes or not hasattr(effects.spec, name):
             effects.is_opaque = True
         elif isinstance(member, property):
             effects.follow(member.fget, level=level)
@@ -233,7 +239,11 @@ class _Uses:
         self.visit_all(clause.ifs, READ)
         self._comprehension(inner, elements, level)
         self.scopes.pop()
-        self._iterate(clause.iter, max(0, min(variables.values(), default=0)))
+        match clause.target, clause.iter:
+            case ast.Tuple([_, ast.Name(value)]), ast.Call(ast.Attribute(table, "items"), []):
+                self._visit(table, 1 + max(0, variables[value]))
+            case _:
+                self._iterate(clause.iter, max(0, min(variables.values(), default=0)))
 
     def _call(self, node: ast.Call, level: int) -> None:
         callee, arguments = global_value(self.function, node.func), node.args
@@ -284,7 +294,11 @@ class _Uses:
 
     def _other_call(self, node: ast.Call, level: int) -> None:
         callee, argument_level = node.func, 0
-        if not isinstance(callee, ast.Attribute) or callee.attr in self.effects.user_methods:
+        if (
+            not isinstance(callee, ast.Attribute)
+            or callee.attr in self.effects.user_methods
+            or self._is_self(callee.value)
+        ):
             self._visit(callee, 0)
         elif callee.attr in _READING_METHODS:
             self._visit(callee.value, READ)

@@ -134,6 +134,10 @@ class Execution:
 
     # The path
 
+    @property
+    def is_in_loop(self) -> bool:
+        return bool(self._loop_variables)
+
     def simplified(self, condition: Term) -> Term:
         return logic.given(condition, self.facts)
 

@@ -29,7 +29,7 @@ from quorate.spec.compiler.library import Library
 from quorate.spec.compiler.loops import DependsOnOrder, FromAnyIteration
 from quorate.spec.compiler.methods import Methods
 from quorate.spec.compiler.process_state import ProcessState
-from quorate.spec.compiler.source import Source
+from quorate.spec.compiler.source import Source, is_private
 from quorate.spec.compiler.values import (
     NONE,
     Atom,
@@ -361,6 +361,8 @@ class Expressions(ABC):
     def attribute(self, target: Value, name: str) -> Value:
         if isinstance(target, SpecObject) and name in target.attributes:
             return self.execution.read(target.attributes[name])
+        if is_private(name):
+            raise Refusal(f"a name with two underscores is not compiled; write {name[1:]}")
         owners = [option for _, option in values.options(target) if option is not NONE]
         if name in ("index", "name") and any(self._is_member(owner) for owner in owners):
             raise Refusal(

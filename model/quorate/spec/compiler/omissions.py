@@ -39,7 +39,8 @@ class MethodOmissions:
     """The parts of one action that are left out, including parts of the functions that it calls."""
 
     def __init__(self) -> None:
-        self.code: set[ast.AST] = set()
+        self.code: dict[tuple[FunctionType, ast.AST], NotCompiled] = {}
+        """The key includes the function, because closures share their syntax tree."""
         self.dropped_guard: NotCompiled | None = None
         self.variables: dict[Variable, NotCompiled] = {}
         self.uses: dict[Variable, tuple[int, NotCompiled]] = {}
@@ -68,6 +69,8 @@ class Omissions:
         """The item type of each attribute that is a list without a bound."""
         self._functions = Sources(instance).functions
         self._user_methods = {code.co_name for f in self._functions for code in codes_of(f)}
+        for _, value in (pair for function in self._functions for pair in named_by(function)):
+            self._user_methods.update(dict(class_values(value)) if isinstance(value, type) else ())
         self.rebound: set[str] = set()
         """The globals and class variables that some function may assign."""
         self._changed: set[int] = set()
@@ -91,11 +94,14 @@ class Omissions:
         nodes: Sequence[ast.AST],
         selves: Collection[str],
         cause: NotCompiled,
+        *,
+        is_guard: bool,
     ) -> None:
-        """Leave out statements or a guard, and everything that they may change."""
+        """Leave out statements or an expression, and everything that they may change."""
         within, effects = self.within[method], self.effects()
-        within.code.update(nodes)
-        for name, level in effects.add(function, nodes, selves).items():
+        within.dropped_guard = cause if is_guard else within.dropped_guard
+        within.code |= {(function, node): cause for node in nodes}
+        for name, level in effects.add(function, nodes, selves, READ if is_guard else 0).items():
             if (function, name) not in within.uses or level < within.uses[function, name][0]:
                 within.uses[function, name] = level, cause
         self._omit_changed(effects, cause)
@@ -128,7 +134,9 @@ class Omissions:
 
     def unanalysable(self) -> Iterator[NotCompiled]:
         """Yield the constructs that can have effects which the syntax does not show."""
-        for function in self._functions:
+        # The sequential class of a history gets only copies.
+        sequential = vars(getattr(self.instance.spec, "_sequential", object))
+        for function in (f for f in self._functions if f is not sequential.get("__eq__")):
             name, codes = function.__name__, codes_of(function)
             if codes[0].co_filename == "<string>":  # A dataclass has generated this method.
                 continue

@@ -16,7 +16,7 @@ from typing import Any
 from quorate.errors import InputError, Place
 from quorate.spec import types
 from quorate.spec.compiler import layout, values
-from quorate.spec.compiler.effects import HISTORY_METHODS, READ
+from quorate.spec.compiler.effects import HISTORY_METHODS, READ, global_value
 from quorate.spec.compiler.execution import Execution, Reference, Root, immutable
 from quorate.spec.compiler.expressions import UNBOUND, Frame, SpecObject
 from quorate.spec.compiler.layout import Layout
@@ -37,7 +37,7 @@ from quorate.spec.instance import Attribute, Late, Method, SpecInstance
 from quorate.spec.language import Role
 from quorate.spec.processes import PC
 from quorate.spec.processes.nodes import BeginLoop, Jump, NextItem, Suspend, bound_names
-from quorate.spec.reading import required_in
+from quorate.spec.reading import is_users, required_in
 from quorate.system.first_order.terms import TRUE, Term
 
 
@@ -192,6 +192,11 @@ def _is_open_ended(type_: types.Type) -> bool:
     return is_base_class or types.is_text(type_)
 
 
+@dataclass(frozen=True, eq=False)
+class _OmittedArgument(Value):
+    cause: NotCompiled
+
+
 class _Slicer(Statements):
     """Compiles statements, and leaves out those of an action that are refused."""
 
@@ -201,6 +206,7 @@ class _Slicer(Statements):
         super().__init__(*arguments)
         self._variables: dict[Root, Variable] = {}
         self._selves: set[Root] = set()
+        self._helper_arguments: set[tuple[object, ast.expr]] = set()
 
     @property
     def _within(self) -> MethodOmissions:
@@ -208,30 +214,56 @@ class _Slicer(Statements):
 
     # Leaving out code
 
+    def _cause_for(self, node: ast.AST) -> NotCompiled | None:
+        return self._within.code.get((self.frame.source.function, node))
+
     def _block(self, statements: Sequence[ast.stmt]) -> None:
-        super()._block([node for node in statements if node not in self._within.code])
+        super()._block([node for node in statements if not self._cause_for(node)])
 
     @contextmanager
-    def _compiling(self, node: ast.stmt | ast.expr) -> Iterator[None]:
-        frame = self.frame
+    def _compiling(self, node: ast.stmt | ast.expr, *, is_guard: bool = False) -> Iterator[None]:
+        source, names = self.frame.source, self.frame.names
         try:
             with self.at(node):
                 yield
         except InputError as error:
-            nodes = _removable(node, frame.source)
-            if not (nodes and self.execution.may_change_state):
+            nodes = _removable(node, source)
+            is_in_comprehension = not all(root in self._variables for root in names.values())
+            if not nodes or is_in_comprehension or not self.execution.may_change_state:
                 raise
-            selves = [name for name, root in frame.names.items() if root in self._selves]
-            cause, function = self.omissions.cause(error), frame.source.function
-            self.omissions.omit_code(self.execution.method, function, nodes, selves, cause)
-            if isinstance(node, ast.expr):
-                self._within.dropped_guard = cause
+            selves = [name for name, root in names.items() if root in self._selves]
+            cause, method = self.omissions.cause(error), self.execution.method
+            self.omissions.omit_code(
+                method, source.function, nodes, selves, cause, is_guard=is_guard
+            )
             raise _Omitted from None
 
     def _guard(self, condition: ast.expr) -> None:
-        if condition not in self._within.code:
-            with self._compiling(condition):
+        if not self._cause_for(condition):
+            with self._compiling(condition, is_guard=True):
                 super()._guard(condition)
+
+    def _call(self, node: ast.Call) -> Value:
+        """An argument of a helper can be left out alone, such as a text that is only logged."""
+        function = self.frame.source.function
+        callee = global_value(function, node.func)
+        match node.func:
+            case ast.Attribute(ast.Name(owner), name) if (
+                self.frame.names.get(owner) in self._selves
+            ):
+                callee = getattr(self.constants.instance.spec, name, None)
+        if inspect.isfunction(callee) and is_users(callee):
+            arguments = (*node.args, *(keyword.value for keyword in node.keywords))
+            self._helper_arguments.update((function, argument) for argument in arguments)
+        return super()._call(node)
+
+    def expression(self, node: ast.expr) -> Value:
+        if (self.frame.source.function, node) not in self._helper_arguments:
+            return super().expression(node)
+        if cause := self._cause_for(node):
+            return _OmittedArgument(cause)
+        with self._compiling(node):
+            return super().expression(node)
 
     # Recording in an omitted attribute
 
@@ -258,8 +290,12 @@ class _Slicer(Statements):
 
     def _append(self, name: str, item: ast.expr) -> None:
         """Appending an item of the right type cannot fail, so a log does not cost `no-errors`."""
-        value, cause = self.expression(item), self.omissions.attributes[name]
-        if _layers(value, self.execution):
+        execution, cause = self.execution, self.omissions.attributes[name]
+        logged, choices = len(execution.log), execution.choices
+        value = self.expression(item)
+        # An item that varies could make the compiler refuse the whole loop around it.
+        varies = execution.choices > choices or any(a.root.type for a in execution.log[logged:])
+        if _layers(value, execution) or (varies and execution.is_in_loop):
             raise cause
         type_ = self.constants.finite(self.omissions.item_types[name])
         if layout.has_type(value, type_) is not TRUE:
@@ -273,7 +309,8 @@ class _Slicer(Statements):
             variable = self._variables[root] = frame.source.function, name
             value = self.execution.store[root]
             self._check_use(variable, value)
-            root.omitted = self._within.variables.get(variable)
+            missing = (p.cause for p in values.parts(value) if isinstance(p, _OmittedArgument))
+            root.omitted = next(missing, None) or self._within.variables.get(variable)
             if root.omitted and _layers(value, self.execution):
                 raise root.omitted  # Omitted code could change the caller's object.
             if isinstance(value, SpecObject) and name not in assigned:
@@ -327,7 +364,7 @@ def _layers(value: Value, execution: Execution) -> float:
         case values.Choice(branches):
             return max((_layers(part, execution) for _, part in branches), default=0)
     with suppress(Refusal):
-        if value is UNBOUND or immutable(value):
+        if value is UNBOUND or isinstance(value, _OmittedArgument) or immutable(value):
             return 0
     return 1 if values.is_a(value, set, list) else math.inf
 

@@ -50,6 +50,11 @@ def source_of(function: FunctionType, text: str | None = None) -> Source:
     return Source(function, tree, lines)
 
 
+def is_private(name: str) -> bool:
+    """Whether Python replaces the name within a class, so that the syntax tree does not show it."""
+    return name.startswith("__") and not name.endswith("__")
+
+
 def refuse_changed(code: CodeType, scope: dict[str, Any], text: str | None = None) -> None:
     """Raise `InputError` if the code's file no longer compiles to this code."""
     file, line = code.co_filename, code.co_firstlineno
