@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from statistics import median
 
+from benchmarks.protocols import CLASSICS, OWN_SPECS, PROTOCOLS
 from benchmarks.run import (
     ROOT,
     Benchmark,
@@ -34,6 +35,14 @@ def row(benchmark: Benchmark, folder: Path, other: Path, runs: int) -> str:
     return f"{benchmark.label} {cpu} | {memory} | {after.megabytes / before.megabytes:.2f} |\n"
 
 
+def searches(folder: Path) -> Iterator[Benchmark]:
+    """The specs whose search spends most of its time outside the cache."""
+    specs = {spec.file.stem: spec.arguments(folder) for spec in (*PROTOCOLS, *CLASSICS)}
+    specs["redo_log"] = [str(OWN_SPECS / "redo_log.py")]
+    for name in ("crdt", "redo_log", "dijkstra_ring", "go_back_n", "raft_log"):
+        yield Benchmark("check", f"search: {name}", ["check", *specs[name]])
+
+
 def table(folder: Path, other: Path, only: str, runs: int) -> Iterator[str]:
     """The lines of the table. Each pair of figures is this checkout / the other one."""
     yield machine(runs)
@@ -43,7 +52,8 @@ def table(folder: Path, other: Path, only: str, runs: int) -> Iterator[str]:
     # The other checkout's examples are the ones that both versions can read.
     examples = sorted((other / "model/quorate/families/windows/examples").resolve().glob("*.toml"))
     checks = (Benchmark("check", f"Windows: {path.stem}", ["check", path]) for path in examples)
-    for benchmark in (*gate_commands(folder), *repository_commands(folder), *hardest, *checks):
+    commands = *gate_commands(folder), *repository_commands(folder)
+    for benchmark in (*commands, *hardest, *checks, *searches(folder)):
         if only in benchmark.label:
             yield row(benchmark, folder, other, runs)
 

@@ -3,9 +3,10 @@
 import pytest
 
 from quorate.checker.specs.python_model import PythonModel
-from quorate.engines.spec_search import symmetry
+from quorate.engines.spec_search import search, symmetry, trees
+from quorate.spec.choices import parameters_in
 from quorate.spec.instance import SpecInstance
-from tests.engines.test_search_shortcuts import searched, summary
+from tests.engines.test_search_shortcuts import searched, summary, use_blocks
 from tests.spec.compiler.agreement import module_of
 
 GOSSIP = """
@@ -49,3 +50,51 @@ def test_renamed_steps_give_the_same_states_and_verdicts(fair, arrives, monkeypa
     assert renamed.calls.count < plain.calls.count
     for name, found in renamed.found.items():
         model.confirm(model.trace(found), name)
+
+
+BOUNDED = """
+    @q.constraint
+    def few(self):
+        return sum(len(self.knows[n]) for n in Node) < 4
+"""
+
+
+def bounded_gossip(arrives):
+    source = GOSSIP.format(fair="weak", arrives=arrives) + BOUNDED
+    return PythonModel(SpecInstance(module_of(source)["Gossip"]))
+
+
+@pytest.mark.parametrize("shortcut", ["renaming", "blocks", "forgetful blocks", "wider blocks"])
+@pytest.mark.parametrize("arrives", ["q.choose([False, True])", "1 // (n != target)"])
+def test_the_graph_gets_the_steps_of_each_state(shortcut, arrives, monkeypatch):
+    monkeypatch.setattr(symmetry, "WARM_UP", 0)
+    monkeypatch.setattr(symmetry, "COSTLY_CALLS", 0)
+    renames = shortcut == "renaming"
+    if not renames:
+        use_blocks(monkeypatch)
+    if shortcut == "forgetful blocks":
+        monkeypatch.setattr(trees, "MOST_NODES", 50)
+    found = searched(bounded_gossip(arrives), is_compiled=True, is_symmetric=renames)
+    if shortcut == "wider blocks":
+        found.calls.layout.width += 64
+    assert bool(found._renamed_exits) == renames
+
+    def described(method, arguments, state):
+        return method.name, *parameters_in(arguments).values(), state
+
+    for number, state in enumerate(found.states):
+        if found.is_within(state):
+            edges = {described(*e[:2], found.states[e.target]) for e in found._edges(number)}
+            steps = found.steps(state)[0]
+            assert edges == {described(c.method, c.arguments, after) for c, after in steps}
+    assert bool(found._block_exits) != renames
+
+
+def test_states_outside_a_constraint_do_not_end_the_renaming(monkeypatch):
+    monkeypatch.setattr(symmetry, "WARM_UP", 0)
+    monkeypatch.setattr(symmetry, "COSTLY_CALLS", 0)
+    use_blocks(monkeypatch)
+    monkeypatch.setattr(search, "BLOCKS_AFTER", 1)
+    found = searched(bounded_gossip("True"), is_compiled=True, is_symmetric=True)
+    assert len(found.states) > 2 * found.count
+    assert isinstance(found.states, list)

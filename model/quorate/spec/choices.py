@@ -21,6 +21,8 @@ _T = TypeVar("_T")
 Picks: TypeAlias = Mapping[str, Any]
 
 _PREFIX = "pick "
+_SELF_SORTING = ({bool}, {int}, {str})
+"""Items of exactly one of these classes need no `sort_key`. In a mixture, 1 would equal True."""
 MOST_ITEMS, MOST_PICKS = 100_000, 200
 """Limits on one collection and on one step, without which an endless choice would never return."""
 
@@ -189,9 +191,11 @@ class _Replaying(_Picker):
 
 def _options(collection: Iterable[_T], name: str) -> list[tuple[str, _T]]:
     """List the distinct items in canonical order, each with the key under which it is stored."""
-    items = [*itertools.islice(collection, MOST_ITEMS + 1)]
+    items: list[Any] = [*itertools.islice(collection, MOST_ITEMS + 1)]
     if len(items) > MOST_ITEMS:
         raise ValueError(f"q.choose got more than {MOST_ITEMS:,} items; use a smaller collection")
+    if {*map(type, items)} in _SELF_SORTING:
+        return [(name, item) for item in sorted({*items})]
     groups: dict[Any, list[_T]] = {}
     for item in items:
         groups.setdefault(sort_key(item), []).append(item)

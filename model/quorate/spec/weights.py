@@ -1,7 +1,9 @@
 """Chooses which action a random run tries next."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from functools import partial
 from random import Random
+from typing import Any
 
 from quorate.spec.instance import Method
 from quorate.spec.language import Role
@@ -17,7 +19,9 @@ class Weights:
     """
 
     def __init__(self, actions: Sequence[Method], random: Random) -> None:
-        self.fraction = random.random
+        self._fraction = random.random
+        self.random_key: Callable[[Any], float] = partial(next, iter(random.random, None))
+        """A sort key that shuffles. It ignores its argument, and is much faster than a lambda."""
         self._exponents = [
             1 / random.choice(_FAULT_WEIGHTS if action.role is Role.FAULT else _ACTION_WEIGHTS)
             for action in actions
@@ -25,5 +29,8 @@ class Weights:
 
     def order(self, positions: Iterable[int]) -> list[int]:
         """Shuffle these positions of actions, so that heavier actions tend to come first."""
-        fraction, exponents = self.fraction, self._exponents
-        return sorted(positions, key=lambda number: fraction() ** exponents[number], reverse=True)
+        fraction, exponents = self._fraction, self._exponents
+        keys = {}
+        for number in positions:  # This runs for each step, and a key function takes twice as long.
+            keys[number] = fraction() ** exponents[number]
+        return sorted(keys, key=keys.__getitem__, reverse=True)

@@ -11,7 +11,7 @@ from typing import Any, TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
-from quorate.engines.spec_search.calls import Outcome
+from quorate.engines.spec_search.calls import Call, Outcome
 from quorate.engines.spec_search.layout import NOTHING, Layout, State
 from quorate.engines.spec_search.rules import Rules
 from quorate.engines.spec_search.symmetry import Representatives
@@ -110,12 +110,25 @@ class StateTable:
             slots = (slots.take(rest) + 1) & (len(table) - 1)
         return won
 
+    def numbers_of(self, rows: _Array) -> _Array:
+        """Return the number of each row. Raises `IndexError` if one is not in the table."""
+        self._make_room(len(self), rows.shape[1])
+        slots, pending = _slots(rows, self._bits), np.arange(len(rows))
+        while len(pending):
+            owners = self._table.take(slots.take(pending))
+            pending = pending[_differ(self.rows.take(owners, 0), rows.take(pending, 0))]
+            slots[pending] = (slots.take(pending) + 1) & (len(self._table) - 1)
+        return self._table.take(slots)
+
+    def _make_room(self, count: int, words: int) -> None:
+        if words > self.rows.shape[1] or 2 * count > len(self._table):
+            self.rows = np.ascontiguousarray(_widened(self.rows, words))
+            self._rehash(count)
+
     def add(self, rows: _Array, parents: _Array) -> None:
         """Append the rows that are new."""
         start, end, words = len(self), len(self) + len(rows), rows.shape[1]
-        if words > self.rows.shape[1] or 2 * end > len(self._table):
-            self.rows = np.ascontiguousarray(_widened(self.rows, words))
-            self._rehash(end)
+        self._make_room(end, words)
         if end > len(self.rows):
             self.rows, old = np.empty((end + end // 2, words), _WORD), self.rows
             self.rows[:start] = old[:start]
@@ -283,12 +296,39 @@ class Blocks:
             notable += numbers.take(np.delete(stuck, may_end)[:1]).tolist()
         rows, results = rows[labels != 0], results[labels != 0]
         before, parents = _widened(block, effects.words).take(rows, 0), numbers.take(rows)
-        after = before & ~self._masks.of(_take(effects.cleared, results), effects.words)
-        after ^= np.frombuffer(effects.flipped, _WORD).reshape(-1, effects.words).take(results, 0)
+        after = self._successors(before, results)
         notable += _first(self._of_steps, wanted, parents, before, after)
         moving = np.flatnonzero(_differ(before, after))
         self.states.add(self._representatives(after.take(moving, 0)), parents.take(moving))
         return sorted(notable), end - start - len(block)
+
+    def edges(self, start: int, end: int) -> Callable[[int], tuple[list[Call], list[int]]]:
+        """Compute the steps from a range of expanded states, and return a function that gives the
+        calls and targets for one of them. The search must not reduce by symmetry."""
+        block, numbers = self.states.rows[start:end], np.arange(start, end)
+        outside = self._constraints.walk(block)[0]
+        block, numbers = np.delete(block, outside, 0), np.delete(numbers, outside)
+        rows, results = self._actions.walk(block)
+        effects = self._current_effects()
+        succeeds = _take(effects.labels, results) != 0
+        rows, results = rows[succeeds], results[succeeds]
+        before = _widened(block, effects.words).take(rows, 0)
+        targets = self.states.numbers_of(self._successors(before, results))
+        calls = [effects.kept[result][0] for result in results.tolist()]
+        bounds = array("i", numbers.take(rows).searchsorted(np.arange(start, end + 1)).tolist())
+
+        def edges_of(number: int) -> tuple[list[Call], list[int]]:
+            span = slice(bounds[number - start], bounds[number - start + 1])
+            return calls[span], targets[span].tolist()
+
+        return edges_of
+
+    def _successors(self, before: _Array, results: _Array) -> _Array:
+        """Apply one result of the actions to each row."""
+        effects = self._effects
+        after: _Array = before & ~self._masks.of(_take(effects.cleared, results), effects.words)
+        after ^= np.frombuffer(effects.flipped, _WORD).reshape(-1, effects.words).take(results, 0)
+        return after
 
     def _representatives(self, rows: _Array) -> _Array:
         if self._symmetry is None or not len(rows):

@@ -34,7 +34,7 @@ from quorate.spec.interpreter import RUNNING, Arguments, Interpreter, SpecState
 from quorate.spec.language import MEMBERS, AtCapacity, Disabled, Role
 from quorate.spec.network import Network
 from quorate.spec.order import watch
-from quorate.spec.order.runs import RUN, Run
+from quorate.spec.order.runs import RUN, Orders, Run
 from quorate.spec.types import copied
 from quorate.spec.values import call as call_text
 
@@ -132,6 +132,7 @@ class Calls:
         self.at_capacity: Call | None = None
         self._channel: int | None = None
         self._calls: dict[tuple[Any, ...], Call] = {}
+        self._with_picks: dict[tuple[Any, ...], Call] = {}
         self._constants = {a.name for a in instance.attributes if a.is_constant}
         self._types = {a.name: TypeCheck(a.type, self.maker) for a in instance.attributes}
         self._same_everywhere: set[int] = set()
@@ -309,8 +310,8 @@ class Calls:
 
     def _run(self, call: Call, *, reorders: bool = True) -> _Leaves:
         run = partial(self._step if call.method.role in _STEPS else self._truth, call)
-        if reorders:
-            run = partial(self._in_any_set_order, call, run)
+        if reorders and self._orders:
+            run = partial(self._in_any_set_order, self._orders, call, run)
         if call.method.role not in _STEPS:
             return [(call, run())]
         leaves = []
@@ -323,16 +324,14 @@ class Calls:
                 leaves.append((picked, leaf))
         return leaves
 
-    def _in_any_set_order(self, call: Call, run: Callable[[], Leaf]) -> Leaf:
-        if self._orders is None:
-            return run()
-        results = self._orders.results(run)
+    def _in_any_set_order(self, orders: Orders, call: Call, run: Callable[[], Leaf]) -> Leaf:
+        results = orders.results(run)
         first = next(results)
         for other in results:
             self._was_reordered = True
             self.repeats += 1
             if not self._agree(call, first, other):
-                raise self._orders.refusal()
+                raise orders.refusal()
         return first
 
     def _repeat(self, call: Call, leaves: _Leaves) -> None:
@@ -400,7 +399,10 @@ class Calls:
 
     def _picked(self, call: Call, picks: Arguments) -> Call:
         try:
-            return self._call(call.method, call.numbers, picks)
+            key = call, *picks, *map(self.number, picks.values())
+            if key not in self._with_picks:
+                self._with_picks[key] = self._call(call.method, call.numbers, picks)
+            return self._with_picks[key]
         except Unsupported as error:
             raise self._refusal(call, f"chooses an item that {error}") from None
 
@@ -437,11 +439,15 @@ class Calls:
                 raise CannotSplit(split.name)
             return value.parts(split).items()
         check_unshared(value, self._seen)
-        if type(value) is FullDict and value.split is split and not value.is_whole:
+        is_same_dict = type(value) is FullDict and value.split is split
+        if is_same_dict and not value.is_whole:
             try:
                 return [(value.fields[key], part) for key, part in dict.items(value)]
             except KeyError:
                 raise CannotSplit(split.name) from None
+        # Comparing identities saves hashing the keys, and still tells 1 from True.
+        if is_same_dict and [*map(id, dict.keys(value))] == [*map(id, split.fields)]:
+            return zip(split.fields.values(), dict.values(value), strict=True)
         parts = self.layout.parts(split, value.whole() if type(value) is FullDict else value)
         # The compiler refuses a spec that depends on the order of keys; no other is known not to.
         if self._orders and [*parts] != [*split.keys]:

@@ -24,6 +24,7 @@ class Reader:
     ) -> None:
         self.layout, self.maker, self.filters, self._side = layout, maker, filters, -is_after
         self._masks, self._numbers = layout.masks, layout.numbers
+        self._shared, self._recipes = maker.unchangeable, maker.recipes
         self.state: State = 0
         self.read: dict[int, None] = {}
         self._items = lru_cache(maxsize=4096)(self._make_items)
@@ -38,6 +39,10 @@ class Reader:
     def value(self, field: int) -> Any:
         self.read[field ^ self._side] = None
         number = self._numbers[field][self.state & self._masks[field]]
+        if number in self._shared:
+            return self._shared[number]
+        if number in self._recipes:
+            return self._recipes[number]()
         return GONE if number == ABSENT else self.maker.make(number)
 
     def entries(self, split: Split) -> dict[int, int]:

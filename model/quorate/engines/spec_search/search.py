@@ -2,11 +2,12 @@
 
 import os
 from array import array
+from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import islice
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, TypeAlias, TypeVar
 
 from quorate.engines.spec_search.calls import Call, Leaf, Outcome
 from quorate.engines.spec_search.layout import CannotSplit, State
@@ -32,6 +33,10 @@ BLOCKS_AFTER, SMALLEST_BLOCK, LARGEST_BLOCK = 2500, 400, 2048
 """Loading numpy pays off after so many states, provided that a level fills a small block."""
 
 _Result = TypeVar("_Result")
+_Exits: TypeAlias = tuple[Sequence[Call], Sequence[int]]
+"""The calls that are enabled in a state, and the numbers of the states that they lead to."""
+_SHARE_OF_BLOCK = 32
+"""The steps of a whole block are computed once one in so many of its states has been needed."""
 _BETWEEN_LOOKS = 200
 """States or calls between two looks at the limits."""
 
@@ -99,6 +104,10 @@ class Search:
         self._starts: list[tuple[int, State]] = []
         """For each initial state, its place in the interpreter's list and its unreduced form."""
         self._graph = StateGraph(self._edges, lambda: self._may_go_on())  # noqa: PLW0108
+        self._renamed_exits: dict[int, _Exits] = {}
+        """Steps that the graph has yet to fetch, and that would be costly to rename again."""
+        self._block_exits: dict[int, Callable[[int], _Exits]] = {}
+        self._block_requests = Counter[int]()
         self._unanswered = self.calls.calls_of(self._liveness)
         self._truths: list[Leaf] = []
         """The values so far of the first of the `_unanswered`, by state."""
@@ -233,7 +242,7 @@ class Search:
                 self.depth, self._level_end = self.depth + 1, len(self.states)
 
     def _blocks_pay_off(self) -> bool:
-        if self._orbits and 2 * len(self._orbits.known) > self.done:
+        if self._orbits and 2 * len(self._orbits.known) > self.done - self._outside:
             return False  # Blocks would make all the calls that renaming saves.
         return BLOCKS_AFTER <= self.done <= self._level_end - SMALLEST_BLOCK
 
@@ -245,6 +254,9 @@ class Search:
                 chosen = symmetry.of(after) if symmetry else after
                 if chosen not in known:
                     self._add(chosen, self.done)
+        if steps and self._orbits and self._orbits.known:
+            calls, targets = zip(*steps, strict=True)
+            self._renamed_exits[self.done] = calls, array("i", map(known.__getitem__, targets))
         self._record(self.done, findings)
         self._outside += steps is None
         self.done += 1
@@ -290,8 +302,23 @@ class Search:
         return start, calls, state
 
     def _edges(self, number: int) -> list[Edge]:
+        steps = zip(*self._exits(number), strict=True)
+        return [Edge(call.method, call.arguments, target) for call, target in steps]
+
+    def _exits(self, number: int) -> _Exits:
+        if number in self._renamed_exits:
+            return self._renamed_exits.pop(number)
+        # Blocks would make all the calls that renaming has saved.
+        if self._blocks and not (self._orbits and self._orbits.known):
+            start = number - number % LARGEST_BLOCK
+            if start in self._block_exits:
+                return self._block_exits[start](number)
+            self._block_requests[start] += 1
+            if self._block_requests[start] * _SHARE_OF_BLOCK > LARGEST_BLOCK:
+                end = min(start + LARGEST_BLOCK, self.done)
+                self._block_exits[start] = self._blocks.edges(start, end)
         steps = (self._orbits or self._rules).steps(self.states[number])[0]
-        return [Edge(call.method, call.arguments, self._index(after)) for call, after in steps]
+        return [call for call, _ in steps], [self._index(after) for _, after in steps]
 
     def _with_picks(self, number: int, edges: Iterable[Edge]) -> Iterator[tuple[Method, Arguments]]:
         """Yield a real call for each edge of a path, since renamed edges have no picks."""

@@ -19,6 +19,8 @@ MOST_PERMUTATIONS = 720
 COSTLY_CALLS, WARM_UP = 8, 100
 """A state is costly if its steps need so many calls. The first few always are."""
 
+_REMEMBERED_IMAGES = 1 << 16
+
 _Attribute: TypeAlias = tuple[Split | None, list[tuple[int, int]]]
 Steps: TypeAlias = tuple[list[tuple[Call, State]], list[Call]]
 """The steps from a state, and the calls that raise an error there."""
@@ -117,6 +119,7 @@ class Orbits:
         self._calls, self._steps, self._costly = calls, steps, 0
         self.known: dict[State, tuple[_Renaming, Steps]] = {}
         self._attributes = lru_cache(maxsize=1 << 14)(self._attributes_of)
+        self._image = lru_cache(_REMEMBERED_IMAGES)(self._image_of)
 
     @cached_property
     def _renamings(self) -> list[_Renaming]:
@@ -138,7 +141,7 @@ class Orbits:
     def _attributes_of(self, state: State) -> list[_Attribute]:
         return [_attribute(self._calls.layout, name, state) for name in self._calls.layout.fields]
 
-    def _image(self, renaming: _Renaming, state: State) -> State:
+    def _image_of(self, renaming: _Renaming, state: State) -> State:
         return sum(starmap(renaming.bits, self._attributes(state)))
 
 

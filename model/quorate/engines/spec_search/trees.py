@@ -86,7 +86,7 @@ class CallTree(Generic[_Result]):
             items += self.child(item, state, after) if node is None else node
         return results
 
-    def shuffled(self, state: State, fraction: Callable[[], float]) -> Iterator[_Result]:
+    def shuffled(self, state: State, random_key: Callable[[int], float]) -> Iterator[_Result]:
         """Yield the results for a state in random order, and make calls only as they are needed.
 
         The caller must `refresh` the tree now and then.
@@ -95,13 +95,16 @@ class CallTree(Generic[_Result]):
         items = [ROOT]
         while items:
             item = items.pop()
-            if item < 0:
+            while item >= 0:
+                node = children[item].get(state & masks[fields[item]]) if item not in fans else None
+                if node is None:
+                    node = self._present(item, state) if item in fans else self.child(item, state)
+                if len(node) != 1:
+                    items += node and sorted(node, key=random_key)
+                    break
+                item = node[0]
+            else:
                 yield self.kept[~item]
-                continue
-            node = children[item].get(state & masks[fields[item]]) if item not in fans else None
-            if node is None:
-                node = self._present(item, state) if item in fans else self.child(item, state)
-            items += node if len(node) < 2 else sorted(node, key=lambda _: fraction())
 
     def _present(self, fan: int, state: State) -> Node:
         """Return the branches of a fan for the keys that are present, which are usually few."""

@@ -158,24 +158,29 @@ class Maker:
         self.members, self._keys = members, numbering.keys
         self.unchangeable: dict[int, Any] = {}
         """By their numbers, the values that all calls share."""
-        self._recipes: dict[int, Callable[[], Any]] = {}
+        self.recipes: dict[int, Callable[[], Any]] = {}
+        """For each other value that has been made, a function that returns a new copy."""
 
     def make(self, number: int) -> Any:
         if number in self.unchangeable:
             return self.unchangeable[number]
-        if number in self._recipes:
-            return self._recipes[number]()
+        if number in self.recipes:
+            return self.recipes[number]()
         cls, detail, parts = self._keys[number]
         assemble = self._assembler(cls, detail)
         items = [*map(self.make, parts)]
         has_fixed_parts = all(map(self.unchangeable.__contains__, parts))
         if not has_fixed_parts:
-            self._recipes[number] = lambda: assemble([*map(self.make, parts)])
+            self.recipes[number] = lambda: assemble([*map(self.make, parts)])
         elif cls is dict:
             entries = dict(_pairs(items))  # A copy does not hash the keys again.
-            self._recipes[number] = lambda: self.loosened(entries.copy())
+            self.recipes[number] = lambda: self.loosened(entries.copy())
+        elif cls is list:
+            self.recipes[number] = items.copy
+        elif cls is deque:
+            self.recipes[number] = partial(deque, items, detail)
         elif is_changeable(cls):
-            self._recipes[number] = partial(assemble, items)
+            self.recipes[number] = partial(assemble, items)
         else:
             value = self.unchangeable[number] = assemble(items)
             self._by_identity[id(value)] = number

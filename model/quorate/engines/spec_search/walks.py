@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from random import Random
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from quorate.engines.spec_search.calls import Call, Leaf, Outcome
 from quorate.engines.spec_search.layout import CannotSplit, State
@@ -28,7 +28,7 @@ _FIRST_STEPS, _STEPS_PER_STEP = 5000, 20
 """How many steps may be computed at first, and for each step that is taken."""
 _SHORTENING_WORK = 200_000
 _BETWEEN_REFRESHES = 1000
-_RAISES = Outcome.RAISES
+_RAISES, _ACTION = Outcome.RAISES, Role.ACTION
 
 _Result = TypeVar("_Result")
 
@@ -75,6 +75,9 @@ class Walks:
     ) -> None:
         self._may_give_up = may_give_up
         self._instance, self._properties = instance, properties
+        self._actions = instance.actions
+        self._faults = {n for n, action in enumerate(self._actions) if action.role is Role.FAULT}
+        self._untried = dict.fromkeys(range(len(self._actions)))
         self._setup = Setup(instance, is_compiled=is_compiled)
         self.guarded = self._setup.guarded
         self._followed = 0
@@ -85,7 +88,7 @@ class Walks:
         self._calls.most_steps = _FIRST_STEPS if self._may_give_up else math.inf
         self._calls.layout.most_keys = 2 * MOST_KEYS
         self._rules = Rules(self._calls, self._properties, is_symmetric=False, deadlocks=True)
-        self._trees = [self._rules.tree_of_actions([action]) for action in self._instance.actions]
+        self._trees = [self._rules.tree_of_actions([action]) for action in self._actions]
         self._visit = lru_cache(_REMEMBERED_STATES)(self._first_visit)
         self._start: tuple[SpecState, State] | None = None
 
@@ -112,13 +115,13 @@ class Walks:
         return self._retrying(lambda: self._take(start, length, frozenset(wanted), random))
 
     def _first_visit(self, state: State) -> _Visited:
-        rules, actions = self._rules, dict.fromkeys(range(len(self._trees)))
+        rules, actions = self._rules, self._untried.copy()
         return _Visited(state, rules.of_states.results(state), rules.is_within(state), actions)
 
     def _take(self, start: SpecState, length: int, wanted: frozenset[str], random: Random) -> Walk:
         here = self._visit(self._encoded(start))
         shown = set(here.shown)
-        weights = Weights(self._instance.actions, random)
+        weights = Weights(self._actions, random)
         steps: list[Call] = []
         while len(steps) < length and wanted.isdisjoint(shown) and here.is_within:
             if len(steps) % _BETWEEN_REFRESHES == 0:
@@ -135,21 +138,26 @@ class Walks:
             call, after = step
             steps.append(call)
             shown.add(call.method.name)
-            of_step = self._rules.of_steps.results(here.state, after)
+            if not self._rules.of_steps.is_empty:
+                shown.update(self._rules.of_steps.results(here.state, after))
             here = self._visit(after)
-            shown.update(of_step, here.shown)
+            if here.shown:
+                shown.update(here.shown)
         has_open_end = len(steps) == length and wanted.isdisjoint(shown) and here.is_within
         if has_open_end and NO_DEADLOCK in wanted and self._is_deadlock(here, None):
             shown.add(NO_DEADLOCK)
         return Walk(start, steps, shown)
 
     def _is_deadlock(self, here: _Visited, chosen: Step | None) -> bool:
-        if chosen and chosen[0].method.role is Role.ACTION:
+        if chosen and chosen[0].method.role is _ACTION:
             return False
         # Finding one enabled call is much cheaper than examining the whole state.
-        actions = (n for n in here.actions if self._instance.actions[n].role is Role.ACTION)
-        can_move = any(any(self._shuffled_calls(here, n, lambda: 0)) for n in actions)
-        return not can_move and self._shows(here.state, NO_DEADLOCK)
+        for number, calls in here.actions.items():
+            if number in self._faults:
+                continue
+            if calls or any(self._shuffled_calls(here, number, lambda _: 0)):
+                return False
+        return self._shows(here.state, NO_DEADLOCK)
 
     def _random_step(
         self, here: _Visited, weights: Weights, wanted: frozenset[str], shown: set[str]
@@ -158,7 +166,7 @@ class Walks:
         state, masks = here.state, self._calls.layout.masks
         for number in weights.order(here.actions):
             is_enabled = False
-            for call, change in self._shuffled_calls(here, number, weights.fraction):
+            for call, change in self._shuffled_calls(here, number, weights.random_key):
                 is_enabled = True
                 if change is _RAISES:
                     shown.add(NO_ERRORS)
@@ -174,12 +182,12 @@ class Walks:
         return None
 
     def _shuffled_calls(
-        self, here: _Visited, action: int, fraction: Callable[[], float]
+        self, here: _Visited, action: int, random_key: Callable[[Any], float]
     ) -> Iterable[tuple[Call, Leaf]]:
         """Return the enabled calls of an action. Listing them pays only if the state recurs."""
         if (calls := here.actions[action]) is not None:
-            return calls if len(calls) == 1 else sorted(calls, key=lambda _: fraction())
-        lazy_calls = self._trees[action].shuffled(here.state, fraction)
+            return calls if len(calls) == 1 else sorted(calls, key=random_key)
+        lazy_calls = self._trees[action].shuffled(here.state, random_key)
         if here.is_new:
             return lazy_calls
         calls = here.actions[action] = tuple(lazy_calls)
@@ -223,7 +231,7 @@ class Walks:
 
     def _follow(self, state: State, calls: Sequence[Call], name: str) -> list[Call] | None:
         """Take those of the steps that are enabled, and return them if they show the name."""
-        trees = {a.name: tree for a, tree in zip(self._instance.actions, self._trees, strict=True)}
+        trees = {a.name: tree for a, tree in zip(self._actions, self._trees, strict=True)}
         taken: list[Call] = []
         for call in calls:
             self._followed += 1

@@ -13,7 +13,7 @@ import os
 import sys
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from types import BuiltinFunctionType, CodeType, FunctionType, MethodType
+from types import BuiltinFunctionType, CodeType, FunctionType, GeneratorType, MethodType
 from typing import Any, TypeAlias
 
 from quorate.errors import Place
@@ -36,6 +36,8 @@ from quorate.spec.types import within
 _Checks: TypeAlias = tuple[int, ...] | None
 
 _SETS = (set, frozenset)
+_IN_ORDER = frozenset({list, tuple, range, deque, GeneratorType})
+"""Exactly these classes always have an order of their own."""
 _VIEWS: dict[type, str] = {type(getattr({}, n)()): n for n in ("keys", "values", "items")}
 _CONTAINERS = (set, frozenset, list, tuple, dict, deque, Counter, OrderedDict, defaultdict)
 _ITERATING = {
@@ -56,6 +58,8 @@ _IGNORING = {
 _METHODS = {"extend", "extendleft", "fromkeys", "join", "subtract", "update"}
 STORING = {"add", "append", "discard", "get", "items", "keys", "remove", "values"}
 """Methods of the built-in collections that do not iterate over their arguments."""
+_TAKING = {"pop", "popleft"}
+"""Methods that take an item from a fixed position of a list or deque, but not of a set or dict."""
 _FROM_SET = "a dict whose keys come from a set"
 _FEW = 3
 """Up to this size, trying every order of a loop is as cheap as showing that none matters."""
@@ -78,6 +82,8 @@ class Hooks:
         self.caches: list[Any] = []
         self.codes: dict[int, CodeType] = {}
         """The code that has these hooks, by its id."""
+        self._checking: dict[int, functools.partial[Any]] = {}
+        self._trusted_classes: set[type] = set()
         self.misses_loops = False
         """Whether a function without source may iterate over a dict unnoticed."""
         self.is_importing = False
@@ -86,6 +92,8 @@ class Hooks:
 
     def argument(self, value: Any, checks: _Checks) -> Any:
         """Return an ordered copy of an unordered collection, and any other value unchanged."""
+        if type(value) in _IN_ORDER:
+            return value
         if isinstance(value, _SETS):
             if self.is_importing and not self._unordered(value):
                 return value
@@ -167,6 +175,8 @@ class Hooks:
         return value
 
     def iterated(self, value: Any, checks: _Checks) -> Any:
+        if checks is not None and type(value) in _IN_ORDER:
+            return value
         items = self.argument(value, checks)
         if checks is not None:
             return items
@@ -227,8 +237,21 @@ class Hooks:
 
     def calling(self, function: Any, checks: _Checks) -> Any:
         """Wrap a function, unless it has hooks or cannot observe the order of its arguments."""
-        if type(function) is BuiltinFunctionType and function.__name__ in STORING:
+        # Every call in a spec comes through here, so the usual cases are decided first.
+        cls = type(function)
+        if cls is MethodType:
+            unbound = function.__func__
+            if type(unbound) is FunctionType and id(unbound.__code__) in self.codes:
+                return function
+        elif cls is BuiltinFunctionType:
+            name = function.__name__
+            if name in STORING or (name in _TAKING and type(function.__self__) in (list, deque)):
+                return function
+        elif cls is type and function in self._trusted_classes:
             return function
+        return self._wrapped(function, checks)
+
+    def _wrapped(self, function: Any, checks: _Checks) -> Any:
         if id(function) in _ITERATING:
             return functools.partial(self._call, function, checks)
         if id(function) in _IGNORING or not callable(function) or self._is_trusted(function):
@@ -269,7 +292,10 @@ class Hooks:
     def _is_trusted(self, function: Any) -> bool:
         """Whether a function has hooks, is quorate's own, or only stores its arguments."""
         if isinstance(function, type):
-            return _only_stores(function) and not self._is_foreign(function)
+            is_trusted = _only_stores(function) and not self._is_foreign(function)
+            if is_trusted and type(function) is type and not self.is_importing:
+                self._trusted_classes.add(function)
+            return is_trusted
         if type(function) is MethodType:
             function = function.__func__
         if type(function) is FunctionType:
@@ -352,10 +378,15 @@ class Hooks:
 
     def checking(self, function: Any, check: int) -> Any:
         """Wrap a built-in such as `max`, so that it checks whether the order has mattered."""
-        return functools.partial(self._check, function, check)
+        wrapped = self._checking.get(check)
+        if wrapped is None or wrapped.args[0] is not function:
+            wrapped = self._checking[check] = functools.partial(self._check, function, check)
+        return wrapped
 
     def _check(self, function: Any, check: int, source: Any, /, *more: Any, **options: Any) -> Any:
-        source, run = self.argument(source, (check,)), RUN.get()
+        if type(source) not in _IN_ORDER:
+            source = self.argument(source, (check,))
+        run = RUN.get()
         if "key" in options:
             options["key"] = self.calling(options["key"], None)
         if run is None or (function is next and not isinstance(source, Iterator)):

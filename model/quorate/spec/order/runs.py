@@ -97,6 +97,7 @@ class Run:
 RUN: ContextVar[Run | None] = ContextVar("run", default=None)
 MAY_DEBUG = ContextVar("may debug", default=False)
 _is_users_module = cache(is_users)
+_place = cache(Place)
 
 
 @contextmanager
@@ -114,7 +115,7 @@ def users_place() -> Place:
     frame: FrameType | None = sys._getframe(1)
     while frame:
         if _is_users_module(frame.f_globals.get("__name__", "")):
-            return Place(frame.f_code.co_filename, frame.f_lineno)
+            return _place(frame.f_code.co_filename, frame.f_lineno)
         frame = frame.f_back
     return Place("")
 
