@@ -20,6 +20,7 @@ def _numbers(pattern: str, run: Run) -> list[float]:
 
 def in_quorate(bench: Bench, protocol: Protocol) -> tuple[int, Run]:
     command = [sys.executable, "-m", "quorate", "simulate", str(protocol.file), *protocol.settings]
+    command.append(f"--jobs={os.cpu_count() or 1}")
     run = bench.run([*command, "-q", f"--runs={RUNS}", f"--steps={STEPS}"], "^No safety")
     (steps,) = _numbers(r"with (\d+) steps", run)
     return round(steps), run

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from itertools import islice
 from random import Random
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines.spec_search.calls import TooManySteps
@@ -23,7 +23,7 @@ from quorate.spec.sampling import MOST_LISTED, Sampler, is_listed
 from quorate.spec.types import UnsupportedType, is_same
 from quorate.spec.weights import Weights
 
-_DEBUGGING = ("breakpoint", "set_trace", "print")
+BREAKPOINTS = ("breakpoint", "set_trace")
 _LONG_RUN, _BATCH_STEPS = 200, 20_000
 
 _Outcome: TypeAlias = tuple[SpecRun, Violation | None]
@@ -142,11 +142,16 @@ class RandomRuns:
             yield from batch
 
 
-def _refuse_uncached(instance: SpecInstance) -> None:
+def uses_of(instance: SpecInstance, names: Sequence[str]) -> Iterator[tuple[Any, str]]:
+    """Yield each function of the spec that uses one of the names, with that name."""
     for function in functions_of(instance.spec):
         used = {name for code in codes_of(function) for name in code.co_names}
-        for name in filter(used.__contains__, _DEBUGGING):
-            raise _NotCached(f"{function.__name__} calls {name}")
+        yield from ((function, name) for name in names if name in used)
+
+
+def _refuse_uncached(instance: SpecInstance) -> None:
+    for function, name in uses_of(instance, (*BREAKPOINTS, "print")):
+        raise _NotCached(f"{function.__name__} calls {name}")
     for method in (*instance.actions, *instance.with_role(*SAFETY), *sometimes_of(instance)):
         for name in method.tried:
             raise _NotCached(f"{name} of {method.name} has an int without bounds; use q.Range")

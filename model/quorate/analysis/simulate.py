@@ -1,9 +1,10 @@
 """Runs a spec without a solver: at random, or through all its states."""
 
+from abc import ABC, abstractmethod
 from collections import Counter, deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from functools import cached_property
+from dataclasses import dataclass, field
+from functools import cached_property, partial
 from itertools import islice, starmap
 from random import Random
 from typing import Any
@@ -30,11 +31,109 @@ from quorate.spec.language import Role
 from quorate.text import enumerated, escaped, number_of
 
 MOST_COUNTED, MOST_DRAWN = 100_000, 300
+STEPS = 20
 _LONG = 1000
 """With so many steps, a simulation is a search for bugs, and says what may hamper it."""
 
 
-class Simulation:
+@dataclass
+class Counts:
+    """The coverage of some runs: the `steps` of each action, and the runs that have `shown` each
+    name. `why_slow` is that of `RandomRuns`."""
+
+    runs: int = 0
+    steps: Counter[str] = field(default_factory=Counter)
+    shown: Counter[str] = field(default_factory=Counter)
+    why_slow: str = ""
+
+    def count(self, run: RandomRun) -> None:
+        self.runs += 1
+        self.steps.update(run.actions)
+        self.shown.update(run.shown)
+
+    def add(self, other: "Counts") -> None:
+        self.runs += other.runs
+        self.steps.update(other.steps)
+        self.shown.update(other.shown)
+        self.why_slow = self.why_slow or other.why_slow
+
+
+class Summary(ABC):
+    """The coverage and verdict of a simulation, whether one process ran it or several."""
+
+    def __init__(self, instance: SpecInstance, seed: int) -> None:
+        self.seed, self._instance, self._counts = seed, instance, Counts()
+
+    @property
+    @abstractmethod
+    def violated(self) -> str | None:
+        """The name of the property that fails, if any."""
+
+    @property
+    def exit_code(self) -> int:
+        return NOT_AS_EXPECTED if self.violated else ALL_AS_EXPECTED
+
+    @property
+    def actions(self) -> dict[str, int]:
+        """The number of steps of each action."""
+        return {action.name: self._counts.steps[action.name] for action in self._instance.actions}
+
+    @property
+    def sometimes(self) -> dict[str, int]:
+        """For each `sometimes` property, the number of runs in which it held."""
+        names = (method.name for method in sometimes_of(self._instance))
+        return {name.replace("_", "-"): self._counts.shown[name] for name in names}
+
+    @property
+    def warnings(self) -> Sequence[Note]:
+        """The likely mistakes that may be the reason why a long simulation has passed."""
+        is_long = self._counts.steps.total() >= _LONG
+        return slips_in(self._instance) if is_long and not self.violated else ()
+
+    def _summary(self) -> Iterator[str]:
+        yield from self._coverage()
+        if self.violated:
+            yield from self._failure()
+        else:
+            yield from (f"Warning: {note.place}: {escaped(note.text)}" for note in self.warnings)
+            runs = number_of(self._counts.runs, "run")
+            steps = number_of(self._counts.steps.total(), "step")
+            yield f"No safety property fails in {runs} with {steps}{not_a_proof(self._instance)}"
+
+    def _coverage(self) -> Iterator[str]:
+        yield from count_table("Steps of each action", self.actions)
+        yield from count_table(f"Runs, out of {self._counts.runs:,}, that reached", self.sometimes)
+        unused = [name for name, steps in self.actions.items() if not steps]
+        for label, names in (
+            ("Never ran", [name for name in unused if not self._counts.shown[name]]),
+            ("Never changed the state", [name for name in unused if self._counts.shown[name]]),
+            ("Never held", [name for name, runs in self.sometimes.items() if not runs]),
+            ("Checked only by quorate check", unchecked_properties(self._instance)),
+        ):
+            if names:
+                yield f"{label}: {', '.join(names)}."
+        why_slow = escaped(self._counts.why_slow)
+        if why_slow and self._counts.steps.total() >= _LONG:
+            yield f"The simulation was slow, because it could not cache steps: {why_slow}."
+
+    def _json(self, runs: list[dict[str, Any]]) -> dict[str, Any]:
+        return {
+            "seed": self.seed,
+            "violated": self.violated,
+            "actions": self.actions,
+            "sometimes": self.sometimes,
+            "not_checked": unchecked_properties(self._instance),
+            "sampled": sampled_properties(self._instance),
+            "warnings": [f"{note.place}: {note.text}" for note in self.warnings],
+            "runs": runs,
+        }
+
+    @abstractmethod
+    def _failure(self) -> Iterator[str]:
+        """Yield the lines that report the failing run."""
+
+
+class Simulation(Summary):
     """The result of `simulate`. If a property fails, the last of the `runs` shows the failure."""
 
     def __init__(
@@ -46,23 +145,15 @@ class Simulation:
         keeps_runs: bool,
         on_pass: Callable[[SpecExplanation], object] | None,
     ) -> None:
-        self.seed, self._instance = seed, instance
+        super().__init__(instance, seed)
+        self._explained = partial(explained, instance, seed)
         self._kept = deque[tuple[int, RandomRun]](maxlen=None if keeps_runs else 1)
-        self._steps, self._shown = Counter[str](), Counter[str]()
         for number, run in enumerate(runs, 1):
             self._kept.append((number, run))
-            self._steps.update(run.actions)
-            self._shown.update(run.shown)
+            self._counts.count(run)
             if on_pass and not run.fails:
                 on_pass(self._explained(number, run))
-        self._count, self._why_slow = self._kept[-1][0], escaped(runs.why_slow)
-
-    def _explained(self, number: int, random_run: RandomRun) -> SpecExplanation:
-        run, violation = random_run.outcome()
-        title = f"Run {number} with seed {self.seed}"
-        if len(run.steps) < len(random_run.actions):
-            title += f", shrunk to {number_of(len(run.steps), 'step')}"
-        return explain_run(self._instance, run, title, violation)
+        self._counts.why_slow = runs.why_slow
 
     def each_run(self) -> Iterator[SpecExplanation]:
         """Yield the `runs` without holding all their states in memory."""
@@ -83,66 +174,31 @@ class Simulation:
         return run.outcome()[1] if run.fails else None
 
     @property
-    def exit_code(self) -> int:
-        return NOT_AS_EXPECTED if self.violation else ALL_AS_EXPECTED
-
-    @property
-    def actions(self) -> dict[str, int]:
-        """The number of steps of each action."""
-        return {action.name: self._steps[action.name] for action in self._instance.actions}
-
-    @property
-    def sometimes(self) -> dict[str, int]:
-        """For each `sometimes` property, the number of runs in which it held."""
-        names = (method.name for method in sometimes_of(self._instance))
-        return {name.replace("_", "-"): self._shown[name] for name in names}
-
-    @property
-    def warnings(self) -> Sequence[Note]:
-        """The likely mistakes that may be the reason why a long simulation has passed."""
-        return (
-            slips_in(self._instance) if self._steps.total() >= _LONG and not self.violation else ()
-        )
+    def violated(self) -> str | None:
+        return self.violation.name if self.violation else None
 
     def lines(self, *, quiet: bool = False) -> Iterator[str]:
         for run in () if quiet else self.each_run():
             if not run.fails:
                 yield from (run.text(), "")
-        yield from self._coverage()
-        if self.violation:
-            yield from ("", self.last.text(), "")
-            yield f"FAIL: {self.violation.name} fails in run {self._count} (seed {self.seed})."
-        else:
-            yield from (f"Warning: {note.place}: {escaped(note.text)}" for note in self.warnings)
-            runs, steps = number_of(self._count, "run"), number_of(self._steps.total(), "step")
-            yield f"No safety property fails in {runs} with {steps}{not_a_proof(self._instance)}"
+        yield from self._summary()
 
-    def _coverage(self) -> Iterator[str]:
-        yield from count_table("Steps of each action", self.actions)
-        yield from count_table(f"Runs, out of {self._count:,}, that reached", self.sometimes)
-        unused = [name for name, steps in self.actions.items() if not steps]
-        for label, names in (
-            ("Never ran", [name for name in unused if not self._shown[name]]),
-            ("Never changed the state", [name for name in unused if self._shown[name]]),
-            ("Never held", [name for name, runs in self.sometimes.items() if not runs]),
-            ("Checked only by quorate check", unchecked_properties(self._instance)),
-        ):
-            if names:
-                yield f"{label}: {', '.join(names)}."
-        if self._why_slow and self._steps.total() >= _LONG:
-            yield f"The simulation was slow, because it could not cache steps: {self._why_slow}."
+    def _failure(self) -> Iterator[str]:
+        yield from ("", self.last.text(), "")
+        yield f"FAIL: {self.violated} fails in run {self._counts.runs} (seed {self.seed})."
 
     def to_json(self) -> dict[str, Any]:
-        return {
-            "seed": self.seed,
-            "violated": self.violation and self.violation.name,
-            "actions": self.actions,
-            "sometimes": self.sometimes,
-            "not_checked": unchecked_properties(self._instance),
-            "sampled": sampled_properties(self._instance),
-            "warnings": [f"{note.place}: {note.text}" for note in self.warnings],
-            "runs": [run.data() for run in self.each_run()],
-        }
+        return self._json([run.data() for run in self.each_run()])
+
+
+def explained(
+    instance: SpecInstance, seed: int, number: int, random_run: RandomRun
+) -> SpecExplanation:
+    run, violation = random_run.outcome()
+    title = f"Run {number} with seed {seed}"
+    if len(run.steps) < len(random_run.actions):
+        title += f", shrunk to {number_of(len(run.steps), 'step')}"
+    return explain_run(instance, run, title, violation)
 
 
 def not_a_proof(instance: SpecInstance) -> str:
@@ -168,7 +224,7 @@ def simulate(
     constants: Mapping[str, Any] | None = None,
     seed: int = 0,
     runs: int = 1,
-    steps: int = 20,
+    steps: int = STEPS,
     keep_runs: bool = True,
     on_pass: Callable[[SpecExplanation], object] | None = None,
 ) -> Simulation:

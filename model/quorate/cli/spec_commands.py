@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Callable
-from functools import wraps
+from functools import partial, wraps
 from pathlib import Path
 from typing import Any
 
@@ -12,16 +12,30 @@ from quorate.analysis import drive as driving
 from quorate.analysis import simulate as running
 from quorate.analysis.export import export as exported
 from quorate.analysis.replay import replay as replayed
+from quorate.analysis.spec_input import instance_of
+from quorate.analysis.split_simulation import Form, Share, SplitSimulation
 from quorate.checker.files import require_input
+from quorate.checker.specs.explanation import SpecExplanation
 from quorate.checker.specs.files import Settings
 from quorate.checker.specs.logs import json_lines
 from quorate.cli.shared import PATH, json_option, with_settings
 from quorate.drawing.layout import svg
-from quorate.errors import InputError, Place
+from quorate.errors import InputError, Place, input_arguments
 from quorate.report.files.itf_folder import earlier_traces, write_traces
 from quorate.report.files.writing import json_text, refuse_unwritable_file, write
+from quorate.text import shell_word
 
-_TRACE_SUFFIXES = (".jsonl", ".json", ".svg")
+
+def _log(run: SpecExplanation) -> str:
+    return json_lines(run.run)
+
+
+_TRACE_FILES: dict[str, tuple[Form, Callable[[Any], str]]] = {
+    ".jsonl": (_log, str),
+    ".json": (SpecExplanation.itf, json_text),
+    ".svg": (SpecExplanation.picture, svg),
+}
+"""For each suffix, the form of a run, and the function that turns it into the file's text."""
 _PROBABLY_MEANT = {
     "export": "to export a running cluster, use quorate export-script, and to turn an export into "
     "a cluster file, use quorate convert",
@@ -94,6 +108,14 @@ def _output_option(
     help=f"The maximum length of a trace. The default is 20, or {driving.STEPS} with a driver.",
 )
 @click.option(
+    "--jobs",
+    type=click.IntRange(1, 1024),
+    default=1,
+    show_default=True,
+    help="Divide the runs among this many processes, each with its own seed. "
+    "A failure prints the command that repeats it in one process.",
+)
+@click.option(
     "--driver",
     metavar="COMMAND",
     help="Test a program: send it each step as a line of JSON, and compare the state in its reply.",
@@ -107,7 +129,7 @@ def _output_option(
     help="How long to wait for each reply.",
 )
 @_output_option(
-    *_TRACE_SUFFIXES,
+    *_TRACE_FILES,
     text="Write the last trace as a log (.jsonl), ITF (.json) or a diagram (.svg), "
     "or write every trace to a folder as ITF.",
     takes_folder=True,
@@ -116,6 +138,7 @@ def _output_option(
 @click.option("-q", "--quiet", is_flag=True, help="Omit the passing traces, except from JSON.")
 def simulate(
     *,
+    jobs: int,
     driver: str | None,
     driver_timeout: float,
     output: Path | None,
@@ -134,9 +157,13 @@ def simulate(
     as in --size Node=a,b,c.
     """
     options = {name: value for name, value in options.items() if value is not None}
+    if jobs > 1:
+        if driver is not None:
+            raise InputError("a driver tests one program at a time; leave out --jobs")
+        raise SystemExit(_simulate_split(jobs, output, as_json=as_json, quiet=quiet, **options))
     result: running.Simulation | driving.ProgramTest
     if driver is None:
-        is_folder = output is not None and output.suffix not in _TRACE_SUFFIXES
+        is_folder = output is not None and output.suffix not in _TRACE_FILES
         on_pass = None if quiet or as_json else lambda run: click.echo(f"{run.text()}\n")
         result = running.simulate(**options, keep_runs=as_json or is_folder, on_pass=on_pass)
         quiet = True  # The passing runs have been printed as they ended.
@@ -144,18 +171,49 @@ def simulate(
         result = driving.drive(command=driver, seconds=driver_timeout, **options)
     for line in [json_text(result.to_json()).rstrip()] if as_json else result.lines(quiet=quiet):
         click.echo(line)
-    if output:
-        last = result.last
-        forms: dict[str, Callable[[], str]] = {
-            ".jsonl": lambda: json_lines(last.run),
-            ".json": lambda: json_text(last.itf()),
-            ".svg": lambda: svg(last.picture()),
-        }
-        if output.suffix in forms:
-            write(output, forms[output.suffix]())
-        else:
-            write_traces(output, (run.itf() for run in result.each_run()))
+    if output and output.suffix in _TRACE_FILES:
+        form, as_text = _TRACE_FILES[output.suffix]
+        write(output, as_text(form(result.last)))
+    elif output:
+        write_traces(output, (run.itf() for run in result.each_run()))
     raise SystemExit(result.exit_code)
+
+
+def _simulate_split(
+    jobs: int, output: Path | None, *, as_json: bool, quiet: bool, **options: Any
+) -> int:
+    """Simulate in several processes, and return the exit code."""
+    spec, name = options["spec"], options.get("name")
+    form, as_text = _TRACE_FILES.get(output.suffix if output else "", (None, str))
+    forms: list[Form] = [SpecExplanation.data] if as_json else []
+    if output and not form:
+        forms.append(SpecExplanation.itf)
+    result = SplitSimulation(
+        partial(instance_of, spec, name, options["sizes"], options["constants"]),
+        Share(options["seed"], options.get("runs", 1), options.get("steps", running.STEPS)),
+        jobs,
+        command=f"quorate simulate {_spec_arguments()}",
+        forms=forms,
+        last_forms=[form] if form else [],
+        on_pass=None if quiet or as_json else lambda text: click.echo(f"{text}\n"),
+    )
+    for line in [json_text(result.to_json()).rstrip()] if as_json else result.lines():
+        click.echo(line)
+    if output and form:
+        write(output, as_text(result.last[form]))
+    elif output:
+        write_traces(output, (run[SpecExplanation.itf] for run in result.runs))
+    return result.exit_code
+
+
+def _spec_arguments() -> str:
+    """Return the arguments of `with_spec` as the user gave them, quoted for a shell."""
+    given = click.get_current_context().params
+    words = [input_arguments(str(given["spec"]), None)]
+    words += [f"--spec {shell_word(given['name'])}"] if given["name"] else []
+    words += [f"--size {shell_word(size)}" for size in given["sizes"]]
+    words += [f"--const {shell_word(constant)}" for constant in given["constants"]]
+    return " ".join(words)
 
 
 @click.command()
