@@ -90,6 +90,17 @@ def test_the_graph_gets_the_steps_of_each_state(shortcut, arrives, monkeypatch):
     assert bool(found._block_exits) != renames
 
 
+@pytest.mark.parametrize("name", ["few", "spreads"])
+def test_only_a_property_that_reads_everything_is_called_for_each_state(name):
+    found = searched(model := bounded_gossip("True"), is_compiled=True)
+    calls = found.calls
+    call = calls.calls_of(m for m in model.instance.methods if m.name == name)[0]
+    expected = [*map(trees.evaluator(calls, call, is_compiled=False), found.states)]
+    before = calls.count
+    assert [*map(trees.evaluator(calls, call, is_compiled=True), found.states)] == expected
+    assert (calls.count - before == 2 * len(found.states)) == (name == "few")
+
+
 def test_states_outside_a_constraint_do_not_end_the_renaming(monkeypatch):
     monkeypatch.setattr(symmetry, "WARM_UP", 0)
     monkeypatch.setattr(symmetry, "COSTLY_CALLS", 0)

@@ -141,6 +141,32 @@ def test_equal_values_of_different_types_are_different_states():
     assert len(searched(spec).states) == PlainSearch(spec).states == 4
 
 
+@pytest.mark.parametrize(
+    "body",
+    [
+        "self.any = q.choose([1, True, 1])",
+        "self.any = q.choose([0, 1] if self.x else [False, True]); self.x = 1",
+        "self.term[n] = 1 - self.term.pop(n); self.x = self.term[m]",
+        "self.term[n] = min(2, sum(self.term.values()) + 1)",
+    ],
+)
+def test_shortcuts_for_picks_and_whole_dicts_lose_no_state(body):
+    spec = instance(action(body))
+    assert len(searched(spec).states) == PlainSearch(spec).states > 2
+
+
+def test_lists_of_each_length_get_their_own_indexes():
+    spec = instance(
+        action(
+            "q.require(len(self.line) < 20); self.line.append(self.line[0] if self.line else n)"
+        ),
+        action("q.require(0 <= i < len(self.line)); self.x = i", "point", "i: int"),
+    )
+    search = Search(PythonModel(spec).instance, [EVERY_STATE])
+    search.run(lambda: True)
+    assert {search.calls.decoded(state)["x"] for state in search.states} == set(range(20))
+
+
 def test_symmetry_keeps_one_state_of_each_class():
     spec = instance(action("self.term[n] = min(2, self.term[n] + 1)"))
     assert len(searched(spec).states) == 9

@@ -41,7 +41,7 @@ from quorate.spec.values import call as call_text
 NETWORK = "network"
 _ALWAYS_REPEATED, _SELDOM = 10_000, 31
 _VARIES = "is not deterministic; make the varying value a parameter"
-_STEPS, _EACH_STEP = (Role.ACTION, Role.FAULT), Role.EACH_STEP
+_STEPS, _EACH_STEP, _LEADS_TO = (Role.ACTION, Role.FAULT), Role.EACH_STEP, Role.LEADS_TO
 
 
 class Outcome(enum.Enum):
@@ -133,6 +133,7 @@ class Calls:
         self._channel: int | None = None
         self._calls: dict[tuple[Any, ...], Call] = {}
         self._with_picks: dict[tuple[Any, ...], Call] = {}
+        self._by_indexes: dict[tuple[Any, ...], list[Call]] = {}
         self._constants = {a.name for a in instance.attributes if a.is_constant}
         self._types = {a.name: TypeCheck(a.type, self.maker) for a in instance.attributes}
         self._same_everywhere: set[int] = set()
@@ -239,8 +240,19 @@ class Calls:
 
     def calls_of(self, methods: Iterable[Method], sources: SpecState | None = None) -> list[Call]:
         """Return a call for each value of the parameters. Equal calls are the same object."""
-        choices = Interpreter(self.instance).choices
-        return [self._call(m, {}, arguments) for m in methods for arguments in choices(m, sources)]
+        return [call for method in methods for call in self._calls_of(method, sources or {})]
+
+    def _calls_of(self, method: Method, sources: SpecState) -> list[Call]:
+        choices = Interpreter(self.instance).choices(method, sources)
+        calls = (self._call(method, {}, arguments) for arguments in choices)
+        if not method.indexes or method.sources.keys() - method.indexes.keys():
+            return [*calls]
+        # Many states have lists of the same lengths, and so the same indexes to try.
+        indexes = (index.values(sources[index.attribute]) for index in method.indexes.values())
+        key = method.name, method.function, *indexes
+        if key not in self._by_indexes:
+            self._by_indexes[key] = [*calls]
+        return self._by_indexes[key]
 
     def renewed(self, call: Call) -> Call:
         """Return this object's call for a step that another `Calls` may have made."""
@@ -383,7 +395,7 @@ class Calls:
             raise self._refusal(call, "is a property and calls require; use if") from None
         except (Exception, SystemExit, _Receives):
             return Outcome.RAISES
-        if call.method.role is not Role.LEADS_TO:
+        if call.method.role is not _LEADS_TO:
             return result if type(result) is bool else self._condition(call, result, tuple, list)
         if not (type(result) is tuple and len(result) == 2):
             raise self._refusal(call, "needs two conditions; write `return trigger, goal`")

@@ -191,7 +191,7 @@ class Layout:
     def field_to_store(self, split: Split, key: Any) -> int:
         """Return the field of a key that is stored. Equal keys, like 1 and True, share a field, so
         only one of them can be stored."""
-        field = self.field_of(split, key)
+        field = split.fields.get(key) or self.field_of(split, key)
         number = split.keys[field]
         if self._maker.unchangeable[number] is not key and self._key_number(split, key) != number:
             raise CannotSplit(split.name)

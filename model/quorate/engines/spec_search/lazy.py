@@ -255,7 +255,13 @@ class SparseDict(Sparse):
         return self.get(key, GONE) is not GONE
 
     def __getitem__(self, key: Any) -> Any:
-        if (value := self.get(key, GONE)) is GONE:
+        if self._all is not None:
+            return self._all[key]
+        # This repeats `get`, because some specs spend most of their time on lookups.
+        field, used = self._fields.get(key) or self._field(key), self._used
+        if field not in used:
+            used[field] = self._reader.value(field)
+        if (value := used[field]) is GONE:
             raise KeyError(key)
         return value
 

@@ -53,7 +53,7 @@ class Rules:
         return self.symmetry.of(state) if self.symmetry else state
 
     def is_within(self, state: State) -> bool:
-        return not self.constraints.results(state)
+        return self.constraints.is_empty or not self.constraints.results(state)
 
     def steps(self, state: State) -> tuple[list[Step], list[Call]]:
         """Return the steps from a state, and the calls that raise an error there."""

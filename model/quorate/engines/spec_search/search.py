@@ -14,7 +14,7 @@ from quorate.engines.spec_search.layout import CannotSplit, State
 from quorate.engines.spec_search.rules import Finding, Rules, Step
 from quorate.engines.spec_search.setup import Setup
 from quorate.engines.spec_search.symmetry import Orbits
-from quorate.engines.spec_search.trees import CallTree
+from quorate.engines.spec_search.trees import CallTree, evaluator
 from quorate.spec.debugger import NO_DEADLOCK, NO_ERRORS, TRIGGER
 from quorate.spec.instance import Method, SpecInstance
 from quorate.spec.interpreter import Arguments
@@ -71,7 +71,7 @@ class Search:
         is_compiled: bool = False,
         is_symmetric: bool = False,
     ) -> None:
-        self._instance, self._wanted = instance, set(wanted)
+        self._instance, self._wanted, self._is_compiled = instance, set(wanted), is_compiled
         # A graph shows each state with its own history.
         self._setup = Setup(
             instance, is_compiled=is_compiled, keeps_histories=EVERY_STATE in wanted
@@ -303,7 +303,8 @@ class Search:
 
     def _edges(self, number: int) -> list[Edge]:
         steps = zip(*self._exits(number), strict=True)
-        return [Edge(call.method, call.arguments, target) for call, target in steps]
+        new = tuple.__new__  # The constructor of a named tuple is much slower.
+        return [new(Edge, (call.method, call.arguments, target)) for call, target in steps]
 
     def _exits(self, number: int) -> _Exits:
         if number in self._renamed_exits:
@@ -343,10 +344,10 @@ class Search:
     def _lasso(self, call: Call) -> Lasso | None:
         is_pair = call.method.role is Role.LEADS_TO
         on_error, outside = ((False, False), (False, True)) if is_pair else (False, None)
-        tree = CallTree(self.calls, [call], lambda _, leaf: [leaf])
+        evaluate = evaluator(self.calls, call, is_compiled=self._is_compiled)
         for state in islice(self.states, len(self._truths), None):
             self._check_limits()
-            leaf = tree.results(state)[0] if self.is_within(state) else outside
+            leaf = evaluate(state) if self.is_within(state) else outside
             self._truths.append(on_error if leaf is Outcome.RAISES else leaf)
         find = self._graph.unanswered if is_pair else self._graph.unstable
         return find(self._truths)

@@ -7,7 +7,8 @@ fields, so one look at a field ends all whose first guard fails. LTSmin caches t
 from array import array
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import cache, partial
+from functools import cache, lru_cache, partial, reduce
+from operator import or_
 from typing import Generic, TypeAlias, TypeVar
 
 from quorate.engines.spec_search.calls import NETWORK, Call, Calls, Leaf, Outcome, Path
@@ -27,6 +28,30 @@ ROOT = 0
 MOST_NODES = 500_000
 """A tree that outgrows this starts afresh, so that results which are never reused do not fill the
 memory. The useful ones are soon learned again."""
+
+
+def evaluator(runner: Calls, call: Call, *, is_compiled: bool) -> Callable[[State], Leaf]:
+    """Return a function that evaluates a property, for a caller that asks once about each state.
+
+    A result that depends on the whole state is never reused, so the tree is bypassed until a call
+    reads less. A spec that is not compiled always needs the tree, which notices reads that vary.
+    """
+    tree, layout = CallTree(runner, [call], lambda _, leaf: [leaf]), runner.layout
+    uses_tree = not is_compiled
+
+    @lru_cache(maxsize=1024)
+    def bits_read(path: Path) -> int:
+        return reduce(or_, map(layout.masks.__getitem__, path), 0).bit_count()
+
+    def evaluate(state: State) -> Leaf:
+        nonlocal uses_tree
+        if uses_tree:
+            return tree.results(state)[0]
+        _, [(_, leaf)], path = runner.run(call, state, 0, ())
+        uses_tree = bits_read(path) < layout.width
+        return leaf
+
+    return evaluate
 
 
 class CallTree(Generic[_Result]):
