@@ -34,14 +34,14 @@ from quorate.spec.interpreter import RUNNING, Arguments, Interpreter, SpecState
 from quorate.spec.language import MEMBERS, AtCapacity, Disabled, Role
 from quorate.spec.network import Network
 from quorate.spec.order import watch
-from quorate.spec.order.runs import RUN, Run
+from quorate.spec.order.runs import RUN, Orders, Run
 from quorate.spec.types import copied
 from quorate.spec.values import call as call_text
 
 NETWORK = "network"
 _ALWAYS_REPEATED, _SELDOM = 10_000, 31
 _VARIES = "is not deterministic; make the varying value a parameter"
-_STEPS, _EACH_STEP = (Role.ACTION, Role.FAULT), Role.EACH_STEP
+_STEPS, _EACH_STEP, _LEADS_TO = (Role.ACTION, Role.FAULT), Role.EACH_STEP, Role.LEADS_TO
 
 
 class Outcome(enum.Enum):
@@ -132,6 +132,8 @@ class Calls:
         self.at_capacity: Call | None = None
         self._channel: int | None = None
         self._calls: dict[tuple[Any, ...], Call] = {}
+        self._with_picks: dict[tuple[Any, ...], Call] = {}
+        self._by_indexes: dict[tuple[Any, ...], list[Call]] = {}
         self._constants = {a.name for a in instance.attributes if a.is_constant}
         self._types = {a.name: TypeCheck(a.type, self.maker) for a in instance.attributes}
         self._same_everywhere: set[int] = set()
@@ -238,8 +240,19 @@ class Calls:
 
     def calls_of(self, methods: Iterable[Method], sources: SpecState | None = None) -> list[Call]:
         """Return a call for each value of the parameters. Equal calls are the same object."""
-        choices = Interpreter(self.instance).choices
-        return [self._call(m, {}, arguments) for m in methods for arguments in choices(m, sources)]
+        return [call for method in methods for call in self._calls_of(method, sources or {})]
+
+    def _calls_of(self, method: Method, sources: SpecState) -> list[Call]:
+        choices = Interpreter(self.instance).choices(method, sources)
+        calls = (self._call(method, {}, arguments) for arguments in choices)
+        if not method.indexes or method.sources.keys() - method.indexes.keys():
+            return [*calls]
+        # Many states have lists of the same lengths, and so the same indexes to try.
+        indexes = (index.values(sources[index.attribute]) for index in method.indexes.values())
+        key = method.name, method.function, *indexes
+        if key not in self._by_indexes:
+            self._by_indexes[key] = [*calls]
+        return self._by_indexes[key]
 
     def renewed(self, call: Call) -> Call:
         """Return this object's call for a step that another `Calls` may have made."""
@@ -309,8 +322,8 @@ class Calls:
 
     def _run(self, call: Call, *, reorders: bool = True) -> _Leaves:
         run = partial(self._step if call.method.role in _STEPS else self._truth, call)
-        if reorders:
-            run = partial(self._in_any_set_order, call, run)
+        if reorders and self._orders:
+            run = partial(self._in_any_set_order, self._orders, call, run)
         if call.method.role not in _STEPS:
             return [(call, run())]
         leaves = []
@@ -323,16 +336,14 @@ class Calls:
                 leaves.append((picked, leaf))
         return leaves
 
-    def _in_any_set_order(self, call: Call, run: Callable[[], Leaf]) -> Leaf:
-        if self._orders is None:
-            return run()
-        results = self._orders.results(run)
+    def _in_any_set_order(self, orders: Orders, call: Call, run: Callable[[], Leaf]) -> Leaf:
+        results = orders.results(run)
         first = next(results)
         for other in results:
             self._was_reordered = True
             self.repeats += 1
             if not self._agree(call, first, other):
-                raise self._orders.refusal()
+                raise orders.refusal()
         return first
 
     def _repeat(self, call: Call, leaves: _Leaves) -> None:
@@ -384,7 +395,7 @@ class Calls:
             raise self._refusal(call, "is a property and calls require; use if") from None
         except (Exception, SystemExit, _Receives):
             return Outcome.RAISES
-        if call.method.role is not Role.LEADS_TO:
+        if call.method.role is not _LEADS_TO:
             return result if type(result) is bool else self._condition(call, result, tuple, list)
         if not (type(result) is tuple and len(result) == 2):
             raise self._refusal(call, "needs two conditions; write `return trigger, goal`")
@@ -400,7 +411,10 @@ class Calls:
 
     def _picked(self, call: Call, picks: Arguments) -> Call:
         try:
-            return self._call(call.method, call.numbers, picks)
+            key = call, *picks, *map(self.number, picks.values())
+            if key not in self._with_picks:
+                self._with_picks[key] = self._call(call.method, call.numbers, picks)
+            return self._with_picks[key]
         except Unsupported as error:
             raise self._refusal(call, f"chooses an item that {error}") from None
 
@@ -437,11 +451,15 @@ class Calls:
                 raise CannotSplit(split.name)
             return value.parts(split).items()
         check_unshared(value, self._seen)
-        if type(value) is FullDict and value.split is split and not value.is_whole:
+        is_same_dict = type(value) is FullDict and value.split is split
+        if is_same_dict and not value.is_whole:
             try:
                 return [(value.fields[key], part) for key, part in dict.items(value)]
             except KeyError:
                 raise CannotSplit(split.name) from None
+        # Comparing identities saves hashing the keys, and still tells 1 from True.
+        if is_same_dict and [*map(id, dict.keys(value))] == [*map(id, split.fields)]:
+            return zip(split.fields.values(), dict.values(value), strict=True)
         parts = self.layout.parts(split, value.whole() if type(value) is FullDict else value)
         # The compiler refuses a spec that depends on the order of keys; no other is known not to.
         if self._orders and [*parts] != [*split.keys]:
