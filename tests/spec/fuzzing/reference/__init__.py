@@ -1,0 +1,1 @@
+"""A slow second implementation of the spec language, which imports only the standard library."""
