@@ -30,7 +30,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: help demo verify recheck recheck-sample lint test test-slow test-all golden compare test-external types-windows sweep oracles takeovers test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
+.PHONY: help demo verify recheck recheck-sample lint test test-slow test-all golden compare test-external types-windows sweep fuzz oracles takeovers test-spawn diagrams docs wheel lowest newest bench bench-peers mutants clean
 
 help:
 	@echo 'make demo      check, compare and draw Windows clusters; writes build/demo/'
@@ -49,6 +49,7 @@ help:
 	@echo 'make test-external  the tests that need a browser, PowerShell, Dask, Helm or fence agents'
 	@echo 'make types-windows  check the types as on Windows'
 	@echo 'make sweep     new random examples, all rows of long tables, and more tests under spawn'
+	@echo 'make fuzz      only the generated specs of the sweep; ONLY=any_size selects tests'
 	@echo 'make oracles   compare the models with the real programs that are installed'
 	@echo 'make takeovers compare the estimated waits with real takeovers; TAKEOVERS=--help'
 	@echo 'make test-spawn  the tests marked spawn, with processes started as on Windows'
@@ -121,6 +122,9 @@ sweep: $(READY)
 	QUORATE_SWEEP=$(SWEEP) $(PYTEST) -m 'swept or drawn or hypothesis'
 	QUORATE_START_METHOD=spawn $(PYTEST) --junit-xml build/times/sweep-spawn.xml \
 		-m 'not swept' tests/checker tests/cli
+
+fuzz: $(READY)
+	QUORATE_SWEEP=$(SWEEP) $(PYTEST) --dist worksteal -m '' -k '$(ONLY)' tests/spec/fuzzing
 
 # tests/oracles/README.md has the long runs. These tests mostly wait, so three processes suit any
 # machine; tests/oracles/conftest.py decides which may overlap.

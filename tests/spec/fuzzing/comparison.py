@@ -2,6 +2,7 @@
 
 import re
 from collections import defaultdict
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -9,7 +10,9 @@ from tempfile import TemporaryDirectory
 import quorate as q
 from quorate.analysis.inputs import read_inputs
 from quorate.checker.batch import decide_batch
+from quorate.checker.claim import Expectation
 from quorate.checker.parallel.run import InProcessLimits
+from quorate.checker.query import Query, QueryKind
 from quorate.checker.selection import Selection
 from quorate.checker.specs.files import Settings
 from quorate.checker.specs.other_sizes import sizes_of
@@ -31,12 +34,17 @@ def explore(source, size):
 
 
 def _check_any_size(path):
-    """Skip the fixed size, whose counterexamples would spare the prover the false properties."""
+    """Ask the prover directly, because a counterexample from a search would hide a wrong proof.
+
+    Only a required property is also searched at other sizes, so `listed` alone stays required.
+    """
     (loaded,) = read_inputs([path], None, Settings({}, {}), None).loaded
     batches = defaultdict(list)
-    for query in Selection.of(loaded).queries():
-        if query.claim.scenario.is_for_any_size:
-            batches[query.claim.scenario].append(query)
+    for claim in Selection.of(loaded).claims():
+        if claim.scenario.is_for_any_size:
+            expectation = Expectation.HOLDS if claim.name == "listed" else Expectation.OPEN
+            query = Query(replace(claim, expectation=expectation), QueryKind.CLAIM)
+            batches[claim.scenario].append(query)
     for queries in batches.values():
         # A property without a proof uses all of its time, so the limit is low.
         yield from decide_batch(queries, 0.3, certify=False)

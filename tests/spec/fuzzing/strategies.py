@@ -134,6 +134,18 @@ def any_size(draw, *required):
 
 
 @st.composite
+def leaking(draw, leak):
+    """A spec for any size whose properties only this form can violate."""
+    grammar = Grammar(draw, ["compiled", "uncompiled"], GRAMMARS["uncompiled"]["attributes"])
+    draft = Draft("q.ANY")
+    draft.add("action", "grow", "self.trail.append(1)\nself.box.bump()\nself.box.peers.add(n)")
+    draft.add("action", "leak", grammar.expand(leak, 3))
+    draft.add("always", "no_mark", "return self.mark == 0")
+    draft.add("always", "none_marked", "return n not in self.marked")
+    return draft.source()
+
+
+@st.composite
 def histories(draw):
     """Each client is a process with its own calls. One node runs them all, and may crash."""
     grammar = Grammar(draw, ["histories"], GRAMMARS["histories"]["attributes"])
@@ -147,6 +159,12 @@ def histories(draw):
     assume(explore(draft.source(), 1).is_complete)
     return draft.source()
 
+
+LEAKS = [
+    form
+    for kind in ("data", "control", "alias", "argument")
+    for form in GRAMMARS["uncompiled"]["forms"][kind]
+]
 
 KINDS = {
     "compiled": fixed_size(),

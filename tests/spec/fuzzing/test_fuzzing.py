@@ -3,15 +3,15 @@
 import ast
 
 import pytest
-from hypothesis import HealthCheck, Phase, assume, event, given, reject, seed, settings
+from hypothesis import HealthCheck, Phase, assume, given, reject, seed, settings
 
 import quorate as q
 from quorate.engines.spec_search.lazy import Reader
 from quorate.spec.compiler.statements import Statements
 from quorate.spec.history_summaries import Summaries
 from tests.spec.fuzzing.comparison import Comparison
-from tests.spec.fuzzing.strategies import KINDS
-from tests.sweeping import TIMES, more
+from tests.spec.fuzzing.strategies import KINDS, LEAKS, leaking
+from tests.sweeping import TIMES, more, one_in
 
 pytestmark = pytest.mark.slow
 
@@ -24,9 +24,9 @@ class MismatchError(AssertionError):
         self.source = source
 
 
-def fuzzer(kind, count, *, shrinks=True):
-    """Make a Hypothesis test that compares `count` different specs."""
-    passed = set()
+def fuzz(specs, count, *, fixed_seed=None, symptom="", shrinks=True):
+    """Compare `count` specs and return their verdicts. Only a mismatch with `symptom` fails."""
+    passed, verdicts = set(), set()
 
     @settings(
         max_examples=count,
@@ -34,28 +34,34 @@ def fuzzer(kind, count, *, shrinks=True):
         report_multiple_bugs=False,
         suppress_health_check=list(HealthCheck),
     )
-    @given(KINDS[kind])
+    @given(specs)
     def compare(source):
         assume(source not in passed)
         try:
             comparison = Comparison(source)
         except q.InputError:
             reject()  # Random code often looks like one of the mistakes that quorate refuses.
-        if comparison.mismatches:
+        if any(symptom in mismatch for mismatch in comparison.mismatches):
             raise MismatchError(comparison.mismatches, source)
         passed.add(source)
-        for name, result in comparison.results.items():
-            event(f"{name}: {result.verdict}")
+        verdicts.update(result.verdict for result in comparison.results.values())
 
-    return compare
+    (compare if fixed_seed is None else seed(fixed_seed)(compare))()
+    return verdicts
 
 
 @pytest.mark.drawn
 @pytest.mark.parametrize("kind", KINDS)
 def test_verdicts_agree_with_the_reference(kind):
-    test = fuzzer(kind, SPECS_PER_KIND)
     # Without its own seed, every kind would begin with the same attributes and statements.
-    (seed(kind)(test) if TIMES == 1 else test)()
+    verdicts = fuzz(KINDS[kind], SPECS_PER_KIND, fixed_seed=kind if TIMES == 1 else None)
+    assert verdicts & {"proved", "refuted"} or kind.startswith("any_size")
+
+
+@pytest.mark.drawn
+@pytest.mark.parametrize("leak", one_in(8, LEAKS))
+def test_no_proof_for_any_size_overlooks_uncompiled_code(leak):
+    fuzz(leaking(leak), 1 + TIMES // 5)
 
 
 def omit_dicts_from_cache_key(monkeypatch):
@@ -93,20 +99,21 @@ def merge_histories_with_different_results(monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("plant_bug", "kind"),
+    ("plant_bug", "kind", "symptom"),
     [
-        (omit_dicts_from_cache_key, "python"),
+        (merge_histories_with_different_results, "histories", "could not be replayed"),
         *more(
             [
-                (compile_branches_as_guards, "any_size"),
-                (merge_histories_with_different_results, "histories"),
+                (merge_histories_with_different_results, "histories", "is PROVED"),
+                (omit_dicts_from_cache_key, "python", "is PROVED"),
+                (compile_branches_as_guards, "any_size", "is PROVED"),
             ]
         ),
     ],
 )
-def test_a_planted_bug_is_found(monkeypatch, plant_bug, kind):
+def test_a_planted_bug_is_found(monkeypatch, plant_bug, kind, symptom):
     with monkeypatch.context() as patch:
         plant_bug(patch)
         with pytest.raises(MismatchError) as caught:
-            seed(0)(fuzzer(kind, 300, shrinks=False))()
+            fuzz(KINDS[kind], 300, fixed_seed=0, symptom=symptom, shrinks=False)
     assert Comparison(caught.value.source).mismatches == []
