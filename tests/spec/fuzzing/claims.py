@@ -80,6 +80,7 @@ class Claims:
             candidates[name] = pick(
                 method("leads_to", name, f"return True, {goal}"),
                 method("leads_to", name, f"return {trigger}, {goal}"),
+                method("eventually", name, f"return {goal}"),
                 method("eventually_always", name, f"return {goal}"),
             )
         trial = replace(self._draft, methods=[*self._draft.methods, *candidates.values()])

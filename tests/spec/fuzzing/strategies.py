@@ -1,5 +1,7 @@
 """Hypothesis strategies for the source of a spec."""
 
+import re
+
 from hypothesis import assume
 from hypothesis import strategies as st
 
@@ -73,7 +75,22 @@ def _draft(grammar, features, sizes):
     steps += grammar.draw(st.lists(more_steps, min_size=fewest, max_size=most))
     for index, (decorator, body) in enumerate(steps):
         draft.add(decorator, f"step{index}", body)
+    # Elsewhere, the reference may count a new dict order or a dead variable as a change.
+    if features == ["liveness"] and "last" not in draft.attributes and pick(False, True):
+        _add_fair_group(pick, draft, steps)
     return draft
+
+
+def _add_fair_group(pick, draft, steps):
+    bodies = {
+        f"step{index}": body
+        for index, (decorator, body) in enumerate(steps)
+        if decorator != "fault" and pick(True, True, False)
+    }
+    arguments = [pick("'weak'", "'strong'"), *bodies]
+    if bodies and all(re.search(r"\bn\b", body) for body in bodies.values()):
+        arguments += pick([], ["per='n'"])
+    draft.methods.append(f"moves = q.fair({', '.join(arguments)})")
 
 
 def _refine_own_actions(grammar, draft):

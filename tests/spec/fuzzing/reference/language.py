@@ -87,7 +87,18 @@ process = partial(_mark, "process")
 always = partial(_mark, "always")
 each_step = partial(_mark, "each_step")
 leads_to = partial(_mark, "leads_to")
+eventually = partial(_mark, "eventually")
 eventually_always = partial(_mark, "eventually_always")
+
+
+class FairGroup(NamedTuple):
+    strength: str
+    actions: tuple
+    per: str | None
+
+
+def fair(strength, *actions, per=None):
+    return FairGroup(strength, actions, per)
 
 
 def refines(abstract):

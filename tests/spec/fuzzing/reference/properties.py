@@ -81,6 +81,15 @@ def _leads_to(graph, method):
     return Verdict(True)
 
 
+def _eventually(graph, method):
+    for column in set(map(tuple, graph.columns(method))):
+        unmet = {number for number, goal in enumerate(column) if not goal}
+        starts = {number for number in unmet if graph.depths[number] == 0}
+        if _has_fair_loop(graph, _reachable(graph, starts, unmet, faults=True), unmet):
+            return Verdict(False)
+    return Verdict(True)
+
+
 def _eventually_always(graph, method):
     numbers = set(range(len(graph.states)))
     for column in set(map(tuple, graph.columns(method))):
@@ -102,9 +111,16 @@ def _reachable(graph, starts, within, *, faults):
 
 def _assumptions(graph, source, targets=None):
     """Return the fairness assumptions that the steps from a state satisfy, strength first."""
-    found = set()
+    found, declared = set(), vars(graph.machine.spec).values()
+    groups = [value for value in declared if isinstance(value, language.FairGroup)]
     for (method, arguments, _), target in graph.edges[source]:
-        if method.fair and (targets is None or target in targets):
+        if method.role == "fault" or (targets is not None and target not in targets):
+            continue
+        for group in groups:
+            if target != source and (method in group.actions or not group.actions):
+                named = dict(zip(method.__annotations__, arguments, strict=True))
+                found.add((*group, named.get(group.per)))
+        if method.fair:
             members = [value for value in arguments if isinstance(value, language.Sort)]
             found.add((method.fair, method, *(arguments if method.each else members)))
     return found
@@ -133,5 +149,6 @@ _DECIDERS = {
     "each_step": _each_step,
     "refines": _refines,
     "leads_to": _leads_to,
+    "eventually": _eventually,
     "eventually_always": _eventually_always,
 }
