@@ -28,3 +28,33 @@ def test_state_counts_and_verdicts(name, states, proved):
     result = quorate("check", path, "--jobs", "1")
     assert result.returncode == 0
     assert set(re.findall(r"^  (\S+) +PROVED", result.stdout, re.MULTILINE)) == proved
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "proved", "broken"), [("commit", "commits", 5), ("peterson", "is-lock", 1)]
+)
+def test_fair_groups_give_the_expected_verdicts(name, proved, broken):
+    result = quorate("check", FOLDER / f"{name}.py", "--jobs", "1")
+    assert result.returncode == 0
+    assert re.search(rf"^  {proved} +PROVED", result.stdout, re.MULTILINE)
+    assert f"{broken} violated as intended" in result.stdout
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ("QuietNext(Commit)", "QuietNext(Commit, fair_restart=False)", "includes restart"),
+        (
+            "prepare(self, rm: RM):\n        q.require(rm not in self.down)",
+            "prepare(self, early: bool, rm: RM):",
+            "the fair action prepare",
+        ),
+    ],
+)
+def test_a_group_cannot_undo_a_crash_unnoticed(tmp_path, old, new, message):
+    text = (FOLDER / "commit.py").read_text(encoding="utf-8")
+    (tmp_path / "spec.py").write_text(text.replace(old, new), encoding="utf-8")
+    result = quorate("check", tmp_path / "spec.py")
+    assert result.returncode == 2
+    assert message in result.stderr

@@ -80,6 +80,11 @@ class Crashes(Spec):
         }
         cls._crash_options = cls._crash_options | {n: v for n, v in given.items() if v is not None}
         _declare(cls, **cls._crash_options)
+        if fair_restart is False and not all(g.actions for g in fair_groups(cls).values()):
+            raise TypeError(
+                "q.fair without actions includes restart, despite fair_restart=False; list the "
+                "actions of the group"
+            )
         if fair_restart is not None:
             restart = _with_annotations(cls.restart, cls.restart.__annotations__)
             cls.restart = action(fair="weak" if fair_restart else None)(restart)  # type: ignore[method-assign]
@@ -160,7 +165,8 @@ def _with_annotations(method: Any, annotations: dict[str, Any]) -> FunctionType:
 def _steps_with_node(spec: type, nodes: type) -> Iterator[tuple[str, Mark, int]]:
     """Yield each process and fair action that takes a node, with that parameter's position.
 
-    For an action, a message that is addressed to a node counts as that node.
+    For an action, a message that is addressed to a node counts as that node, and the node that a
+    group is fair to counts as the first parameter.
     """
     members = (pair for base in reversed(spec.__mro__) for pair in vars(base).items())
     marks = {name: own.__quorate__ for name, own in members if hasattr(own, "__quorate__")}
@@ -168,9 +174,14 @@ def _steps_with_node(spec: type, nodes: type) -> Iterator[tuple[str, Mark, int]]
     for name, mark in sorted(marks.items()):
         is_fair = mark.fair or any(group.includes(name, mark.role) for group in groups)
         if mark.is_process or (is_fair and name != "restart"):
-            types = [*map(_without_alias, typing.get_type_hints(getattr(spec, name)).values())]
+            hints = typing.get_type_hints(getattr(spec, name))
+            types = [*map(_without_alias, hints.values())]
             if nodes in types:
-                yield name, mark, types.index(nodes)
+                parameter = [*hints][types.index(nodes)]
+                is_per_node = any(
+                    g.includes(name, mark.role) and parameter in g.per for g in groups
+                )
+                yield name, mark, 0 if is_per_node and not mark.is_process else types.index(nodes)
             elif types and not mark.is_process and _is_addressed_to(nodes, types[0]):
                 yield name, mark, 0
 

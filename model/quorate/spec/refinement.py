@@ -2,15 +2,18 @@
 
 import functools
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, TypeVar
 
 from quorate.errors import FatalInputError
 from quorate.spec.choices import every_pick
+from quorate.spec.hidden_state import HiddenState
 from quorate.spec.instance import Method, SpecInstance, place_of
 from quorate.spec.interpreter import RUNNING, Interpreter, SpecError, SpecState
 from quorate.spec.language import MEMBERS, Disabled, Mark, Role, Spec
 from quorate.spec.mappings import MappingReader
+from quorate.spec.order.runs import RUN
 from quorate.spec.types import Members, copied, has_type, is_same
 from quorate.spec.values import shown
 
@@ -51,6 +54,29 @@ class _Inner(Interpreter):
     @property
     def members(self) -> Members:
         return MEMBERS.get()
+
+    def behaviour(self, state: SpecState) -> object:
+        """Return the next states, and the values of the safety properties."""
+
+        def truths(role: Role, *states: SpecState) -> tuple[bool, ...]:
+            values = []
+            for method in self.instance.with_role(role):
+                for arguments in self.choices(method):
+                    with suppress(SpecError), self._running(method.name):
+                        values.append(
+                            bool(method.function(*map(self._object, states), **arguments))
+                        )
+            return tuple(values)
+
+        outcomes = (
+            after for action in self.instance.actions for after in self.tries(action, state)
+        )
+        steps = {
+            (_text(after), truths(Role.EACH_STEP, state, after))
+            for after in outcomes
+            if isinstance(after, Mapping)
+        }
+        return steps, truths(Role.ALWAYS, state)
 
     def tries(
         self, action: Method, state: SpecState, first: Sequence[Any] = ()
@@ -97,8 +123,12 @@ def refines(abstract: Any) -> Callable[[_Mapping], _Mapping]:
         @functools.wraps(mapping)
         def starts(spec: Any) -> bool:
             own = RUNNING.get()
-            is_start = _text(_state_of(spec, own)) in _starts(own)
-            return not is_start or _text(mapped(spec)) in _starts(_abstract(abstract, own))
+            if _text(_state_of(spec, own)) not in _starts(own):
+                return True
+            instance, state = _abstract(abstract, own), mapped(spec)
+            if (start := _starts(instance).get(_text(state))) is not None:
+                _check_hidden_state(instance, start, state)
+            return start is not None
 
         def stutters(spec: Any, after: Any) -> bool:
             return is_same(mapped(spec), mapped(after))
@@ -132,22 +162,37 @@ def _text(state: SpecState) -> str:
 
 
 @functools.lru_cache(maxsize=8)
-def _starts(instance: SpecInstance) -> frozenset[str]:
-    return frozenset(map(_text, Interpreter(instance).initial_states()))
+def _starts(instance: SpecInstance) -> Mapping[str, SpecState]:
+    return {_text(state): state for state in Interpreter(instance).initial_states()}
+
+
+_hidden_state = functools.lru_cache(maxsize=256)(HiddenState)
+
+
+def _check_hidden_state(instance: SpecInstance, reached: SpecState, mapped: SpecState) -> None:
+    # The extra calls are not part of the step, so the search must not vary the order of their sets.
+    spec: type = instance.spec
+    token = RUN.set(None)
+    try:
+        _hidden_state(spec).check(reached, mapped, _Inner(instance).behaviour)
+    finally:
+        RUN.reset(token)
 
 
 def _is_step(reader: MappingReader, before: SpecState, after: SpecState) -> bool:
-    if is_same(before, after):
-        return True
     instance = reader.python.instance
+    if is_same(before, after):
+        _check_hidden_state(instance, before, after)
+        return True
     python = _Inner(instance)
     if not all(has_type(after[a.name], a.type, python.members) for a in instance.attributes):
         return False
     mismatches = []
     for outcome in (own for action in instance.actions for own in python.tries(action, before)):
-        if is_same(after, outcome):
-            return True
         if isinstance(outcome, Mapping):
+            if is_same(after, outcome):
+                _check_hidden_state(instance, outcome, after)
+                return True
             mismatches.append(outcome)
     for outcome in mismatches:
         reader.check_variables(after, outcome)
@@ -157,3 +202,4 @@ def _is_step(reader: MappingReader, before: SpecState, after: SpecState) -> bool
 def forget_starts() -> None:
     _abstract.cache_clear()
     _starts.cache_clear()
+    _hidden_state.cache_clear()

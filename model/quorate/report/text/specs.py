@@ -435,7 +435,10 @@ def _unknowns(results: Sequence[Result]) -> Iterator[Finding]:
                 "This does not mean that the property is false. A @q.lemma may complete the proof."
             )
             if scenario_of(same[-1]).slice:
-                hint += " The proof cannot use guards and attributes that are not compiled."
+                hint = (
+                    "This does not mean that the property is false. Its proof may need a guard "
+                    "that is not compiled, so rewrite the code listed here before adding a lemma."
+                )
             finding = replace(finding, remedies=[hint])
         elif any(isinstance(result.answer, HoldsTo) for result in same):
             hint = "Use a smaller model, add a @q.lemma, raise --timeout, or run quorate simulate."

@@ -443,7 +443,7 @@ _CHOOSE = "pick the item with q.choose, or make it a parameter of the action"
 
 
 _REMEDIES = {
-    "next": _CHOOSE,
+    "next": f"{_CHOOSE}; replace a default with `q.choose(items) if items else default`",
     "iter": _CHOOSE,
     "print": "remove it, and inspect traces with `quorate simulate`",
     "enabled": "write out the condition of the action",

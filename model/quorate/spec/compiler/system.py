@@ -308,7 +308,10 @@ class Compiler:
 
     @staticmethod
     def _refusal_of_refinement(method: Method) -> NotCompiled:
-        reason = "a refinement is not compiled; write the properties of the other spec here"
+        reason = (
+            "a refinement is not compiled; replace it with the properties of the other spec, or "
+            "check it at fixed sizes with --size"
+        )
         return NotCompiled(reason, place_of(method.function))
 
     def _compiling(self, name: str) -> AbstractContextManager[None]:
