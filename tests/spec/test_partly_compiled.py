@@ -4,7 +4,11 @@ import json
 
 import pytest
 
+from quorate.checker.batch import decide_batch
+from quorate.checker.query import Query, QueryKind
+from quorate.checker.specs.files import Settings, spec_claims
 from tests.cli.running import quorate
+from tests.spec.compiler.agreement import module_of
 
 pytestmark = pytest.mark.slow
 
@@ -169,3 +173,11 @@ def test_a_proof_names_the_length_that_a_guard_enforces(tmp_path, guard):
 def test_a_length_that_hides_nothing_is_no_condition(tmp_path, guard):
     _, results = checked(tmp_path, LINE.format(guard=f"{guard}; self.is_open = False"))
     assert results["all-seated"]["verdict"] == "proved"
+
+
+def test_too_many_orders_at_a_larger_size_do_not_affect_a_fixed_size():
+    text = lock(record="self.events = [node] * len([*set(Node)][1:])")
+    claims = spec_claims(module_of(HEAD + text)["Lock"], Settings())
+    queries = [Query(claim, QueryKind.CLAIM) for claim in claims if claim.name == "no-errors"]
+    general, fixed = (next(decide_batch([query], 10, certify=False)) for query in queries[::-1])
+    assert (general.verdict, fixed.verdict) == ("unknown", "proved")

@@ -28,6 +28,7 @@ from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.language import ANY, LIVENESS
 from quorate.spec.lengths import LengthBound
 from quorate.spec.network import default_capacity, drops_copies, may_count_copies
+from quorate.spec.order.watching import separate_doubts
 from quorate.system import Refuted, Unknown
 from quorate.system.cpu_time import countdown
 
@@ -133,7 +134,8 @@ class Bounds:
             remaining = countdown(self.seconds / 4)
             for _, model in self._python_models(scenario.model()):
                 checker = PythonChecker(model, [NO_ERRORS], [NO_ERRORS])
-                checker.search(remaining, _BRIEF)
+                with separate_doubts(strict, {}):
+                    checker.search(remaining, _BRIEF)
                 if isinstance(checker.verdict(NO_ERRORS), Refuted):
                     return True
         return self._may_fail(scenario)
@@ -157,7 +159,8 @@ class Bounds:
         for sizes, model in self._python_models(self.queries[0].model()):
             for capacity, calls in _LARGER:
                 checker = PythonChecker(model.with_capacity(capacity), names, ())
-                checker.search(countdown(remaining() / 2), _BRIEF if sizes else calls)
+                with separate_doubts(model.source, {}):
+                    checker.search(countdown(remaining() / 2), _BRIEF if sizes else calls)
                 searches.append((capacity, sizes, checker))
                 if not (checker.is_blocked or drops_copies(model.source.spec)):
                     break

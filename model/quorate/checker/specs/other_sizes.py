@@ -83,19 +83,19 @@ class AnySizeSpecModel(AnySizeModel):
         return super().property_of(name)
 
     @property
-    def _instance(self) -> SpecInstance:
+    def instance(self) -> SpecInstance:
         assert self.spec is not None
         return self.spec.instance
 
     @property
     def free(self) -> list[str]:
-        return [sort.__name__ for sort in self._instance.sorts if sort.__name__ not in self.fixed]
+        return [sort.__name__ for sort in self.instance.sorts if sort.__name__ not in self.fixed]
 
     def at(self, sizes: Mapping[str, int]) -> PythonModel:
         """The model at these sizes. Raises `ValueError` unless a search can report them."""
         if sizes.keys() != {*self.free} or not all(0 < n <= LARGEST_SIZE for n in sizes.values()):
             raise ValueError("its sizes are not those of the spec")
-        instance = replace(self._instance, sizes={**self._instance.sizes, **sizes})
+        instance = replace(self.instance, sizes={**self.instance.sizes, **sizes})
         assert self.spec is not None
         return PythonModel(instance, is_compiled=not (self.slice or self.spec.uncompiled))
 

@@ -18,9 +18,10 @@ from quorate.checker.specs.python_checker import Exhausted, PythonChecker
 from quorate.checker.specs.python_model import PythonModel
 from quorate.engines import bmc, random_walks
 from quorate.engines.spec_search.search import Found
-from quorate.errors import EvidenceError, InputError
+from quorate.errors import EvidenceError, InputError, Place
 from quorate.spec.debugger import NO_ERRORS
 from quorate.spec.interpreter import Interpreter, SpecError, SpecRun
+from quorate.spec.order.watching import separate_doubts
 from quorate.spec.types import UnsupportedType
 from quorate.system import Always, EachStep, Refuted, Trace
 from quorate.system.cpu_time import countdown
@@ -51,6 +52,7 @@ class SizeSearch:
         self._budgets: dict[_Row, int] = {}
         self._probed_rows: set[_Row] = set()
         self._solved_rows: set[tuple[str, _Row]] = set()
+        self._doubts: dict[Place, str] = {}
         free = model.free
         rows = sorted(product(SMALL_SIZES, repeat=len(free[:4])), key=sum)
         self._small_rows = [row + row[-1:] * len(free[4:]) for row in rows]
@@ -60,7 +62,8 @@ class SizeSearch:
         started, method = time.monotonic(), method_of(query)
         if not method or query.expectation is not Expectation.HOLDS:
             return prove()
-        result = self._decided(query, method, prove)
+        with separate_doubts(self._model.instance, self._doubts):
+            result = self._decided(query, method, prove)
         return replace(result, seconds=time.monotonic() - started)
 
     def _decided(self, query: Query, method: str, prove: Callable[[], Result]) -> Result:

@@ -5,9 +5,11 @@ import contextlib
 import dis
 import inspect
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from types import CodeType, FunctionType
 from typing import Any, ClassVar, TypeVar
 
+from quorate.errors import Place
 from quorate.spec.instance import SpecInstance, place_of
 from quorate.spec.language import MEMBERS
 from quorate.spec.order.constants import Constants, reordered_keys
@@ -217,6 +219,21 @@ def order_doubt(instance: SpecInstance, *, of_failure: bool = False) -> str:
     hooks = known.program.hooks if known else Hooks()
     doubts = hooks.without_source | ({} if of_failure else hooks.doubts)
     return min((f"{place.relative()}: {reason}" for place, reason in doubts.items()), default="")
+
+
+@contextmanager
+def separate_doubts(instance: SpecInstance, doubts: dict[Place, str]) -> Iterator[None]:
+    """Collect the block's doubts in `doubts`, so that they do not affect the spec's other sizes."""
+    known = watched(instance)
+    shared = known.program.hooks.doubts if known else {}
+    before = dict(shared)
+    shared |= doubts
+    try:
+        yield
+    finally:
+        doubts |= shared
+        shared.clear()
+        shared |= before
 
 
 def watched(instance: SpecInstance) -> Watch | None:
