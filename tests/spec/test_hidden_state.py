@@ -82,3 +82,39 @@ def test_equal_states_must_behave_alike(tmp_path, changes, code, message):
     done = quorate("check", tmp_path / "spec.py", "--jobs", "1")
     assert done.returncode == code, done.stdout + done.stderr
     assert message in done.stdout + done.stderr
+
+
+UNMOVED = """\
+import quorate as q
+
+class Table(q.Spec):
+    rows: dict[int, bool] = dict.fromkeys({keys}, True)
+    done: bool = False
+
+    @q.action
+    def finish(self):
+        q.require(list(self.rows) != {keys})
+        self.done = True
+
+class Work(q.Spec):
+    done: bool = False
+
+    @q.action
+    def finish(self):
+        self.done = True
+
+    @q.refines(Table)
+    def is_a_table(self):
+        return dict(rows=dict.fromkeys(sorted({keys}), True), done=self.done)
+"""
+
+
+@pytest.mark.parametrize(
+    ("keys", "code", "message"),
+    [([2, 1, 3], 2, "depends on the order"), ([2, 1, 3, 4, 5, 6], 3, "too many orders")],
+)
+def test_every_order_is_tried_or_nothing_is_proved(tmp_path, keys, code, message):
+    (tmp_path / "spec.py").write_text(UNMOVED.format(keys=keys))
+    done = quorate("check", tmp_path / "spec.py", "--jobs", "1")
+    assert done.returncode == code, done.stdout + done.stderr
+    assert message in done.stdout + done.stderr

@@ -4,29 +4,33 @@ A mapped state stands in for the equal state that the abstract spec has reached.
 the two can behave differently: because of a deque's `maxlen`, a Counter's zeros or a dict's order.
 """
 
+import itertools
+import math
 from collections import Counter, OrderedDict, deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Hashable, Iterator
 from typing import Any
 
-from quorate.errors import FatalInputError
-from quorate.spec.instance import place_of_member
+from quorate.errors import FatalInputError, Place
+from quorate.spec.instance import SpecInstance, place_of_member
 from quorate.spec.interpreter import SpecState
-from quorate.spec.types import copied, within
-from quorate.spec.values import shown
+from quorate.spec.types import copied, exact, within
+
+_MOST_ORDERS = 120
 
 
 class HiddenState:
-    """What has been seen of one abstract spec.
+    """The states to which one abstract spec of one size has been mapped.
 
-    The order of a dict is refused only if the mapping gets it wrong in some state and the spec
-    depends on it in some state. These may be different states, so both facts are remembered.
+    Once the mapping has got the order of a dict wrong, that order must not matter in any of them.
     """
 
-    def __init__(self, spec: type) -> None:
-        self._spec = spec
-        self._examined: set[str] = set()
-        self._reordered: set[str] = set()
-        self._sensitive: set[str] = set()
+    def __init__(self, instance: SpecInstance) -> None:
+        self._spec = instance.spec
+        self._states: dict[Hashable, SpecState] = {}
+        self._unexamined: list[SpecState] = []
+        self._reordered: list[str] = []
+        self.doubts: dict[Place, str] = {}
+        """The attributes with too many orders to try, each with the reason for an UNKNOWN."""
 
     def check(
         self, reached: SpecState, mapped: SpecState, behaviour: Callable[[SpecState], object]
@@ -39,21 +43,36 @@ class HiddenState:
                     "the mapping gives a deque another maxlen, or a Counter other keys, than the "
                     "abstract spec does; make them match, or use a list or a dict",
                 )
-            if _orders(value) != _orders(reached[name]):
-                self._reordered.add(name)
-        ordered = [name for name, value in mapped.items() if any(_dicts(value))]
-        if ordered and (text := shown([*mapped.values()])) not in self._examined:
-            usual = behaviour(mapped)
-            for name in ordered:
-                if any(behaviour({**mapped, name: v}) != usual for v in _variants(mapped[name])):
-                    self._sensitive.add(name)
-            self._examined.add(text)
-        for name in sorted(self._reordered & self._sensitive):
-            raise self._refusal(
-                name,
-                "the abstract spec depends on the order of this dict, which the mapping does not "
-                "reproduce; use a list or an OrderedDict, whose order a refinement compares",
+            if name not in self._reordered and _orders(value) != _orders(reached[name]):
+                self._reordered.append(name)
+                self._unexamined = [*self._states.values()]
+        if any(_dicts([*mapped.values()])) and (key := exact(mapped)) not in self._states:
+            self._states[key] = copied(mapped)
+            self._unexamined.append(self._states[key])
+        while self._reordered and self._unexamined and not self.doubts:
+            self._examine(self._unexamined[-1], behaviour)
+            self._unexamined.pop()
+
+    def _examine(self, state: SpecState, behaviour: Callable[[SpecState], object]) -> None:
+        variant, name = copied(state), self._reordered[-1]
+        tables = [*_dicts([variant[reordered] for reordered in self._reordered])]
+        if math.prod(math.factorial(len(table)) for table in tables) > _MOST_ORDERS:
+            self.doubts[place_of_member(self._spec, name)] = (
+                "the mapping reorders this dict, and there are too many orders to try them all; "
+                "map its keys in the order of the abstract spec, or use a smaller --size"
             )
+            return
+        usual = behaviour(state)
+        for orders in itertools.product(*map(itertools.permutations, tables)):
+            for table, keys in zip(tables, orders, strict=True):
+                for key in keys:
+                    table[key] = table.pop(key)
+            if behaviour(variant) != usual:
+                raise self._refusal(
+                    name,
+                    "the abstract spec depends on the order of this dict, which the mapping does "
+                    "not reproduce; use a list or an OrderedDict, whose order is compared",
+                )
 
     def _refusal(self, name: str, reason: str) -> FatalInputError:
         return FatalInputError(reason, place_of_member(self._spec, name))
@@ -72,13 +91,3 @@ def _dicts(value: Any) -> Iterator[dict[Any, Any]]:
 
 def _orders(value: Any) -> list[list[Any]]:
     return [[*table] for table in _dicts(value)]
-
-
-def _variants(value: Any) -> Iterator[Any]:
-    """Yield a copy with its dicts reversed, and copies with each key in the first position."""
-    for shift in range(max(map(len, _dicts(value)))):
-        variant = copied(value)
-        for table in [*_dicts(variant)]:
-            for key in [*table][:shift] if shift else [*table][::-1]:
-                table[key] = table.pop(key)
-        yield variant

@@ -13,6 +13,7 @@ from quorate.spec.instance import Method, SpecInstance, place_of
 from quorate.spec.interpreter import RUNNING, Interpreter, SpecError, SpecState
 from quorate.spec.language import MEMBERS, Disabled, Mark, Role, Spec
 from quorate.spec.mappings import MappingReader
+from quorate.spec.order import watched
 from quorate.spec.order.runs import RUN
 from quorate.spec.types import Members, copied, has_type, is_same
 from quorate.spec.values import shown
@@ -166,17 +167,21 @@ def _starts(instance: SpecInstance) -> Mapping[str, SpecState]:
     return {_text(state): state for state in Interpreter(instance).initial_states()}
 
 
-_hidden_state = functools.lru_cache(maxsize=256)(HiddenState)
+_HIDDEN_STATES: dict[object, HiddenState] = {}
 
 
 def _check_hidden_state(instance: SpecInstance, reached: SpecState, mapped: SpecState) -> None:
+    concrete = RUNNING.get()
+    key = concrete.spec, instance.spec, tuple(instance.members.values()), repr(concrete.constants)
+    hidden = _HIDDEN_STATES.setdefault(key, HiddenState(instance))
     # The extra calls are not part of the step, so the search must not vary the order of their sets.
-    spec: type = instance.spec
     token = RUN.set(None)
     try:
-        _hidden_state(spec).check(reached, mapped, _Inner(instance).behaviour)
+        hidden.check(reached, mapped, _Inner(instance).behaviour)
     finally:
         RUN.reset(token)
+    if watch := watched(concrete):
+        watch.program.hooks.doubts |= hidden.doubts
 
 
 def _is_step(reader: MappingReader, before: SpecState, after: SpecState) -> bool:
@@ -202,4 +207,4 @@ def _is_step(reader: MappingReader, before: SpecState, after: SpecState) -> bool
 def forget_starts() -> None:
     _abstract.cache_clear()
     _starts.cache_clear()
-    _hidden_state.cache_clear()
+    _HIDDEN_STATES.clear()
